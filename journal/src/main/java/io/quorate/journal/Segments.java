@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 final class Segments {
   static final String DIRECTORY = "journal";
 
-  /// Maximum size of the first segment, so that a new node starts quickly: writing 64 MiB of zeros
-  /// takes longer than the rest of the start. The next segment is made in the background.
+  /// Maximum size of the first segment. Writing 64 MiB of zeros would delay the start of a new
+  /// node, or the flushes of its first writes.
   private static final long FIRST_BYTES = 4 << 20;
 
   private final Disk disk;
@@ -40,7 +40,16 @@ final class Segments {
 
   /// Creates the first segment of a new disk, durably.
   static void createFirst(Disk disk, Bytes diskId, long capacityBytes) {
-    make(disk, diskId, 1, Math.min(capacityBytes, FIRST_BYTES), null);
+    make(disk, diskId, 1, capacityBytes, null);
+  }
+
+  /// The size of a new file: each segment is twice as large as the last, up to the capacity.
+  private static long sizeOf(long number, long capacityBytes) {
+    long bytes = FIRST_BYTES;
+    for (long earlier = 1; earlier < number && bytes < capacityBytes; earlier++) {
+      bytes *= 2;
+    }
+    return Math.min(bytes, capacityBytes);
   }
 
   /// Creates a segment with durable name, header and length. The rest is zeros, or old content if a
@@ -58,7 +67,7 @@ final class Segments {
       var head = Segment.header(number, diskId);
       file.write(0, head.array(), head.offset(), head.length());
       if (recycled == null) {
-        file.zeroFill(head.length(), capacityBytes, number > 1);
+        file.zeroFill(head.length(), sizeOf(number, capacityBytes), number > 1);
       }
       file.force();
     }

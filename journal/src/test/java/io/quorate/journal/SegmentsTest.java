@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.base.Bytes;
 import io.quorate.base.InvariantException;
 import java.util.HexFormat;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Tests the files of the journal and their frames.
@@ -97,6 +98,21 @@ class SegmentsTest {
     assertThat(segments.current().lastFrame()).isEqualTo(5);
     assertThat(segments.beforeCurrent().number).isEqualTo(1);
     assertThat(segments.roll(nextFrame)).isFalse();
+  }
+
+  @Test
+  void segmentsDoubleUpToTheCapacity() {
+    assertThat(LongStream.of(1, 2, 3, 4, 64, 1L << 40).map(SegmentsTest::mebibytesOfSegmentAfter))
+        .containsExactly(8L, 16L, 20L, 20L, 20L, 20L);
+  }
+
+  private static long mebibytesOfSegmentAfter(long number) {
+    var disk = new HeapDisk();
+    var segments = new Segments(disk, ID, 20 << 20);
+    segments.found(new Segment(number, disk.open(Segment.name(number)), 1));
+    segments.prepareNext();
+    disk.workInBackground();
+    return disk.file(Segment.name(number + 1)).length() >> 20;
   }
 
   @Test
