@@ -92,7 +92,15 @@ final class ClusterOptions {
 
   /// The endpoints of the option, or else of the first variable that has any. Ignores empty names,
   /// as after a trailing comma.
+  ///
+  /// @throws UsageException if the option is empty, as from a script's unset variable: the default
+  ///   may be another cluster
   static List<String> givenEndpoints(List<String> option, Map<String, String> environment) {
+    if (!option.isEmpty() && option.stream().allMatch(String::isBlank)) {
+      throw new UsageException(
+          "--endpoints is empty: name a node, such as %s, or leave the option out"
+              .formatted(DEFAULT_ENDPOINT));
+    }
     var lists = new ArrayList<>(List.of(option));
     VARIABLES.forEach(each -> lists.add(List.of(environment.getOrDefault(each, "").split(","))));
     return lists.stream()

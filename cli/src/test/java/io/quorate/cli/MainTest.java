@@ -138,12 +138,23 @@ class MainTest {
     assertThat(ClusterOptions.namedGroup("", Map.of())).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", " ", " , "})
+  void emptyEndpointsAreRefused(String endpoints) {
+    for (var ran :
+        List.of(
+            run("get", "k", "--endpoints", endpoints), run("status", "--endpoints", endpoints))) {
+      assertThat(ran.exit).isEqualTo(2);
+      assertThat(ran.err).contains("--endpoints is empty");
+    }
+  }
+
   @Test
   void endpointsComeFromTheOptionOrAVariable() {
     var variables = Map.of("QUORATE_ENDPOINTS", "a:1, b:1,", "ETCDCTL_ENDPOINTS", "c:1");
     assertThat(ClusterOptions.givenEndpoints(List.of("d:1"), variables)).containsExactly("d:1");
     assertThat(ClusterOptions.givenEndpoints(List.of(), variables)).containsExactly("a:1", "b:1");
-    assertThat(ClusterOptions.givenEndpoints(List.of(""), Map.of("ETCDCTL_ENDPOINTS", "c:1")))
+    assertThat(ClusterOptions.givenEndpoints(List.of(), Map.of("ETCDCTL_ENDPOINTS", "c:1")))
         .containsExactly("c:1");
     assertThat(ClusterOptions.givenEndpoints(List.of(), Map.of())).isEmpty();
   }
