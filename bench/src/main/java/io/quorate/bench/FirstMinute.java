@@ -45,6 +45,9 @@ final class FirstMinute {
     oneInFlight("then puts, 1 in flight", Kind.PUT, leader);
     oneInFlight("then linearizable gets, 1 in flight", Kind.GET, leader);
     add("then resident memory of all three, MB", Usage.of(contender.pids()).residentBytes() / 1e6);
+    add(
+        "the same with shared pages counted once, MB",
+        Usage.proportionalBytes(contender.pids()) / 1e6);
   }
 
   private void awaitFirstPut() throws InterruptedException {

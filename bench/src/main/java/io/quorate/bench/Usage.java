@@ -8,7 +8,8 @@ import java.nio.file.Path;
 ///
 /// @param cpuMicros time on a CPU, in user and kernel mode
 /// @param wakeUps number of voluntary context switches
-/// @param residentBytes current resident memory
+/// @param residentBytes current resident memory (RSS), in which a shared page counts for each
+///   process
 record Usage(long cpuMicros, long wakeUps, long residentBytes) {
   private static final long MICROS_PER_TICK = 10_000;
   private static final int USER_TIME = 11;
@@ -32,6 +33,15 @@ record Usage(long cpuMicros, long wakeUps, long residentBytes) {
       }
     }
     return new Usage(ticks * MICROS_PER_TICK, wakeUps, resident);
+  }
+
+  /// The resident memory in which a shared page is divided among its processes (PSS).
+  static long proportionalBytes(long... pids) throws IOException {
+    long bytes = 0;
+    for (long pid : pids) {
+      bytes += number(Path.of("/proc", Long.toString(pid), "smaps_rollup"), "Pss:") * 1024;
+    }
+    return bytes;
   }
 
   private static long number(Path file, String name) throws IOException {

@@ -119,6 +119,14 @@ class PackageIT {
     }
   }
 
+  @Test
+  void variableOverridesTheOptionsOfANode() throws Exception {
+    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal -XX:ArchiveRelocationMode=1");
+    assertThat(Cluster.run(launch(options, "server", "--version")).out())
+        .containsPattern(" SurvivorRatio += 3 ")
+        .containsPattern(" ArchiveRelocationMode += 1 ");
+  }
+
   /// The native libraries are files of the package, so the temporary directory need not exist.
   @Test
   void unpacksNothing() throws Exception {
