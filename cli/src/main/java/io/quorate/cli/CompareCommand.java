@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
       "Compares all protocols with the same workload, and recommends one for each purpose.",
       "The simulator counts the messages, bytes, fsyncs and delays of a write and the delays of a"
           + " read at each consistency level, and plays failovers and partitions. Three real"
-          + " processes per protocol then run on this machine: puts, gets and SIGKILL of the"
+          + " processes per protocol run on this machine: puts, gets and SIGKILL of the"
           + " leader.",
       "Prints tables, and writes a self-contained HTML page."
     },
@@ -50,8 +50,9 @@ final class CompareCommand implements Callable<Integer> {
   private static final List<Integer> QUICK_NODES = List.of(3, 5);
   private static final int WIDTH = 100;
 
-  /// For the simulated part of a quick run, so that it takes about a minute on a busy machine, too.
-  private static final Duration QUICK_LIMIT = Duration.ofSeconds(15);
+  /// From this time on, a quick run simulates only what it needs. So it takes about a minute on a
+  /// busy machine, too.
+  private static final Duration QUICK_LIMIT = Duration.ofSeconds(45);
 
   @Option(
       names = "--output",
@@ -192,22 +193,27 @@ final class CompareCommand implements Callable<Integer> {
   // Measuring
 
   private Figures measure() throws IOException, InterruptedException {
+    long start = System.nanoTime();
     var metrics = new ArrayList<Metric>();
-    var partitions = new ArrayList<PartitionFigure>();
-    boolean isShortened = false;
-    if (!realOnly) {
-      var limit = quick && seeds == 0 ? QUICK_LIMIT : Duration.ofDays(1);
-      var simulated = new SimulatedPart(sizes(), seed, seeds(), limit, progress());
-      simulated.run(Runtime.getRuntime().availableProcessors());
-      metrics.addAll(simulated.metrics());
-      partitions.addAll(simulated.partitions());
-      isShortened = simulated.isShortened();
-    }
+    // The real part is first, because only the simulated one can adapt to the time that is left.
     var effort = quick ? RealPart.Workload.QUICK : RealPart.Workload.USUAL;
     if (!simulatedOnly) {
       var real = new RealPart(LocalCluster.ofThisBuild(), dataDir, effort, progress());
       real.run();
       metrics.addAll(real.metrics());
+    }
+    var partitions = new ArrayList<PartitionFigure>();
+    boolean isShortened = false;
+    if (!realOnly) {
+      var limit =
+          quick && seeds == 0
+              ? QUICK_LIMIT.minusNanos(System.nanoTime() - start)
+              : Duration.ofDays(1);
+      var simulated = new SimulatedPart(sizes(), seed, seeds(), limit, progress());
+      simulated.run(Runtime.getRuntime().availableProcessors());
+      metrics.addAll(0, simulated.metrics());
+      partitions.addAll(simulated.partitions());
+      isShortened = simulated.isShortened();
     }
     metrics.addAll(CodePart.metrics());
     var setting =

@@ -61,7 +61,8 @@ public final class RealPart {
 
   /// @throws IOException if a cluster fails
   public void run() throws IOException, InterruptedException {
-    warmUp();
+    progress.at("warming up", 0, 1);
+    LoadWarmUp.run(CLIENTS, effort.warmUp);
     int all = effort.rounds * Protocols.names().size();
     int done = 0;
     for (int round = 0; round < effort.rounds; round++) {
@@ -71,16 +72,6 @@ public final class RealPart {
           measure(cluster, protocol);
         }
       }
-    }
-  }
-
-  /// Warms up the clients, which run in this process. Otherwise the first protocol would be slower.
-  private void warmUp() throws IOException, InterruptedException {
-    progress.at("warming up", 0, 1);
-    try (var cluster = new LocalCluster(program, Protocols.names().getFirst(), parent)) {
-      var leader = cluster.channel(cluster.awaitLeader());
-      RealLoad.puts(leader, CLIENTS).run(effort.warmUp);
-      RealLoad.gets(leader, CLIENTS, true).run(effort.warmUp);
     }
   }
 

@@ -23,7 +23,7 @@ public final class LocalCluster implements AutoCloseable {
   public static final int NODES = 3;
 
   private static final int SECONDS = 60;
-  private static final int POLL_MILLIS = 20;
+  private static final int POLL_MILLIS = 100;
 
   private static final class Machine {
     final String name;
@@ -200,6 +200,8 @@ public final class LocalCluster implements AutoCloseable {
       if (process == null || !process.isAlive()) {
         throw new IOException(report("%s, and %s has ended".formatted(what, machine.name)));
       }
+      // Otherwise gRPC waits a second or more after each attempt to reach a node that starts.
+      machine.channel.resetConnectBackoff();
     }
     Thread.sleep(POLL_MILLIS);
   }

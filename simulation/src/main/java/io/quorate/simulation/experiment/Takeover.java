@@ -18,6 +18,12 @@ public final class Takeover {
   /// Interval of the puts at each remaining node.
   private static final long EVERY = 2 * MILLISECOND;
 
+  /// Distant nodes get fewer puts, because their failover takes several round trips.
+  private static final int PUTS_PER_ROUND_TRIP = 20;
+
+  /// Time of puts before the loss of the leader: one heartbeat interval.
+  private static final long LEAD_IN = 100 * MILLISECOND;
+
   private static final int VALUE = 16;
   private static final long AT_MOST = 60_000 * MILLISECOND;
 
@@ -36,13 +42,14 @@ public final class Takeover {
   ///
   /// @return -1 if there was none within a minute
   public static long measure(long seed, int nodes, Protocol protocol, Cause cause) {
-    return untilWritten(Start.led(seed, nodes, protocol), seed, cause);
+    return untilWritten(Start.led(seed, nodes, protocol), seed, cause, 0);
   }
 
   /// The same with slow messages and forced writes.
   public static long measure(
       long seed, int nodes, Protocol protocol, Cause cause, Environment surroundings) {
-    return untilWritten(led(seed, nodes, protocol, surroundings), seed, cause);
+    return untilWritten(
+        led(seed, nodes, protocol, surroundings), seed, cause, surroundings.roundTrip);
   }
 
   /// The time in nanoseconds from the loss of the leader until another node leads.
@@ -71,12 +78,12 @@ public final class Takeover {
     return testbed;
   }
 
-  private static long untilWritten(Testbed testbed, long seed, Cause cause) {
+  private static long untilWritten(Testbed testbed, long seed, Cause cause, long roundTrip) {
     int leader = testbed.leader();
     var writes = new Probes(testbed, VALUE);
-    writes.begin(EVERY, node -> node != leader);
-    // Varies the time since the last heartbeat.
-    testbed.run(1_000 * MILLISECOND + seed % 100 * MILLISECOND);
+    writes.begin(Math.max(EVERY, roundTrip / PUTS_PER_ROUND_TRIP), node -> node != leader);
+    // The seed varies the time since the last heartbeat.
+    testbed.run(LEAD_IN + 2 * roundTrip + seed % 100 * MILLISECOND);
     long gone = testbed.now();
     end(testbed, leader, cause);
     writes.since(gone);
@@ -109,7 +116,7 @@ public final class Takeover {
     var writes = new Probes(testbed, VALUE);
     writes.begin(EVERY, node -> node != leader);
     testbed.learnUsualMessages();
-    testbed.run(1_000 * MILLISECOND);
+    testbed.run(2 * LEAD_IN);
     testbed.expectElection();
     testbed.kill(leader);
     testbed.runUntil(() -> testbed.electionTook() >= 0, AT_MOST);
