@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Makes another node the leader, for example before maintenance.",
       "For ten minutes after that, the leaders of all groups stay where they are unless a node"
-          + " fails."
+          + " fails.",
+      "If you name endpoints, include the current leader."
     },
     exitCodeList = {"0:the node leads", "1:failed", "2:wrong usage"},
     exitCodeListHeading = "Exit codes:%n",
