@@ -127,6 +127,14 @@ class PackageIT {
         .containsPattern(" ArchiveRelocationMode += 1 ");
   }
 
+  /// With this variable, a shell's `cd` prints the directory.
+  @Test
+  void relativePathWorksWithCdpath() throws Exception {
+    var builder = launch(Path.of(""), Map.of("CDPATH", "."), "--version");
+    var ran = Cluster.run(builder.directory(HOME.toFile()));
+    assertThat(ran.exit()).as(ran.err()).isZero();
+  }
+
   /// The native libraries are files of the package, so the temporary directory need not exist.
   @Test
   void unpacksNothing() throws Exception {
