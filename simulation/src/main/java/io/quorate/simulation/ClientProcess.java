@@ -23,6 +23,7 @@ final class ClientProcess {
   private final Draw draw;
   private final SimulatedClock clock;
   private long pausedUntil;
+  private long lastLateArrival;
 
   ClientProcess(World<Outcome> world, Caller caller, Draw draw) {
     this.world = world;
@@ -38,6 +39,11 @@ final class ClientProcess {
 
   boolean isPaused() {
     return pausedUntil > world.timeline().now();
+  }
+
+  /// Whether a delayed request is under way, or has had less than a second to take effect.
+  boolean hasLateRequest() {
+    return world.timeline().now() < lastLateArrival + SECOND;
   }
 
   void pause(long nanos) {
@@ -104,11 +110,11 @@ final class ClientProcess {
             }
           }
         };
-    world
-        .timeline()
-        .in(
-            draw.chance(0.05) ? draw.delay(SECOND) : 0,
-            () -> caller.call(host, fullName(method), metadata, request, reply));
+    long delay = draw.chance(0.05) ? draw.delay(SECOND) : 0;
+    if (delay > 0) {
+      lastLateArrival = Math.max(lastLateArrival, world.timeline().now() + delay);
+    }
+    world.timeline().in(delay, () -> caller.call(host, fullName(method), metadata, request, reply));
     later(
         draw.delay(draw.chance(0.1) ? SECOND / 20 : SECOND),
         () -> reply.end(() -> otherwise.accept("no answer")));

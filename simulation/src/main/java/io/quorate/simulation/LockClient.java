@@ -99,6 +99,10 @@ final class LockClient {
     endLease();
   }
 
+  boolean hasLateRequest() {
+    return process.hasLateRequest();
+  }
+
   private void endLease() {
     if (isClosing && lease != null && attempts.isEmpty()) {
       retire(lease);

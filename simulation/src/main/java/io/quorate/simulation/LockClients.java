@@ -73,9 +73,9 @@ final class LockClients {
     }
   }
 
-  /// Whether no client holds a lock or waits for one.
+  /// Whether no client holds a lock or waits for one, and no late request can still grant a lease.
   boolean areOver() {
-    return history.isOver();
+    return history.isOver() && clients.stream().noneMatch(LockClient::hasLateRequest);
   }
 
   /// @param hasSoundClocks whether no clock of a node has jumped
