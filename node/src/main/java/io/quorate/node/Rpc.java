@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.base.Bytes;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One unary method of the client API: takes an encoded request, and answers with an encoded
@@ -27,6 +28,22 @@ public interface Rpc {
 
     public Metadata(boolean requiresLeader, @Nullable Consistency consistency) {
       this(requiresLeader, consistency, null, null);
+    }
+
+    /// Parses the headers of a request.
+    ///
+    /// @param headers gives the value of a key; null if the request has none
+    /// @throws IllegalArgumentException with a message for the client if a value is not valid
+    public static Metadata parse(Function<String, @Nullable String> headers) {
+      boolean requiresLeader = "true".equals(headers.apply("hasleader"));
+      var consistency =
+          Consistency.parse(
+              headers.apply(Consistency.LEVEL_KEY),
+              headers.apply(Consistency.MIN_REVISION_KEY),
+              headers.apply(Consistency.MAX_STALENESS_KEY));
+      var session = headers.apply(SessionId.Sequence.KEY);
+      var sequence = session == null ? null : SessionId.Sequence.parse(session);
+      return new Metadata(requiresLeader, consistency, sequence, headers.apply(GROUP_KEY));
     }
   }
 

@@ -6,10 +6,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.quorate.base.Bytes;
-import io.quorate.node.Consistency;
 import io.quorate.node.Rpc;
 import io.quorate.node.RpcMethods;
-import io.quorate.node.SessionId;
 import io.quorate.store.request.Code;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +18,8 @@ import java.util.concurrent.Executor;
 ///
 /// gRPC answers UNIMPLEMENTED for methods that the node does not provide.
 final class RpcServices {
-  private static final Metadata.Key<String> HAS_LEADER = MetadataKeys.named("hasleader");
   private static final Metadata.Key<String> CLIENT_VERSION =
       MetadataKeys.named("client-api-version");
-  private static final Metadata.Key<String> CONSISTENCY = MetadataKeys.named(Consistency.LEVEL_KEY);
-  private static final Metadata.Key<String> MIN_REVISION =
-      MetadataKeys.named(Consistency.MIN_REVISION_KEY);
-  private static final Metadata.Key<String> MAX_STALENESS =
-      MetadataKeys.named(Consistency.MAX_STALENESS_KEY);
-  private static final Metadata.Key<String> SESSION = MetadataKeys.named(SessionId.Sequence.KEY);
-
-  private static final Metadata.Key<String> GROUP = MetadataKeys.named(Rpc.Metadata.GROUP_KEY);
 
   private final Executor node;
   private final RpcCounters counters;
@@ -140,15 +129,6 @@ final class RpcServices {
 
   /// @throws IllegalArgumentException if a value is not valid
   private static Rpc.Metadata metadata(Metadata headers) {
-    boolean requiresLeader = "true".equals(headers.get(HAS_LEADER));
-    var consistency =
-        Consistency.parse(
-            headers.get(CONSISTENCY), headers.get(MIN_REVISION), headers.get(MAX_STALENESS));
-    var session = headers.get(SESSION);
-    var sequence = session == null ? null : SessionId.Sequence.parse(session);
-    var group = headers.get(GROUP);
-    return requiresLeader || consistency != null || sequence != null || group != null
-        ? new Rpc.Metadata(requiresLeader, consistency, sequence, group)
-        : Rpc.Metadata.NONE;
+    return Rpc.Metadata.parse(key -> headers.get(MetadataKeys.named(key)));
   }
 }
