@@ -36,19 +36,15 @@ public interface StateMachine<R> extends AutoCloseable {
 
   /// The id of the snapshot from which the group was restored, or 0. The same on all replicas of a
   /// group (see [Era#origin]).
-  default long origin() {
-    return 0;
-  }
+  long origin();
 
   /// The feature level of the state. Replicas of a version that does not support it cannot apply
   /// its commands.
-  default long featureLevel() {
-    return 0;
-  }
+  long featureLevel();
 
   /// A hint that a batch may be decided soon, so that the data it needs can be prefetched. The
   /// batch may also arrive without this call, or never.
-  default void expect(Iterable<Bytes> commands) {}
+  void expect(Iterable<Bytes> commands);
 
   /// Whether a batch can be applied without waiting for slow storage or for memory. If not, `ready`
   /// runs once, on the loop, when it is worth asking again.
@@ -61,15 +57,11 @@ public interface StateMachine<R> extends AutoCloseable {
   /// again. Meanwhile, the state may be written with a part of the batch.
   ///
   /// @param responseNeeded whether a caller on this node waits for the result
-  default boolean hasRoom(Bytes next, boolean responseNeeded, Runnable whenReady) {
-    return true;
-  }
+  boolean hasRoom(Bytes next, boolean responseNeeded, Runnable whenReady);
 
   /// Whether the next command waits for work on many keys, which may take long even on healthy
   /// storage.
-  default boolean isPreparing() {
-    return false;
-  }
+  boolean isPreparing();
 
   /// Applies one command.
   ///
@@ -84,12 +76,10 @@ public interface StateMachine<R> extends AutoCloseable {
 
   /// Whether all applied changes were written to the storage, durably or not. If not, [#flush] is
   /// called some milliseconds later.
-  default boolean isFlushed() {
-    return true;
-  }
+  boolean isFlushed();
 
   /// Writes all applied changes to the storage, even if they are small.
-  default void flush() {}
+  void flush();
 
   /// Makes all changes applied before this call durable, then runs `done` on the loop.
   void makeDurable(Runnable done);
@@ -110,9 +100,7 @@ public interface StateMachine<R> extends AutoCloseable {
   void deleteRemains();
 
   /// Whether nothing in the state depends on time, so that the group may sleep.
-  default boolean maySleep() {
-    return true;
-  }
+  boolean maySleep();
 
   @Override
   void close();

@@ -134,6 +134,46 @@ class ApplierTest {
     }
 
     @Override
+    public long origin() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long featureLevel() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void expect(Iterable<Bytes> commands) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean hasRoom(Bytes next, boolean responseNeeded, Runnable whenReady) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean isPreparing() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean isFlushed() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void flush() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean maySleep() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void delete() {}
 
     @Override

@@ -34,10 +34,8 @@ final class NodeHealth implements Health {
 
   @Override
   public List<String> alarms() {
-    var store = server.measuredStore();
-    return store == null
-        ? List.of()
-        : store.store().alarms().stream().map(Alarm::name).distinct().toList();
+    var store = server.store();
+    return store == null ? List.of() : store.alarms().stream().map(Alarm::name).distinct().toList();
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.quorate.server;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
-import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Self;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
@@ -18,6 +17,8 @@ import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupKeeper;
 import io.quorate.node.etcd.ReadLatencies;
 import io.quorate.node.etcd.TransactionLatencies;
+import io.quorate.node.groups.KvStores;
+import io.quorate.node.groups.ServedGroups;
 import io.quorate.node.lease.Lessor;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.server.config.ServerConfig;
@@ -29,15 +30,12 @@ import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.server.rocksdb.StorageTimes;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.GroupEntry;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.request.Outcome;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -78,11 +76,9 @@ public final class Server {
   private final SingleThreadEventLoop loop;
   private final FileDisk disk;
   private final RocksEngines engines;
-  private final GroupEngines groupEngines;
+  private final KvStores stores;
   private final DiskThread storage;
   private final DiskThread reader;
-  private final ThreadWorker storageWorker;
-  private final ThreadWorker readerWorker;
   private final NettyNetwork network;
   private final Node<Outcome> node;
   private final NodeLoop nodeLoop;
@@ -94,14 +90,10 @@ public final class Server {
 
   private final AllLocks locks = new AllLocks();
 
-  /// The stores of groups that are not served yet, by number.
-  private final Map<Integer, MeasuredStore> stores = new TreeMap<>();
+  /// Null before the node has started.
+  private @Nullable ServedGroups served;
 
-  /// The group `default`; null before the node has started.
-  private @Nullable ServedGroup served;
-
-  private @Nullable GroupKeeper groups;
-
+  private @Nullable CommandCounts commands;
   private @Nullable RpcMethods rpcs;
   private @Nullable String outOfService;
   private long late;
@@ -127,9 +119,14 @@ public final class Server {
         new RocksEngines(
             config.dataDir().resolve("store"),
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()));
-    groupEngines = new GroupEngines(engines.in(config.dataDir().resolve("groups")));
-    storageWorker = new ThreadWorker(storage, this::onLoop);
-    readerWorker = new ThreadWorker(reader, this::onLoop);
+    var storageWorker = new ThreadWorker(storage, this::onLoop);
+    var readerWorker = new ThreadWorker(reader, this::onLoop);
+    stores =
+        new KvStores(
+            new KvStore.Ports(engines, storageWorker, readerWorker),
+            new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
+            KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory()),
+            this::measure);
     node =
         new Node<>(
             new Node.Settings(
@@ -152,7 +149,7 @@ public final class Server {
                 () -> 1_000_000 * System.currentTimeMillis(),
                 new SecureRandom(),
                 LOG::warn),
-            new Stores());
+            stores);
     nodeLoop =
         new NodeLoop(
             loop,
@@ -205,16 +202,6 @@ public final class Server {
     onLoop(this::awaitService);
   }
 
-  private void logElection(String group, ElectionEvent event) {
-    var line = event.describe(member -> nameOf(member.node()));
-    LOG.info(GroupEntry.logLine(group, line));
-  }
-
-  private String nameOf(long id) {
-    var member = members.nodes().get(id);
-    return member == null ? Long.toHexString(id) : member.name();
-  }
-
   private void startNode() throws InterruptedException {
     try {
       var refusal = ask(this::startOnLoop, 60);
@@ -242,7 +229,13 @@ public final class Server {
         StartupChecks.requireSameOptions(config, replica.era());
       }
       // Must run before the first turn, which already calls the listeners.
-      rpcs = newServices();
+      served =
+          new ServedGroups(
+              node,
+              stores,
+              GroupSettings.of(config),
+              new ServedGroups.Reports(readTimes, transactionTimes, LOG::info));
+      rpcs = served.rpcs();
       nodeLoop.start();
     } catch (DamageException e) {
       stayOut(e);
@@ -276,44 +269,10 @@ public final class Server {
     return rpcs;
   }
 
-  /// Starts the services of all groups that this node knows.
-  private RpcMethods newServices() throws DamageException {
-    var ofDefault = serve(GroupEntry.DEFAULT, node.group());
-    served = ofDefault;
-    var all =
-        new GroupKeeper(node, ofDefault.services(), (name, group) -> serve(name, group).services());
-    groups = all;
-    return EtcdServices.ofAll(
-        ofDefault.services(), all, transactionTimes, ServedGroup.settings(config));
-  }
-
-  private ServedGroup serve(String name, Group<Outcome> group) {
-    var store = stores.remove(group.number());
-    if (store == null) {
-      throw new IllegalStateException("group %s has no store".formatted(name));
-    }
-    group.onElectionEvent(event -> logElection(name, event));
-    return ServedGroup.start(node, name, group, store, config, readTimes);
-  }
-
-  private final class Stores implements Node.StateMachines<Outcome> {
-    @Override
-    public MeasuredStore open(int group, String directory) {
-      boolean isDefault = group == Node.DEFAULT_GROUP;
-      var limits = KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory());
-      var ports =
-          new KvStore.Ports(
-              isDefault ? engines : groupEngines.of(group), storageWorker, readerWorker);
-      var opened =
-          new MeasuredStore(
-              KvStore.open(ports, isDefault ? limits : limits.ofOneGroup(), directory), locks);
-      stores.put(group, opened);
-      return opened;
-    }
-
-    @Override
-    public void delete(int group) {
-      groupEngines.delete(group);
+  private void measure(int group, KvStore store) {
+    var counts = new CommandCounts(store, locks);
+    if (group == Node.DEFAULT_GROUP) {
+      commands = counts;
     }
   }
 
@@ -444,7 +403,7 @@ public final class Server {
 
   /// Null before the node has started.
   @Nullable GroupKeeper groups() {
-    return groups;
+    return served == null ? null : served.keeper();
   }
 
   ReadLatencies readTimes() {
@@ -452,13 +411,18 @@ public final class Server {
   }
 
   /// Null before the node has started.
-  @Nullable MeasuredStore measuredStore() {
-    return served == null ? null : served.store();
+  @Nullable CommandCounts commands() {
+    return commands;
+  }
+
+  /// Null before the node has started.
+  @Nullable KvStore store() {
+    return served == null ? null : served.ofDefault().store();
   }
 
   /// Null before the node has started.
   @Nullable WatchHub watches() {
-    return served == null ? null : served.watches();
+    return served == null ? null : served.ofDefault().watches();
   }
 
   /// How often this node sent heartbeats late while it was the leader.
@@ -468,7 +432,7 @@ public final class Server {
 
   /// Null before the node has started.
   @Nullable Lessor lessor() {
-    return served == null ? null : served.lessor();
+    return served == null ? null : served.ofDefault().lessor();
   }
 
   FileDisk disk() {

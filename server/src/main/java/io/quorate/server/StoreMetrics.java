@@ -66,10 +66,9 @@ final class StoreMetrics {
         "Active alarms.",
         List.of("server_id", "alarm_type"),
         values -> {
-          var store = server.measuredStore();
+          var store = server.store();
           if (store != null) {
             store
-                .store()
                 .alarms()
                 .forEach(alarm -> values.add(1, Long.toHexString(alarm.node()), typeOf(alarm)));
           }
@@ -94,7 +93,7 @@ final class StoreMetrics {
         .counter(
             "etcd_mvcc_txn_total",
             "Number of transactions that changed more than one key.",
-            () -> ofCommands(MeasuredStore::transactions))
+            () -> ofCommands(CommandCounts::transactions))
         .gauge(
             "etcd_debugging_mvcc_total_put_size_in_bytes",
             "Total stored size of all puts in bytes.",
@@ -106,7 +105,7 @@ final class StoreMetrics {
         .counter(
             "etcd_server_slow_apply_total",
             "Number of commands that took more than 100 ms to apply.",
-            () -> ofCommands(MeasuredStore::slow))
+            () -> ofCommands(CommandCounts::slow))
         .histograms(
             "etcd_server_apply_duration_seconds",
             "Time to apply a command, in seconds.",
@@ -115,9 +114,9 @@ final class StoreMetrics {
   }
 
   private void applied(NodeMetrics.Histograms histograms) {
-    var store = server.measuredStore();
-    if (store != null) {
-      store.forEachKind((type, success, times) ->
+    var commands = server.commands();
+    if (commands != null) {
+      commands.forEachKind((type, success, times) ->
           histograms.add(times, "v3", nameOf(type), Boolean.toString(success)));
     }
   }
@@ -268,12 +267,13 @@ final class StoreMetrics {
   }
 
   private double ofStore(ToDoubleFunction<KvStore> value) {
-    return ofCommands(store -> value.applyAsDouble(store.store()));
+    var store = server.store();
+    return store == null ? 0 : value.applyAsDouble(store);
   }
 
-  private double ofCommands(ToDoubleFunction<MeasuredStore> value) {
-    var store = server.measuredStore();
-    return store == null ? 0 : value.applyAsDouble(store);
+  private double ofCommands(ToDoubleFunction<CommandCounts> value) {
+    var commands = server.commands();
+    return commands == null ? 0 : value.applyAsDouble(commands);
   }
 
   private double ofWatches(ToDoubleFunction<WatchHub> value) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LockCountsTest {
   private final StoreHarness harness = new StoreHarness();
   private final AllLocks all = new AllLocks();
-  private MeasuredStore store = new MeasuredStore(harness.store, all);
+  private CommandCounts commands = new CommandCounts(harness.store, all);
 
   @BeforeEach
   void leases() {
@@ -31,9 +31,9 @@ class LockCountsTest {
   }
 
   private void apply(Command command) {
-    store.apply(command.encode(), false);
+    harness.store.apply(command.encode(), false);
     harness.index++;
-    store.onEntryApplied(new Point(harness.index, 1), () -> Bytes.EMPTY);
+    harness.store.onEntryApplied(new Point(harness.index, 1), () -> Bytes.EMPTY);
   }
 
   private void apply(Command.Type type, MessageLite request) {
@@ -58,7 +58,7 @@ class LockCountsTest {
   }
 
   private void hasCounts(int held, int waiters, int lost) {
-    var locks = store.locks();
+    var locks = commands.locks();
     assertThat(List.of((long) locks.held(), locks.waiters(), locks.lost()))
         .containsExactly((long) held, (long) waiters, (long) lost);
   }
@@ -119,7 +119,7 @@ class LockCountsTest {
     put("b/2-2", 2);
     harness.flush();
     harness.crash("1");
-    store = new MeasuredStore(harness.store, new AllLocks());
+    commands = new CommandCounts(harness.store, new AllLocks());
     // Applied before the keys are read.
     expire(2L);
     put("c/3-1", 3);
@@ -134,16 +134,16 @@ class LockCountsTest {
     expire(1L);
     var second = new StoreHarness();
     second.settle();
-    var other = new MeasuredStore(second.store, all);
+    new CommandCounts(second.store, all);
     second.settle();
-    other.apply(
+    second.store.apply(
         Command.of(
                 Command.Type.PUT,
                 Bytes.of(StoreHarness.putOf("quorate/lock/a/3-1", "owner").build().toByteArray()))
             .encode(),
         false);
     hasTotals(2, 0, 1);
-    store.delete();
+    harness.store.delete();
     hasTotals(1, 0, 1); // a counter never decreases
   }
 

@@ -2,26 +2,17 @@ package io.quorate.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.consensus.Era;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
-import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.RpcMethods;
 import io.quorate.node.etcd.EtcdServices;
-import io.quorate.node.etcd.GroupKeeper;
-import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ReadLatencies;
 import io.quorate.node.etcd.TransactionLatencies;
-import io.quorate.node.lease.Lessor;
-import io.quorate.node.queue.QueueServices;
-import io.quorate.node.upkeep.CorruptionCheck;
-import io.quorate.node.upkeep.DirectoryPublisher;
-import io.quorate.node.upkeep.FeatureLevelRaiser;
-import io.quorate.node.watch.WatchHub;
+import io.quorate.node.groups.KvStores;
+import io.quorate.node.groups.ServedGroups;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.command.Publication;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.engine.HeapEngines;
@@ -50,6 +41,7 @@ final class KvMachines implements World.Machines<Outcome> {
 
   private final Map<Long, HeapEngines> engines = new TreeMap<>();
   private final Map<Long, HeapEngines> groupEngines = new TreeMap<>();
+  private final Map<Long, KvStores> openers = new TreeMap<>();
 
   /// The stores of each host by the number of their group.
   private final Map<Long, Map<Integer, KvStore>> stores = new TreeMap<>();
@@ -91,25 +83,12 @@ final class KvMachines implements World.Machines<Outcome> {
 
   @Override
   public Node.StateMachines<Outcome> onHost(SimulatedHost<Outcome> host) {
-    var ofOthers = storageOfOthers(host);
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
-    return new Node.StateMachines<>() {
-      @Override
-      public KvStore open(int number, String directory) {
-        var storage = number == Node.DEFAULT_GROUP ? storage(host, number) : ofOthers.of(number);
-        var store =
-            KvStore.open(
-                new KvStore.Ports(storage, host.storage(), host.reader()), limits, directory);
-        opened.put(number, store);
-        return store;
-      }
-
-      @Override
-      public void delete(int number) {
-        ofOthers.delete(number);
-      }
-    };
+    var ports = new KvStore.Ports(storage(host, Node.DEFAULT_GROUP), host.storage(), host.reader());
+    var opener = new KvStores(ports, storageOfOthers(host), limits, opened::put);
+    openers.put(host.id(), opener);
+    return opener;
   }
 
   /// What a host has stored of a group.
@@ -176,50 +155,22 @@ final class KvMachines implements World.Machines<Outcome> {
 
   /// The services of a node for the clients of the tested group, created anew at each start.
   RpcMethods services(SimulatedHost<Outcome> host, Node<Outcome> node) {
-    var ofDefault = serve(host, node, GroupEntry.DEFAULT, node.group());
+    var self = node.members().nodes().get(node.id());
+    var settings =
+        new ServedGroups.Settings(
+            self == null ? "" : self.name(),
+            List.of("http://client"),
+            new EtcdServices.Settings("simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes),
+            null,
+            corruptionChecks);
+    var reports =
+        new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
     try {
-      var groups = new GroupKeeper(node, ofDefault, (name, each) -> serve(host, node, name, each));
-      var all = EtcdServices.ofAll(ofDefault, groups, new TransactionLatencies(), settings());
+      var all =
+          new ServedGroups(node, requireNonNull(openers.get(host.id())), settings, reports).rpcs();
       return group.equals(GroupEntry.DEFAULT) ? all : new GroupCalls(group).over(all);
     } catch (DamageException e) {
       throw new DiskException("the data of a group are damaged: " + e.getMessage());
     }
-  }
-
-  private GroupServices serve(
-      SimulatedHost<Outcome> host, Node<Outcome> node, String name, Group<Outcome> served) {
-    var store = requireNonNull(requireNonNull(stores.get(host.id())).get(served.number()));
-    var self = node.members().nodes().get(node.id());
-    new DirectoryPublisher(
-        node,
-        served,
-        store,
-        new Publication(
-            node.id(),
-            self == null ? "" : self.name(),
-            List.of("http://client"),
-            "simulated",
-            Era.UNDERSTOOD));
-    new FeatureLevelRaiser(node, served, store, node::log);
-    if (corruptionChecks > 0) {
-      new CorruptionCheck(node, name, served, store, corruptionChecks);
-    }
-    var hub = new WatchHub(store);
-    var services =
-        EtcdServices.of(
-            node,
-            name,
-            served,
-            store,
-            hub,
-            new Lessor(node, served, store),
-            new ReadLatencies(),
-            settings());
-    QueueServices.addTo(services, hub);
-    return services;
-  }
-
-  private EtcdServices.Settings settings() {
-    return new EtcdServices.Settings("simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes);
   }
 }

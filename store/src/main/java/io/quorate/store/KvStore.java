@@ -90,7 +90,7 @@ public final class KvStore implements StateMachine<Outcome> {
     public Limits ofOneGroup() {
       return new Limits(
           memtableBytes / 4,
-          MIN_VERSION_CACHE_BYTES,
+          Math.min(versionCacheBytes, MIN_VERSION_CACHE_BYTES),
           valueCacheBytes / 16,
           flushCommands,
           flushBytes,
@@ -120,6 +120,7 @@ public final class KvStore implements StateMachine<Outcome> {
   private final WriteCounts counts;
   private @Nullable WriteObserver observer;
   private @Nullable LeaseObserver leaseObserver;
+  private @Nullable CommandObserver commandObserver;
 
   private KvStore(Ports ports, Limits limits, SharedEngine engine) {
     this.ports = ports;
@@ -168,7 +169,13 @@ public final class KvStore implements StateMachine<Outcome> {
   /// @param command an encoded [Command]; invalid bytes give a failure as outcome
   @Override
   public Outcome apply(Bytes command, boolean responseNeeded) {
-    return state.apply(command, responseNeeded);
+    if (commandObserver == null) {
+      return state.apply(command, responseNeeded);
+    }
+    commandObserver.onCommandStart(command);
+    var outcome = state.apply(command, responseNeeded);
+    commandObserver.onCommandEnd(outcome);
+    return outcome;
   }
 
   @Override
@@ -238,6 +245,9 @@ public final class KvStore implements StateMachine<Outcome> {
   @Override
   public void delete() {
     isDeleted = true;
+    if (commandObserver != null) {
+      commandObserver.onDelete();
+    }
     state.retire(true);
   }
 
@@ -320,6 +330,11 @@ public final class KvStore implements StateMachine<Outcome> {
   /// The current lessor: the node that keeps the time of leases.
   public Lessorship lessorship() {
     return state.leases().lessorship();
+  }
+
+  /// Registers the observer of commands.
+  public void observeCommands(CommandObserver by) {
+    commandObserver = by;
   }
 
   /// Registers the observer of leases.

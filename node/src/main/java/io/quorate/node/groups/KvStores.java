@@ -1,0 +1,64 @@
+package io.quorate.node.groups;
+
+import io.quorate.node.Node;
+import io.quorate.store.KvStore;
+import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.request.Outcome;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// Opens the key-value stores of a node's groups, during one life of the node.
+public final class KvStores implements Node.StateMachines<Outcome> {
+  private final KvStore.Ports ports;
+  private final GroupEngines ofOthers;
+  private final KvStore.Limits limits;
+  private final BiConsumer<Integer, KvStore> onOpened;
+
+  /// The stores of groups that are not served yet, by number.
+  private final Map<Integer, KvStore> unserved = new TreeMap<>();
+
+  /// @param ports the ports of the group `default`
+  /// @param ofOthers the storage of all other groups
+  /// @param limits the limits of the group `default`
+  /// @param onOpened takes each store with the number of its group, before it applies a command
+  public KvStores(
+      KvStore.Ports ports,
+      GroupEngines ofOthers,
+      KvStore.Limits limits,
+      BiConsumer<Integer, KvStore> onOpened) {
+    this.ports = ports;
+    this.ofOthers = ofOthers;
+    this.limits = limits;
+    this.onOpened = onOpened;
+  }
+
+  @Override
+  public KvStore open(int group, String directory) {
+    var store =
+        group == Node.DEFAULT_GROUP
+            ? KvStore.open(ports, limits, directory)
+            : KvStore.open(
+                new KvStore.Ports(ofOthers.of(group), ports.storage(), ports.reader()),
+                limits.ofOneGroup(),
+                directory);
+    unserved.put(group, store);
+    onOpened.accept(group, store);
+    return store;
+  }
+
+  @Override
+  public void delete(int group) {
+    ofOthers.delete(group);
+  }
+
+  /// Hands the store of a group over to its services.
+  KvStore take(int group) {
+    var store = unserved.remove(group);
+    if (store == null) {
+      throw new IllegalStateException(
+          "group %s is not open, or is served already".formatted(group));
+    }
+    return store;
+  }
+}

@@ -1,0 +1,130 @@
+package io.quorate.node.groups;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.journal.DamageException;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.node.RpcMethods;
+import io.quorate.node.etcd.EtcdServices;
+import io.quorate.node.etcd.GroupKeeper;
+import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.ReadLatencies;
+import io.quorate.node.etcd.TransactionLatencies;
+import io.quorate.node.lease.Lessor;
+import io.quorate.node.queue.QueueServices;
+import io.quorate.node.upkeep.AutoCompactor;
+import io.quorate.node.upkeep.CorruptionCheck;
+import io.quorate.node.upkeep.DirectoryPublisher;
+import io.quorate.node.upkeep.FeatureLevelRaiser;
+import io.quorate.node.watch.WatchHub;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.Publication;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Starts the services and background tasks of each group of a node.
+public final class ServedGroups {
+  /// The settings of all groups.
+  ///
+  /// @param nodeName the name that the node publishes
+  /// @param clientUrls the addresses that the node publishes
+  /// @param retention what automatic compactions keep; null if there are none
+  /// @param corruptionCheckNanos the interval of the corruption check; 0 if there is none
+  public record Settings(
+      String nodeName,
+      List<String> clientUrls,
+      EtcdServices.Settings services,
+      AutoCompactor.@Nullable Retention retention,
+      long corruptionCheckNanos) {}
+
+  /// Where the groups report to.
+  ///
+  /// @param info takes log lines about normal operation
+  public record Reports(
+      ReadLatencies reads, TransactionLatencies transactions, Consumer<String> info) {}
+
+  /// The parts that serve one group.
+  public record Parts(KvStore store, WatchHub watches, Lessor lessor, GroupServices services) {}
+
+  private final Node<Outcome> node;
+  private final KvStores stores;
+  private final Settings settings;
+  private final Reports reports;
+  private final Parts ofDefault;
+  private final GroupKeeper keeper;
+  private final RpcMethods rpcs;
+
+  /// Serves the groups that a started node knows, and all that are created later.
+  ///
+  /// @param stores the node's state machines
+  /// @throws DamageException if the data of a group are damaged
+  public ServedGroups(Node<Outcome> node, KvStores stores, Settings settings, Reports reports)
+      throws DamageException {
+    this.node = node;
+    this.stores = stores;
+    this.settings = settings;
+    this.reports = reports;
+    this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
+    this.keeper =
+        new GroupKeeper(node, ofDefault.services(), (name, group) -> serve(name, group).services());
+    this.rpcs =
+        EtcdServices.ofAll(
+            ofDefault.services(), keeper, reports.transactions(), settings.services());
+  }
+
+  private Parts serve(String name, Group<Outcome> group) {
+    var store = stores.take(group.number());
+    group.onElectionEvent(
+        event -> reports.info().accept(GroupEntry.logLine(name, event.describe(this::nameOf))));
+    startUpkeep(name, group, store);
+    var hub = new WatchHub(store);
+    var lessor = new Lessor(node, group, store);
+    var services =
+        EtcdServices.of(
+            node, name, group, store, hub, lessor, reports.reads(), settings.services());
+    QueueServices.addTo(services, hub);
+    return new Parts(store, hub, lessor, services);
+  }
+
+  private void startUpkeep(String name, Group<Outcome> group, KvStore store) {
+    var publication =
+        new Publication(
+            node.id(),
+            settings.nodeName(),
+            settings.clientUrls(),
+            settings.services().version(),
+            Era.UNDERSTOOD);
+    new DirectoryPublisher(node, group, store, publication);
+    // Operators only need to know the feature level of `default`.
+    new FeatureLevelRaiser(
+        node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {});
+    if (settings.retention() != null) {
+      new AutoCompactor(node, group, store, settings.retention());
+    }
+    if (settings.corruptionCheckNanos() > 0) {
+      new CorruptionCheck(node, name, group, store, settings.corruptionCheckNanos());
+    }
+  }
+
+  private String nameOf(ReplicaId replica) {
+    var member = node.members().nodes().get(replica.node());
+    return member == null ? Long.toHexString(replica.node()) : member.name();
+  }
+
+  /// The methods for the clients of all groups.
+  public RpcMethods rpcs() {
+    return rpcs;
+  }
+
+  public Parts ofDefault() {
+    return ofDefault;
+  }
+
+  public GroupKeeper keeper() {
+    return keeper;
+  }
+}

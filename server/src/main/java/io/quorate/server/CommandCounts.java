@@ -1,0 +1,108 @@
+package io.quorate.server;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.DurationHistogram;
+import io.quorate.store.CommandObserver;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Outcome;
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Counts and times the commands of a store, by kind. Used only on the node's loop.
+final class CommandCounts implements CommandObserver {
+  /// Receives the durations of one kind of command.
+  interface Visitor {
+    /// @param success whether the commands succeeded
+    void visit(Command.Type type, boolean success, DurationHistogram times);
+  }
+
+  /// Commands that take longer count as slow: nanoseconds (etcd-F6).
+  private static final long SLOW = 100_000_000;
+
+  private final KvStore store;
+  private final LockCounts locks;
+  private final AllLocks allLocks;
+
+  /// The durations of the kinds of commands that were applied.
+  private final Map<Command.Type, DurationHistogram> done = new EnumMap<>(Command.Type.class);
+
+  private final Map<Command.Type, DurationHistogram> failed = new EnumMap<>(Command.Type.class);
+  private long slow;
+  private long transactions;
+
+  /// The kind of the command that is being applied; null if the command is invalid.
+  private Command.@Nullable Type current;
+
+  private long changedBefore;
+  private long startNanos;
+
+  /// @param allLocks counts the locks of this store until it is deleted
+  CommandCounts(KvStore store, AllLocks allLocks) {
+    this.store = store;
+    this.locks = new LockCounts(store);
+    this.allLocks = allLocks;
+    allLocks.add(locks);
+    store.observeCommands(this);
+  }
+
+  /// An empty histogram with etcd's buckets (etcd-P4).
+  private static DurationHistogram noTimes() {
+    return new DurationHistogram(100_000, 20);
+  }
+
+  LockCounts locks() {
+    return locks;
+  }
+
+  void forEachKind(Visitor visitor) {
+    var none = noTimes();
+    for (var type : Command.Type.values()) {
+      visitor.visit(type, true, done.getOrDefault(type, none));
+      visitor.visit(type, false, failed.getOrDefault(type, none));
+    }
+  }
+
+  /// Commands that took longer than 100 ms.
+  long slow() {
+    return slow;
+  }
+
+  /// Transactions that changed more than one key.
+  long transactions() {
+    return transactions;
+  }
+
+  @Override
+  public void onCommandStart(Bytes command) {
+    current = Command.typeOf(command).orElse(null);
+    locks.onCommand(current == Command.Type.LEASE_EXPIRE);
+    changedBefore = changed();
+    startNanos = System.nanoTime();
+  }
+
+  @Override
+  public void onCommandEnd(Outcome outcome) {
+    if (current != null) {
+      count(current, outcome, System.nanoTime() - startNanos, changed() - changedBefore);
+    }
+  }
+
+  private long changed() {
+    return store.counts().puts() + store.counts().deletes();
+  }
+
+  private void count(Command.Type type, Outcome outcome, long took, long changed) {
+    var answer = outcome instanceof Outcome.Settled(var settled, _) ? settled : outcome;
+    var times = answer instanceof Outcome.Done ? done : failed;
+    times.computeIfAbsent(type, _ -> noTimes()).record(took);
+    slow += took > SLOW ? 1 : 0;
+    transactions += type == Command.Type.TXN && changed > 1 ? 1 : 0;
+  }
+
+  @Override
+  public void onDelete() {
+    allLocks.remove(locks);
+  }
+}

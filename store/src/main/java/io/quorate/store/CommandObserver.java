@@ -1,0 +1,15 @@
+package io.quorate.store;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.request.Outcome;
+
+/// Observes the commands that a store applies. All calls come from the store's loop.
+public interface CommandObserver {
+  /// The store is about to apply a command, which may be invalid.
+  void onCommandStart(Bytes command);
+
+  void onCommandEnd(Outcome outcome);
+
+  /// The store is deleted. No command follows.
+  void onDelete();
+}
