@@ -100,7 +100,7 @@ final class Cluster implements AutoCloseable {
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "--sun-misc-unsafe-memory-access=allow",
         "-jar",
-        LIB.resolve("quorate-cli-0.2.0.jar").toString());
+        LIB.resolve("quorate-cli-0.3.0.jar").toString());
   }
 
   private Machine machine(int node) {

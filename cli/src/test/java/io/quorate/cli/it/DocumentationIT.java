@@ -83,7 +83,7 @@ class DocumentationIT {
 
   @Test
   void javaExamplesWork() throws Exception {
-    var jar = CLIENT.resolve("quorate-client-0.2.0.jar").toAbsolutePath().toString();
+    var jar = CLIENT.resolve("quorate-client-0.3.0.jar").toAbsolutePath().toString();
     var jdk = Path.of(System.getProperty("java.home"), "bin");
     var printed = new ArrayList<String>();
     try (var cluster = Cluster.of(1, "documentation").startAll()) {

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the result of `mvn package` in an environment that has only a JDK 25.
 class PackageIT {
-  private static final Path ARCHIVE = Path.of("target", "quorate-0.2.0.tar.gz").toAbsolutePath();
+  private static final Path ARCHIVE = Path.of("target", "quorate-0.3.0.tar.gz").toAbsolutePath();
   private static final Path PLACE = Path.of("target", "it", "package").toAbsolutePath();
-  private static final Path HOME = PLACE.resolve("quorate-0.2.0");
+  private static final Path HOME = PLACE.resolve("quorate-0.3.0");
 
   @BeforeAll
   static void unpack() throws Exception {

@@ -24,9 +24,9 @@ class ReleasedDataIT {
       Path.of("src/test/resources/io/quorate/cli/it/released").toAbsolutePath();
   private static final Path SCRIPTS = Path.of("../compat/released").toAbsolutePath();
   private static final Path CORE_JAR =
-      Path.of("target", "lib", "quorate-client-core-0.2.0.jar").toAbsolutePath();
+      Path.of("target", "lib", "quorate-client-core-0.3.0.jar").toAbsolutePath();
   private static final Path CLIENT_JAR =
-      Path.of("../client-jar/target/quorate-client-0.2.0.jar").toAbsolutePath();
+      Path.of("../client-jar/target/quorate-client-0.3.0.jar").toAbsolutePath();
 
   private static List<Path> files(String ending) throws IOException {
     try (var files = Files.walk(RELEASED)) {
