@@ -60,6 +60,13 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
 
     <skipTests>false</skipTests>
+    <dist.skip>false</dist.skip>
+    <format.skip>true</format.skip>
+    <format.mode>check</format.mode>
+    <errorprone.runs>false</errorprone.runs>
+    <!-- A test that is selected by name exists in only one module. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
     <!-- Additional Error Prone options of a module. -->
     <errorprone.options></errorprone.options>
@@ -148,42 +155,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xlint:all,-processing,-serial,-this-escape,-options,-requires-automatic,-requires-transitive-automatic,-classfile</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:UnusedVariable:WARN -Xep:StringConcatToTextBlock:OFF ${errorprone.options} -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -222,14 +194,30 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Finds the JDK 25 for compiler and tests, because Maven may run on another one. Reports a missing JDK. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
+            <id>discard-stale</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/.build/discard-stale</executable>
+              <toolchain>none</toolchain>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+                <argument>${project.version}</argument>
+                <argument>${errorprone.runs}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Finds the JDK 25 for compiler and tests, because Maven may run on another one. Reports a missing JDK. -->
             <id>require-jdk</id>
+            <inherited>false</inherited>
             <phase>initialize</phase>
             <goals>
               <goal>exec</goal>
@@ -243,11 +231,13 @@
           </execution>
           <execution>
             <id>format</id>
+            <inherited>false</inherited>
             <phase>process-sources</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${format.skip}</skip>
               <executable>${project.basedir}/.build/format</executable>
               <toolchain>none</toolchain>
               <arguments>
@@ -286,6 +276,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${format.skip}</skip>
               <silent>true</silent>
               <outputDirectory>${project.build.directory}/format</outputDirectory>
               <artifactItems>
@@ -324,18 +315,94 @@
 
   <profiles>
     <profile>
-      <id>check-format</id>
+      <!-- The format check, compiler warnings and Error Prone. Any other profile of this file turns them off. -->
+      <id>checks</id>
       <activation>
         <activeByDefault>true</activeByDefault>
       </activation>
       <properties>
-        <format.mode>check</format.mode>
+        <format.skip>false</format.skip>
+        <errorprone.runs>true</errorprone.runs>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <showWarnings>true</showWarnings>
+                <failOnWarning>true</failOnWarning>
+                <compilerArgs>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xlint:all,-processing,-serial,-this-escape,-options,-requires-automatic,-requires-transitive-automatic,-classfile</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:UnusedVariable:WARN -Xep:StringConcatToTextBlock:OFF ${errorprone.options} -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
+                  <!-- For a compiler process. If Maven runs on JDK 25, there is none, and .mvn/jvm.config applies. -->
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-Xms512m</arg>
+                  <!-- The first compiler process archives its classes, so that the others start faster. -->
+                  <arg>-J-XX:+AutoCreateSharedArchive</arg>
+                  <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/target/javac.jsa</arg>
+                  <arg>-J-Xlog:disable</arg>
+                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Only what is needed to run the code. The scripts of a checkout, such as ./quorate, use it. -->
+      <id>run</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <dist.skip>true</dist.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pquick: the tests without seed sweeps, mutants, real processes and packaging. -->
+      <id>quick</id>
+      <properties>
+        <excludedGroups>slow</excludedGroups>
+        <skipITs>true</skipITs>
+        <dist.skip>true</dist.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+      <build>
+        <defaultGoal>test</defaultGoal>
+      </build>
     </profile>
     <profile>
       <!-- mvn -N -Pformat: formats all Java sources. -->
       <id>format</id>
       <properties>
+        <format.skip>false</format.skip>
         <format.mode>write</format.mode>
       </properties>
       <build>

@@ -13,6 +13,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <errorprone.runs>false</errorprone.runs>
   </properties>
 
   <dependencies>
@@ -61,9 +62,7 @@
         <!-- No Error Prone, because all code is generated. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration combine.self="override">
-          <fork>true</fork>
-        </configuration>
+        <configuration combine.self="override"/>
       </plugin>
     </plugins>
   </build>

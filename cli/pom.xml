@@ -11,10 +11,6 @@
   <artifactId>quorate-cli</artifactId>
   <name>Quorate: cli</name>
 
-  <properties>
-    <dist.skip>false</dist.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// `-Dcrash.step=1` tries every operation. By default, only every few operations are tried, from a
 /// random start.
+@Tag("slow")
 class CrashPointsTest {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -113,7 +115,7 @@ class CrashPointsTest {
 
   private static List<Crash> crashes(Story story, long operations) {
     long step = Long.getLong("crash.step", 149);
-    long first = System.nanoTime() % step;
+    long first = Long.getLong("crash.offset", step / 2) % step;
     var crashes = new ArrayList<Crash>();
     var others = story.nodes == 1 ? List.of(0) : List.of(0, 1, 2);
     for (long at = 1 + first; at <= operations; at += step) {

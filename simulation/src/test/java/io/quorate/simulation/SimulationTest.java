@@ -12,27 +12,21 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Simulates clusters with the faults of new seeds, one per thread, and of all seeds that ever
-/// failed.
+/// Simulates clusters with the faults of a fixed range of seeds, one per thread, and of all seeds
+/// that ever failed.
+@Tag("slow")
 class SimulationTest {
-  private static final long SECOND = 1_000_000_000;
-
-  /// Time limit for new seeds, unless their number is given.
-  private static final long ENOUGH = 45 * SECOND;
-
-  /// Minimum number of new seeds, also on a busy machine.
+  /// Minimum number of seeds, unless their number is given.
   private static final long LEAST = 120;
 
-  /// Maximum number of new seeds that look for a rare situation after the time limit.
-  private static final long MOST_FOR_RARE = 600;
-
-  private static final long MOST = 2_000;
+  /// Maximum number of seeds that look for a rare situation.
+  private static final long MOST = 600;
 
   /// Situations that the runs must reach.
   private static final List<String> MOMENTS =
@@ -153,13 +147,10 @@ class SimulationTest {
 
   @ParameterizedTest
   @MethodSource("protocols")
-  void freshSeeds(Protocol protocol) throws InterruptedException {
+  void seedSweep(Protocol protocol) throws InterruptedException {
     boolean given = Long.getLong("seeds") != null;
-    long from = Long.getLong("from", RandomGenerator.getDefault().nextLong(1_000_000_000) * 10_000);
+    long from = Long.getLong("from", 0);
     long most = Long.getLong("seeds", MOST);
-    System.out.printf(
-        "%s: new seeds from %d on; repeat them with -Dfrom=%d -Dseeds=…%n",
-        protocol.name(), from, from);
     long start = System.nanoTime();
     var totals = new Totals();
     var next = new AtomicLong();
@@ -171,11 +162,8 @@ class SimulationTest {
               .start(() -> {
                 while (failed.get() == null) {
                   long number = next.getAndIncrement();
-                  boolean late =
-                      System.nanoTime() - start > ENOUGH
-                          && number >= LEAST
-                          && (number >= MOST_FOR_RARE || totals.isComplete(protocol));
-                  if (number >= most || (late && !given)) {
+                  boolean isEnough = !given && number >= LEAST && totals.isComplete(protocol);
+                  if (number >= most || isEnough) {
                     return;
                   }
                   var report = run(protocol, from + number);

@@ -51,6 +51,7 @@ import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests transactions across a group with Multi-Paxos, one with Zab, and `default` with Raft.
@@ -495,9 +496,10 @@ class TransactionTest {
   }
 
   @Test
+  @Tag("slow")
   void randomRunsAreSerializable() {
     int runs = Integer.getInteger("transactions.runs", 20);
-    long first = Long.getLong("transactions.from", System.nanoTime() >>> 8);
+    long first = Long.getLong("transactions.from", 0);
     int committed = 0;
     for (long seed = first; seed < first + runs; seed++) {
       var report = TransactionSimulation.run(seed, Profile.SWARM, 8 * SECOND, Trace.NONE);

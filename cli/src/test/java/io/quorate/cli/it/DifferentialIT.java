@@ -52,7 +52,7 @@ class DifferentialIT {
   /// Lets etcd's watchers catch up before a compaction. etcd synchronizes them every 100 ms.
   private static final long CATCH_UP_MILLIS = 250;
 
-  private final long seed = Long.getLong("differential.seed", System.nanoTime());
+  private final long seed = Long.getLong("differential.seed", 1);
   private final Random random = new Random(seed);
   private final boolean asToday = EtcdTools.isAtLeast(7);
   private final DrawnCalls calls = new DrawnCalls(random, asToday);

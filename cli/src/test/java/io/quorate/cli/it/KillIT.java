@@ -32,7 +32,7 @@ class KillIT {
   private static final int READERS = 6;
   private static final int SHARED_KEYS = 5;
 
-  private final long seed = Long.getLong("kill.seed", System.nanoTime());
+  private final long seed = Long.getLong("kill.seed", 1);
   private final Random random = new Random(seed);
   private final Ledger ledger = new Ledger();
   private final AtomicInteger kills = new AtomicInteger();

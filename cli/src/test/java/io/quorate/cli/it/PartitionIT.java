@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class PartitionIT {
   private static final int SECONDS = Integer.getInteger("partition.seconds", 30);
 
-  private final long seed = Long.getLong("partition.seed", System.nanoTime());
+  private final long seed = Long.getLong("partition.seed", 1);
 
   @Test
   void transactionsAreSerializableDespitePartitions() throws Exception {

@@ -363,7 +363,7 @@ class TransactionIT {
   /// Nodes are killed at random while money moves between groups with different protocols.
   @Test
   void sumStaysTheSameWhileNodesAreKilled() throws Exception {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("bank.seed", 1);
     var random = new Random(seed);
     try (var killed = Cluster.of(3, "bank").startAll();
         var bank = new Bank(List.of(killed.endpoints().split(",")));

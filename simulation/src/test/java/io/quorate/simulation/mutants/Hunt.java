@@ -28,11 +28,12 @@ final class Hunt {
 
   /// @param from the first seed
   /// @param most maximum number of seeds
-  /// @param until deadline as of [System#nanoTime]
+  /// @param nanos the time limit
   /// @param checks the name of the checks to run
-  Result hunt(long from, int most, long until, String checks) {
+  Result hunt(long from, int most, long nanos, String checks) {
+    long start = System.nanoTime();
     int seeds = 0;
-    while (seeds < most && System.nanoTime() - until < 0) {
+    while (seeds < most && System.nanoTime() - start < nanos) {
       long seed = from + seeds++;
       var broken = run.apply(seed, List.of(protocol, checks));
       if (!broken.isEmpty()) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,12 +23,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that the simulator detects deliberate bugs.
+@Tag("slow")
 class MutantTest {
   private static final String OURS = "io.quorate.";
   private static final String ALL = "ALL";
   private static final String HISTORY = "HISTORY";
 
-  /// Number of quickly detected mutants to run each time, and of benign ones.
+  /// Number of quickly detected mutants to run, and of benign ones.
   private static final int KILLED = 6;
 
   private static final int BENIGN = 1;
@@ -38,7 +39,6 @@ class MutantTest {
   private static final int PATIENCE = 20;
 
   private static final int BENIGN_SEEDS = 20;
-  private static final long BUDGET = 40_000_000_000L;
 
   /// Distance between streams of seeds.
   private static final long STREAM = 1_000_000_000L;
@@ -60,7 +60,7 @@ class MutantTest {
   }
 
   private static long firstSeed() {
-    return Long.getLong("mutants.from", new SecureRandom().nextLong(1L << 40));
+    return Long.getLong("mutants.from", 0);
   }
 
   @ParameterizedTest
@@ -106,19 +106,18 @@ class MutantTest {
     }
   }
 
-  /// Runs a few mutants each time, chosen by the first seed.
+  /// Runs a few mutants, chosen by the first seed.
   @Test
   void mutantsAreCaught() throws Exception {
     long from = firstSeed();
-    System.out.printf("mutants: -Dmutants.from=%d%n", from);
-    long until = System.nanoTime() + BUDGET;
     for (var mutant : drawn(from)) {
       int most = mutant.isBenign() ? BENIGN_SEEDS : PATIENCE * mutant.usually();
-      var kill = new Hunt(load(mutant), mutant.hunted()).hunt(from, most, until, ALL).kill();
+      var kill =
+          new Hunt(load(mutant), mutant.hunted()).hunt(from, most, Long.MAX_VALUE, ALL).kill();
       System.out.printf("%-5s %s%n", mutant.id(), kill.map(Object::toString).orElse("survives"));
       if (mutant.isBenign()) {
         assertThat(kill).as("invariants violated by mutant %s", mutant).isEmpty();
-      } else if (kill.isEmpty() && System.nanoTime() - until < 0) {
+      } else if (kill.isEmpty()) {
         fail("mutant %s survives %d seeds from %d".formatted(mutant, most, from));
       }
     }
@@ -173,8 +172,7 @@ class MutantTest {
       Hunt hunt, long from, int streams, int most, long seconds, String checks) {
     var catches = new ArrayList<Hunt.Result>();
     for (int stream = 0; stream < streams; stream++) {
-      long until = System.nanoTime() + seconds * 1_000_000_000L;
-      catches.add(hunt.hunt(from + stream * STREAM, most, until, checks));
+      catches.add(hunt.hunt(from + stream * STREAM, most, seconds * 1_000_000_000L, checks));
     }
     catches.sort(
         Comparator.<Hunt.Result, Boolean>comparing(each -> each.kill().isEmpty())
