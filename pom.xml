@@ -34,6 +34,7 @@
     <module>examples/bank</module>
     <module>examples/cache</module>
     <module>examples/files</module>
+    <module>system-tests</module>
   </modules>
 
   <properties>

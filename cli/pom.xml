@@ -104,19 +104,6 @@
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- etcd's Java client, which the tests run against Quorate. -->
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>0.8.7</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -187,45 +174,6 @@
                 <argument>${project.build.directory}</argument>
                 <argument>${project.version}</argument>
               </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Runs the tests with real processes, which need the jars. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <!-- Tests with this tag have no short timeouts, so two of them can share the machine. -->
-          <execution>
-            <id>parallel</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <groups>parallel</groups>
-              <forkCount>2</forkCount>
-              <summaryFile>${project.build.directory}/failsafe-reports/parallel.xml</summaryFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>sequential</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <excludedGroups>parallel</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>verify</id>
-            <goals>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <summaryFiles>
-                <summaryFile>${project.build.directory}/failsafe-reports/parallel.xml</summaryFile>
-              </summaryFiles>
             </configuration>
           </execution>
         </executions>

@@ -1,0 +1,350 @@
+package io.quorate.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.net.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster of server processes on loopback with data below `target/`. Nodes are numbered from 1.
+/// Closing it ends all processes.
+public final class Cluster implements AutoCloseable {
+  public static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final class Machine {
+    final String name;
+    final int clientPort;
+    final int peerPort;
+    String address = "127.0.0.1";
+    List<String> runner = List.of();
+    Path data;
+    @Nullable Process process;
+    int logged;
+
+    Machine(String name, int clientPort, int peerPort, Path data) {
+      this.name = name;
+      this.clientPort = clientPort;
+      this.peerPort = peerPort;
+      this.data = data;
+    }
+
+    String peerUrl() {
+      return "http://%s:%d".formatted(address, peerPort);
+    }
+
+    Path log() {
+      return data.resolveSibling(name + ".log");
+    }
+  }
+
+  private final List<Machine> machines = new ArrayList<>();
+  private final List<String> flags;
+
+  private Cluster(Path directory, int size, List<String> flags) throws IOException {
+    this.flags = flags;
+    delete(directory);
+    Files.createDirectories(directory);
+    for (int i = 1; i <= size; i++) {
+      machines.add(
+          new Machine("n" + i, FreePorts.next(), FreePorts.next(), directory.resolve("n" + i)));
+    }
+  }
+
+  /// Prepares a cluster without starting it.
+  ///
+  /// @param name the name of its directory below `target/`
+  public static Cluster of(int size, String name, String... flags) throws IOException {
+    return new Cluster(Path.of("target", "it", name).toAbsolutePath(), size, List.of(flags));
+  }
+
+  public static void delete(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (var files = Files.walk(directory)) {
+      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /// The command line of `quorate` with the launcher script, as users run it.
+  public static List<String> quorate(String... arguments) {
+    var command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "QUORATE_LIB=" + Built.LIB,
+                Path.of("..", "packaging", "bin", "quorate").toString()));
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /// The same without the launcher, which sets a locale and chooses flags of the JVM.
+  public static List<String> withoutLauncher() {
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "--sun-misc-unsafe-memory-access=allow",
+        "-jar",
+        Built.jar("cli/target/lib", "cli").toString());
+  }
+
+  private Machine machine(int node) {
+    return machines.get(node - 1);
+  }
+
+  public int size() {
+    return machines.size();
+  }
+
+  public String endpoint(int node) {
+    return machine(node).address + ":" + machine(node).clientPort;
+  }
+
+  public String endpoints() {
+    return IntStream.rangeClosed(1, size())
+        .mapToObj(this::endpoint)
+        .collect(Collectors.joining(","));
+  }
+
+  public int clientPort(int node) {
+    return machine(node).clientPort;
+  }
+
+  public int peerPort(int node) {
+    return machine(node).peerPort;
+  }
+
+  public Path data(int node) {
+    return machine(node).data;
+  }
+
+  /// Changes the data directory of a node before its first start.
+  public void data(int node, Path elsewhere) {
+    machine(node).data = elsewhere;
+  }
+
+  /// Runs each node on a host of its own from its next start, instead of on loopback.
+  public Cluster onPrivateNetwork() {
+    for (int node = 1; node <= size(); node++) {
+      machine(node).address = PrivateNetwork.address(node);
+      machine(node).runner = PrivateNetwork.on(node);
+    }
+    return this;
+  }
+
+  /// The flags of a node.
+  public List<String> flags(int node) {
+    var machine = machine(node);
+    var client = "http://" + endpoint(node);
+    var peer = machine.peerUrl();
+    var others =
+        machines.stream()
+            .map(each -> each.name + "=" + each.peerUrl())
+            .collect(Collectors.joining(","));
+    var all =
+        new ArrayList<>(
+            List.of(
+                "--name=" + machine.name,
+                "--data-dir=" + machine.data,
+                "--listen-client-urls=" + client,
+                "--advertise-client-urls=" + client,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster=" + others,
+                "--initial-cluster-token=integration-test",
+                "--warm-up=0s"));
+    all.addAll(flags);
+    return all;
+  }
+
+  /// @param more additional flags for this start
+  public void start(int node, String... more) throws IOException {
+    var all = flags(node);
+    all.addAll(List.of(more));
+    startWith(node, all.toArray(String[]::new));
+  }
+
+  /// @param flags all flags
+  public void startWith(int node, String... flags) throws IOException {
+    var machine = machine(node);
+    var command = new ArrayList<>(machine.runner);
+    command.addAll(quorate("server"));
+    command.addAll(List.of(flags));
+    machine.logged = log(node).length();
+    machine.process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(machine.log().toFile()))
+            .start();
+  }
+
+  public Cluster startAll() throws IOException {
+    for (int node = 1; node <= size(); node++) {
+      start(node);
+    }
+    try {
+      for (int node = 1; node <= size(); node++) {
+        awaitReady(node);
+      }
+    } catch (AssertionError e) {
+      close(); // the caller never gets the cluster to close it
+      throw e;
+    }
+    return this;
+  }
+
+  /// Waits until the node logs that it serves.
+  public void awaitReady(int node) {
+    awaitLog(node, "ready to serve client requests");
+  }
+
+  /// Waits until the node has logged a text since its last start.
+  public void awaitLog(int node, String text) {
+    var machine = machine(node);
+    try {
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> log(node).indexOf(text, machine.logged) >= 0);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(
+          "%s did not log \"%s\", but:%n%s"
+              .formatted(machine.name, text, log(node).substring(machine.logged)),
+          e);
+    }
+  }
+
+  public String log(int node) {
+    try {
+      return Files.exists(machine(node).log()) ? Files.readString(machine(node).log()) : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public boolean isUp(int node) {
+    var process = machine(node).process;
+    return process != null && process.isAlive();
+  }
+
+  /// Kills the node with SIGKILL.
+  public void kill(int node) throws InterruptedException {
+    var process = machine(node).process;
+    if (process != null) {
+      process.destroyForcibly();
+      process.waitFor();
+    }
+  }
+
+  /// SIGTERM.
+  ///
+  /// @return the exit code
+  public int terminate(int node) throws InterruptedException {
+    var process = machine(node).process;
+    assertThat(process).isNotNull();
+    process.destroy();
+    return process.waitFor();
+  }
+
+  /// Waits for the end of the process.
+  ///
+  /// @return the exit code
+  public int awaitExit(int node) throws InterruptedException {
+    var process = machine(node).process;
+    assertThat(process).isNotNull();
+    return process.waitFor();
+  }
+
+  /// The number of the node that considers itself the leader; 0 if there is none.
+  public int leader() {
+    for (int node = 1; node <= size(); node++) {
+      if (isUp(node)) {
+        try (var client = Node.at(endpoint(node))) {
+          var status = client.status();
+          if (status.getLeader() == status.getHeader().getMemberId()) {
+            return node;
+          }
+        } catch (io.grpc.StatusRuntimeException e) {
+          // The node is starting or stopping.
+        }
+      }
+    }
+    return 0;
+  }
+
+  public int awaitLeader() {
+    Awaitility.await("a leader").atMost(PATIENCE).until(() -> leader() != 0);
+    return leader();
+  }
+
+  public int aFollower() {
+    int leader = awaitLeader();
+    return leader % size() + 1;
+  }
+
+  @Override
+  public void close() {
+    for (var machine : machines) {
+      if (machine.process != null) {
+        machine.process.destroyForcibly();
+      }
+    }
+    for (var machine : machines) {
+      if (machine.process != null) {
+        machine.process.onExit().join();
+      }
+    }
+  }
+
+  /// The result of a finished command.
+  public record Ran(int exit, String out, String err) {}
+
+  public static Ran run(List<String> command) throws IOException, InterruptedException {
+    return run(new ProcessBuilder(command));
+  }
+
+  public static Ran run(ProcessBuilder builder) throws IOException, InterruptedException {
+    return run(builder, Duration.ofMinutes(1));
+  }
+
+  public static Ran run(ProcessBuilder builder, Duration atMost) throws IOException, InterruptedException {
+    var out = File.createTempFile("out", null, Path.of("target").toFile());
+    var err = File.createTempFile("err", null, Path.of("target").toFile());
+    try {
+      if (builder.redirectInput().equals(ProcessBuilder.Redirect.PIPE)) {
+        builder.redirectInput(new File("/dev/null"));
+      }
+      var process = builder.redirectOutput(out).redirectError(err).start();
+      if (!process.waitFor(atMost)) {
+        process.destroyForcibly().waitFor();
+        throw new AssertionError(
+            "did not end within %s: %s%n%s%n%s"
+                .formatted(
+                    atMost,
+                    builder.command(),
+                    Files.readString(out.toPath()),
+                    Files.readString(err.toPath())));
+      }
+      return new Ran(
+          process.exitValue(),
+          Files.readString(out.toPath()).strip(),
+          Files.readString(err.toPath()).strip());
+    } finally {
+      Files.delete(out.toPath());
+      Files.delete(err.toPath());
+    }
+  }
+}

@@ -1,0 +1,416 @@
+package io.quorate.system.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonParser;
+import io.quorate.cli.demo.Bank;
+import io.quorate.client.ByteSequence;
+import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.SoftwareTransaction;
+import io.quorate.client.TransactionStatus;
+import io.quorate.system.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Tests transactions across groups on real processes.
+@Tag("parallel")
+@Timeout(240)
+class TransactionIT {
+  private static final KeyRange ALL = KeyRange.prefix(ByteSequence.of(""));
+
+  private static Cluster cluster;
+  private static QuorateClient quorate;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Cluster.of(3, "transaction").startAll();
+    quorate = QuorateClient.connect(cluster.endpoints().split(",")).within(Duration.ofSeconds(30));
+    quorate.groups().create("orders", "paxos");
+    quorate.groups().create("stock", "zab");
+  }
+
+  @AfterAll
+  static void stop() {
+    quorate.close();
+    cluster.close();
+  }
+
+  private static String get(String group, String key) {
+    return quorate.inGroup(group).get(key).map(found -> found.value().toString()).orElse("");
+  }
+
+  @Test
+  void transactionCoversGroupsWithDifferentProtocols() {
+    quorate.inGroup("stock").put("apples", "3");
+    int left =
+        quorate.atomically(transaction -> {
+          var stock = transaction.in("stock");
+          int apples = Integer.parseInt(stock.get("apples").orElseThrow().value().toString()) - 1;
+          stock.put("apples", String.valueOf(apples));
+          transaction.in("orders").put("1", "an apple");
+          transaction.put("last-order", "1");
+          return apples;
+        });
+    assertThat(left).isEqualTo(2);
+    assertThat(List.of(get("stock", "apples"), get("orders", "1"), get("default", "last-order")))
+        .containsExactly("2", "an apple", "1");
+  }
+
+  @Test
+  void programCommitsItself() {
+    var transaction = quorate.begin();
+    transaction.in("orders").get("self");
+    transaction.in("stock").put("self", "1");
+    quorate.inGroup("orders").put("self", "other");
+    assertThat(transaction.commit()).as("what it has read has changed").isFalse();
+    assertThat(get("stock", "self")).isEmpty();
+    assertThatThrownBy(transaction::commit).isInstanceOf(IllegalStateException.class);
+
+    var second = quorate.begin();
+    second.in("orders").delete("self");
+    second.in("stock").put("self", "2");
+    assertThat(second.commit()).isTrue();
+    assertThat(get("orders", "self")).isEmpty();
+    assertThat(get("stock", "self")).isEqualTo("2");
+
+    var aborted = quorate.begin();
+    aborted.put("aborted", "1");
+    aborted.abort();
+    assertThat(get("default", "aborted")).isEmpty();
+  }
+
+  private static List<String> keys(List<KeyValue> found) {
+    return found.stream().map(each -> each.key().toString()).toList();
+  }
+
+  @Test
+  void rangesHaveNoPhantoms() {
+    var range = KeyRange.prefix(ByteSequence.of("range/"));
+    quorate.put("range/b", "1");
+    var transaction = quorate.begin();
+    transaction.put("range/a", "1");
+    transaction.delete("range/b");
+    transaction.put("range/c", "1");
+    assertThat(keys(transaction.get(range))).containsExactly("range/a", "range/c");
+    assertThat(keys(transaction.in("stock").get(ALL))).doesNotContain("range/a");
+    quorate.put("range/d", "new");
+    assertThat(transaction.commit()).isFalse();
+    assertThat(quorate.get("range/a")).isEmpty();
+
+    var alone = quorate.begin();
+    assertThat(keys(alone.get(range))).containsExactly("range/b", "range/d");
+    alone.put("range-result", "2");
+    assertThat(alone.commit()).as("a transaction in one group").isTrue();
+    assertThat(get("default", "range-result")).isEqualTo("2");
+  }
+
+  /// It would otherwise never find a moment without other writes.
+  @Test
+  void slowTransactionMakesProgress() throws Exception {
+    var fast = QuorateClient.connect(cluster.endpoints().split(","));
+    var threads = Executors.newFixedThreadPool(1);
+    try {
+      threads.execute(() -> {
+        for (int i = 0; !Thread.currentThread().isInterrupted(); i++) {
+          fast.inGroup("orders").put("busy", "%d".formatted(i));
+        }
+      });
+      var seen =
+          quorate.atomically(transaction -> {
+            var busy = transaction.in("orders").get("busy");
+            sleep(200);
+            transaction
+                .in("stock")
+                .put("seen", busy.map(each -> each.value().toString()).orElse(""));
+            return busy;
+          });
+      assertThat(seen).isPresent();
+    } finally {
+      threads.shutdownNow();
+      threads.awaitTermination(20, TimeUnit.SECONDS);
+      fast.close();
+    }
+  }
+
+  /// Its keys are reserved for two seconds only.
+  @Test
+  void functionThatOutlastsItsReservationIsCommitted() {
+    var runs = new AtomicInteger();
+    quorate.atomically(transaction -> {
+      transaction.in("orders").get("slow");
+      if (runs.getAndIncrement() < 3) {
+        quorate.inGroup("orders").put("slow", "%d".formatted(runs.get()));
+      } else {
+        sleep(3_000);
+      }
+      transaction.in("stock").put("slow", "done");
+      return true;
+    });
+    assertThat(runs).hasValue(4);
+    assertThat(get("stock", "slow")).isEqualTo("done");
+  }
+
+  private static void sleep(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Test
+  void namespaceAppliesToAllGroups() {
+    try (var inside =
+        QuorateClient.builder()
+            .endpoints(cluster.endpoints().split(","))
+            .namespace("mine/")
+            .build()) {
+      inside.atomically(transaction -> {
+        transaction.in("orders").get("key");
+        transaction.in("orders").put("key", "1");
+        transaction.in("stock").put("key", "2");
+        return true;
+      });
+    }
+    assertThat(get("orders", "mine/key")).isEqualTo("1");
+    assertThat(get("stock", "mine/key")).isEqualTo("2");
+  }
+
+  @Test
+  void unknownGroupIsNamed() {
+    assertThatThrownBy(() ->
+            quorate.atomically(transaction -> {
+              transaction.in("orders").put("key", "1");
+              transaction.in("nowhere").put("key", "1");
+              return true;
+            }))
+        .isInstanceOf(QuorateException.Refused.class)
+        .hasMessageContaining("there is no group \"nowhere\"");
+    assertThat(get("orders", "key")).isEmpty();
+  }
+
+  /// A function may rely on what transactions keep true, here that a key exists in one group.
+  @Test
+  void functionThatSawTwoMomentsRunsAgain() {
+    quorate.inGroup("orders").put("moving", "1");
+    var runs = new AtomicInteger();
+    var found =
+        quorate.atomically(transaction -> {
+          var before = transaction.in("stock").get("moving");
+          if (runs.getAndIncrement() == 0) {
+            quorate.atomically(other -> {
+              other.in("orders").delete("moving");
+              other.in("stock").put("moving", "1");
+              return true;
+            });
+          }
+          return before.or(() -> transaction.in("orders").get("moving")).orElseThrow();
+        });
+    assertThat(found.value()).hasToString("1");
+    assertThat(runs).hasValue(2);
+  }
+
+  /// Then the revision of the first read is in the new group's future.
+  @Test
+  void functionRunsAgainWhenItsGroupWasCreatedAgain() {
+    quorate.groups().create("temporary");
+    quorate.inGroup("temporary").put("key", "1");
+    var runs = new AtomicInteger();
+    var found =
+        quorate.atomically(transaction -> {
+          var group = transaction.in("temporary");
+          group.get("key");
+          if (runs.getAndIncrement() == 0) {
+            quorate.groups().delete("temporary");
+            quorate.groups().create("temporary");
+          }
+          return group.get("other");
+        });
+    assertThat(found).isEmpty();
+    assertThat(runs).hasValue(2);
+    quorate.groups().delete("temporary");
+  }
+
+  @Test
+  void functionThatCommitsItselfRunsAgainAfterAConflict() {
+    var runs = new AtomicInteger();
+    quorate.atomically(transaction -> {
+      transaction.in("stock").get("twice");
+      if (runs.getAndIncrement() == 0) {
+        quorate.inGroup("stock").put("twice", "1");
+      }
+      transaction.in("orders").put("twice", "2");
+      return transaction.commit();
+    });
+    assertThat(get("orders", "twice")).isEqualTo("2");
+    assertThat(runs).hasValue(2);
+  }
+
+  @Test
+  void programsContinueWhenAGroupIsCreatedAgain() {
+    for (var protocol : List.of("raft", "zab")) {
+      quorate.groups().create("again", protocol);
+      var old = quorate.begin();
+      old.in("again").get("key");
+      old.in("again").put("key", protocol);
+      old.in("stock").put("again", protocol);
+      assertThat(old.commit()).isTrue();
+      quorate.groups().delete("again");
+    }
+    assertThat(get("stock", "again")).isEqualTo("zab");
+  }
+
+  @Test
+  void manyKeysCanBeReadInOneGroup() {
+    boolean isCommitted =
+        quorate.atomically(transaction -> {
+          for (int i = 0; i < 300; i++) {
+            transaction.get("many/" + i);
+          }
+          transaction.put("many", "300");
+          return transaction.commit();
+        });
+    assertThat(isCommitted).isTrue();
+  }
+
+  @Test
+  void invalidGroupNameIsRefused() {
+    var transaction = quorate.begin();
+    assertThatThrownBy(() -> transaction.in("a b"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("a group's name has letters, digits");
+  }
+
+  @Test
+  void exceptionOfTheFunctionEndsTheTransaction() {
+    var runs = new AtomicInteger();
+    assertThatThrownBy(() ->
+            quorate.atomically(transaction -> {
+              runs.incrementAndGet();
+              transaction.in("stock").put("refused", "1");
+              transaction.in("orders").get("refused");
+              return transaction.get("refused").orElseThrow();
+            }))
+        .isInstanceOf(NoSuchElementException.class);
+    assertThat(runs).hasValue(1);
+    assertThat(get("stock", "refused")).isEmpty();
+  }
+
+  private static Cluster.Ran run(String... arguments) throws Exception {
+    var all = new ArrayList<>(List.of(arguments));
+    all.add("--endpoints=" + cluster.endpoints());
+    return Cluster.run(Cluster.quorate(all.toArray(String[]::new)));
+  }
+
+  @Test
+  void commandsShowUnfinishedTransactions() throws Exception {
+    var listed = run("txn", "list", "--output=json");
+    assertThat(JsonParser.parseString(listed.out()).getAsJsonObject().has("transactions")).isTrue();
+    assertThat(run("txn", "show", "2-1-1").exit()).isEqualTo(1);
+    assertThat(run("txn", "resolve", "2-1-1").err())
+        .contains("transaction 2-1-1 is not prepared in any group");
+    assertThat(run("txn", "resolve", "nonsense").err())
+        .contains("\"nonsense\" is not the id of a transaction");
+    assertThat(run("txn", "--then", "put txn-key 1").out()).startsWith("SUCCESS");
+  }
+
+  private static List<TransactionStatus> lockers(List<ByteSequence> keys) {
+    return quorate.transactions().list().stream()
+        .filter(each -> each.locked().containsValue(keys))
+        .toList();
+  }
+
+  /// After three conflicts, the keys of a transaction are locked before its function runs.
+  @Test
+  void lockedKeysAreListedAndCanBeReleased() {
+    var runs = new AtomicInteger();
+    quorate.atomically(transaction -> {
+      transaction.in("orders").get("locked");
+      transaction.in("stock").put("locked", "done");
+      if (runs.getAndIncrement() < 3) {
+        return quorate.inGroup("orders").put("locked", "%d".formatted(runs.get()));
+      }
+      var key = List.of(ByteSequence.of("locked"));
+      assertThat(lockers(key))
+          .singleElement()
+          .satisfies(found -> {
+            assertThat(found.locked()).isEqualTo(Map.of("orders", key, "stock", key));
+            assertThat(quorate.transactions().resolve(found.id())).isFalse();
+          });
+      assertThat(lockers(key)).isEmpty();
+      return true;
+    });
+    assertThat(runs).hasValue(4);
+    assertThat(get("stock", "locked")).isEqualTo("done");
+  }
+
+  /// Nodes are killed at random while money moves between groups with different protocols.
+  @Test
+  void sumStaysTheSameWhileNodesAreKilled() throws Exception {
+    long seed = Long.getLong("bank.seed", 1);
+    var random = new Random(seed);
+    try (var killed = Cluster.of(3, "bank").startAll();
+        var bank = new Bank(List.of(killed.endpoints().split(",")));
+        var threads = Executors.newCachedThreadPool()) {
+      bank.open();
+      for (int i = 0; i < 6; i++) {
+        threads.execute(bank::work);
+      }
+      for (int round = 0; round < 3; round++) {
+        int node = 1 + random.nextInt(3);
+        Thread.sleep(random.nextInt(1_500));
+        killed.kill(node);
+        Thread.sleep(random.nextInt(1_500));
+        check(bank, seed);
+        killed.start(node);
+        killed.awaitReady(node);
+        check(bank, seed);
+      }
+      bank.stopWork();
+      threads.shutdown();
+      assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+      check(bank, seed);
+      assertThat(bank.transfers()).isPositive();
+      try (var client = QuorateClient.connect(killed.endpoints().split(","))) {
+        Awaitility.await()
+            .atMost(Duration.ofSeconds(20))
+            .untilAsserted(() -> assertThat(client.transactions().list()).isEmpty());
+      }
+    }
+  }
+
+  private static void check(Bank bank, long seed) {
+    assertThat(bank.audit().values().stream().mapToInt(Integer::intValue).sum())
+        .as("seed %d", seed)
+        .isEqualTo(bank.total());
+  }
+
+  /// Programs written for one group keep working.
+  @Test
+  void transactionInOneGroupIsAnOrdinaryOne() {
+    long before = quorate.get("single").map(KeyValue::version).orElse(0L);
+    quorate.<Object>atomically((SoftwareTransaction transaction) -> {
+      transaction.get("single");
+      transaction.put("single", "1");
+      return null;
+    });
+    assertThat(quorate.get("single").orElseThrow().version()).isEqualTo(before + 1);
+  }
+}

@@ -1,0 +1,78 @@
+package io.quorate.system.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.system.Cluster;
+import io.quorate.system.Etcd;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Writes that take effect once, by the Java client.
+@Timeout(180)
+class WriteOnceIT {
+  private static final int THREADS = 4;
+  private static final int KILLS = 4;
+
+  /// Puts until the test stops it.
+  ///
+  /// @return the number of puts
+  private static long put(QuorateClient client, String key, AtomicBoolean isOver) {
+    long count = 0;
+    while (!isOver.get()) {
+      client.put(key, "value");
+      count++;
+    }
+    return count;
+  }
+
+  /// Each put raises the version of its key, so a lost or repeated one shows.
+  @Test
+  void eachPutTakesEffectOnceWhileLeadersAreKilled() throws Exception {
+    var isOver = new AtomicBoolean();
+    try (var cluster = Cluster.of(3, "write-once").startAll();
+        var plain = QuorateClient.connect(Arrays.asList(cluster.endpoints().split(",")));
+        var threads = Executors.newFixedThreadPool(THREADS)) {
+      var client = plain.within(Duration.ofSeconds(30)).writingOnce();
+      var counts = new ArrayList<Future<Long>>();
+      for (int i = 0; i < THREADS; i++) {
+        var key = "key" + i;
+        counts.add(threads.submit(() -> put(client, key, isOver)));
+      }
+      try {
+        for (int i = 0; i < KILLS; i++) {
+          Thread.sleep(1_000);
+          int leader = cluster.awaitLeader();
+          cluster.kill(leader);
+          cluster.start(leader);
+          cluster.awaitReady(leader);
+        }
+      } finally {
+        isOver.set(true);
+      }
+      for (int i = 0; i < THREADS; i++) {
+        long count = counts.get(i).get();
+        assertThat(count).isPositive();
+        assertThat(plain.get("key" + i).orElseThrow().version()).isEqualTo(count);
+      }
+      assertThat(client.delete("key0")).isTrue();
+      assertThat(client.delete("key0")).isFalse();
+    }
+  }
+
+  @Test
+  void etcdHasNoSessions() throws Exception {
+    try (var etcd = new Etcd("write-once-etcd");
+        var client = QuorateClient.connect(etcd.endpoint())) {
+      var once = client.writingOnce();
+      once.put("key", "value");
+      assertThat(once.get("key").orElseThrow().version()).isEqualTo(1);
+    }
+  }
+}

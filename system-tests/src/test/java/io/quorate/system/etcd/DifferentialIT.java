@@ -1,0 +1,176 @@
+package io.quorate.system.etcd;
+
+import io.quorate.system.WatchCall;
+import io.quorate.system.EtcdTools;
+import io.quorate.system.Etcd;
+import io.quorate.system.Cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.quorate.api.CompactionRequest;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.PutRequest;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.WatchCreateRequest;
+import io.quorate.api.WatchResponse;
+import io.quorate.api.mvcc.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Sends the same requests to the real etcd and to Quorate, and compares responses, revisions and
+/// watch events exactly.
+///
+/// `-Ddifferential.requests=100000` sends more requests, and `-Ddifferential.seed=N` repeats a run.
+///
+/// Not compared, because etcd's behaviour is unspecified or Quorate's differs deliberately:
+///
+/// | fact | what |
+/// | --- | --- |
+/// | etcd-2 | the member that answered, and its term |
+/// | etcd-105 to 109 | ids of watches, refused watches: see `WatchIT` |
+/// | etcd-121 | the previous value of a key if its revision was compacted meanwhile: Quorate may still know it |
+/// | etcd-127 to 130 | how events are grouped into responses, and the headers of these |
+/// | etcd-153 | lease ids chosen by the server |
+/// | etcd-167, 168 | the remaining time of a lease, the order of leases and of their keys |
+///
+/// Without Go, the reference is Debian's etcd 3.4.23. The following differences from 3.7 are then
+/// not requested or not compared:
+///
+/// | fact | what |
+/// | --- | --- |
+/// | etcd-31 | sort options that do not exist |
+/// | etcd-37 | leases in answers without values |
+/// | etcd-83 | which fault of a transaction with two is reported |
+/// | etcd-93, 117 | watches from the compacted revision, of which 3.4.23 forgets deletes |
+/// | etcd-121 | the previous value of a key that is deleted and put again in one transaction |
+class DifferentialIT {
+  private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
+  private static final int WATCHES = 12;
+  private static final Pattern REVISION = Pattern.compile("revision: (\\d+)");
+
+  /// Lets etcd's watchers catch up before a compaction. etcd synchronizes them every 100 ms.
+  private static final long CATCH_UP_MILLIS = 250;
+
+  private final long seed = Long.getLong("differential.seed", 1);
+  private final Random random = new Random(seed);
+  private final boolean asToday = EtcdTools.isAtLeast(7);
+  private final DrawnCalls calls = new DrawnCalls(random, asToday);
+  private final List<Pair> watches = new ArrayList<>();
+  private boolean someCatchUp;
+
+  /// The same watch at both servers.
+  private record Pair(WatchCreateRequest request, WatchCall theirs, WatchCall ours) {}
+
+  @ParameterizedTest
+  @MethodSource("io.quorate.node.Protocols#names")
+  void responsesMatchEtcds(String protocol) throws Exception {
+    System.out.println("differential test by " + protocol + ": seed " + seed);
+    try (var etcd = new Etcd("differential-etcd-" + protocol);
+        var cluster =
+            Cluster.of(1, "differential-" + protocol, "--protocol=" + protocol).startAll();
+        var theirs = new Contestant(etcd.endpoint());
+        var ours = new Contestant(cluster.endpoint(1))) {
+      for (int number = 1; number <= REQUESTS; number++) {
+        ask(number, theirs, ours);
+        if (watches.size() < WATCHES && random.nextInt(REQUESTS / WATCHES / 2 + 1) == 0) {
+          watch(theirs, ours);
+        }
+      }
+      compareEvents(theirs, ours);
+    }
+  }
+
+  private void ask(int number, Contestant theirs, Contestant ours) throws Exception {
+    var request = calls.next();
+    if (request instanceof CompactionRequest && someCatchUp) {
+      Thread.sleep(CATCH_UP_MILLIS);
+      someCatchUp = false;
+    }
+    askSame("request %d of seed %d".formatted(number, seed), request, theirs, ours);
+  }
+
+  private void askSame(String what, Message request, Contestant theirs, Contestant ours)
+      throws Exception {
+    var expected = theirs.ask(request);
+    var answer = ours.ask(request);
+    if (!asToday && request instanceof TxnRequest && !isDone(expected) && !isDone(answer)) {
+      return;
+    }
+    assertThat(answer)
+        .as("%s: %s %s", what, request.getDescriptorForType().getName(), request)
+        .isEqualTo(expected);
+    var revision = REVISION.matcher(expected);
+    if (isDone(expected) && revision.find()) {
+      calls.reached(Long.parseLong(revision.group(1)));
+      if (request instanceof CompactionRequest compaction) {
+        calls.compacted(compaction.getRevision());
+      }
+    }
+  }
+
+  private static boolean isDone(String answer) {
+    return answer.startsWith("header");
+  }
+
+  private void watch(Contestant theirs, Contestant ours) throws Exception {
+    var request = calls.watch();
+    var pair =
+        new Pair(request.build(), WatchCall.open(theirs.node()), WatchCall.open(ours.node()));
+    for (var call : List.of(pair.theirs, pair.ours)) {
+      assertThat(call.create(request)).matches(created -> created.getCreated());
+    }
+    watches.add(pair);
+    someCatchUp = true;
+  }
+
+  /// Each watch ends with a put and a delete of its first key, which follow all earlier events.
+  private void compareEvents(Contestant theirs, Contestant ours) throws Exception {
+    for (var pair : watches) {
+      var key = pair.request.getKey();
+      var last = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8("last"));
+      askSame("the last put", last.build(), theirs, ours);
+      askSame("the last delete", DeleteRangeRequest.newBuilder().setKey(key).build(), theirs, ours);
+    }
+    long events = 0;
+    for (var pair : watches) {
+      var expected = events(pair.theirs, pair.request);
+      var seen = events(pair.ours, pair.request);
+      assertThat(seen.size()).as("events of %s", pair.request).isEqualTo(expected.size());
+      for (int i = 0; i < expected.size(); i++) {
+        var their = expected.get(i);
+        var our = seen.get(i);
+        boolean comparesPrevious = their.hasPrevKv() || (asToday && isCreation(their)); // etcd-121
+        assertThat(comparesPrevious ? our : our.toBuilder().clearPrevKv().build())
+            .as("event %d of seed %d for %s", i, seed, pair.request)
+            .isEqualTo(their);
+      }
+      events += seen.size();
+      pair.theirs.close();
+      pair.ours.close();
+    }
+    System.out.printf(
+        "differential test: %d requests, %d watches, %d events%n",
+        REQUESTS, watches.size(), events);
+  }
+
+  private static boolean isCreation(Event event) {
+    return event.getKv().getVersion() == 1;
+  }
+
+  /// The events of a watch until none arrives for a while.
+  private static List<Event> events(WatchCall call, WatchCreateRequest request)
+      throws InterruptedException {
+    var events = new ArrayList<Event>();
+    WatchResponse response;
+    while ((response = call.nextWithin(events.isEmpty() ? 3_000 : 500)) != null) {
+      assertThat(response.getCanceled()).as("the end of %s", request).isFalse();
+      events.addAll(response.getEventsList());
+    }
+    return events;
+  }
+}

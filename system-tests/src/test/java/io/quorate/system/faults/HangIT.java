@@ -1,0 +1,85 @@
+package io.quorate.system.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.MoveLeaderRequest;
+import io.quorate.system.Cluster;
+import io.quorate.system.Node;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A leader whose disk hangs is replaced, and follows again when the disk works.
+class HangIT {
+  /// @param bytes size of a value. The journal's thread writes large values. If flushes take less
+  ///   than a millisecond, the node's loop writes small ones itself and then blocks
+  @ParameterizedTest
+  @ValueSource(ints = {10, 100_000})
+  void leaderWithAHangingDiskIsReplaced(int bytes) throws Exception {
+    var value = ByteString.copyFrom(new byte[bytes]);
+    try (var cluster = Cluster.of(3, "hang");
+        var disk = HangingDisk.mount(cluster.data(1).resolveSibling("hanging"));
+        var threads = Executors.newCachedThreadPool()) {
+      cluster.data(1, disk.directory().resolve("n1"));
+      cluster.startAll();
+      lead(cluster, 1);
+      try (var hanging = Node.at(cluster.endpoint(1));
+          var other = Node.at(cluster.endpoint(2))) {
+        for (int i = 0; i < 200; i++) {
+          hanging.put("before", value);
+        }
+        long leader = hanging.status().getLeader();
+        disk.hang();
+        try {
+          threads.execute(() -> {
+            try {
+              hanging.put("hangs", value);
+            } catch (StatusRuntimeException e) {
+              // No node answers in time.
+            }
+          });
+          Awaitility.await("another leader")
+              .atMost(Duration.ofSeconds(15))
+              .ignoreException(StatusRuntimeException.class)
+              .until(() -> {
+                long now = other.status().getLeader();
+                return now != 0 && now != leader;
+              });
+          other.put("meanwhile", value);
+        } finally {
+          disk.goOn();
+        }
+        Awaitility.await("the node follows")
+            .atMost(Cluster.PATIENCE)
+            .ignoreException(StatusRuntimeException.class)
+            .until(() -> hanging.get("meanwhile").getCount() == 1);
+        assertThat(cluster.isUp(1)).isTrue();
+      }
+    }
+  }
+
+  private static void lead(Cluster cluster, int node) throws Exception {
+    cluster.awaitLeader();
+    try (var hanging = Node.at(cluster.endpoint(node))) {
+      long id = hanging.status().getHeader().getMemberId();
+      Awaitility.await("node " + node + " leads")
+          .atMost(Cluster.PATIENCE)
+          .ignoreException(StatusRuntimeException.class)
+          .until(() -> {
+            int leader = cluster.leader();
+            if (leader != 0 && leader != node) {
+              try (var leading = Node.at(cluster.endpoint(leader))) {
+                MaintenanceGrpc.newBlockingStub(leading.channel())
+                    .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
+              }
+            }
+            return leader == node;
+          });
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.quorate.system.packaging;
+
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Compiles the Java examples of the documentation as Java 17 and runs them in their order, with
+/// the client's jar as the only library.
+@Tag("parallel")
+class DocumentationIT {
+  private static final Path DOCS = Path.of("..", "docs");
+  private static final Path WORK = Path.of("target", "it", "documentation").toAbsolutePath();
+  private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+  private static final Pattern PROGRAM = Pattern.compile("public class (\\w+)");
+  private static final String DEFAULT_ADDRESS = "127.0.0.1:2379";
+  private static final List<String> PAGES =
+      List.of(
+          "java-client.md",
+          "consistency.md",
+          "locks.md",
+          "sessions.md",
+          "groups.md",
+          "transactions.md");
+
+  private static List<String> examples(String page) throws IOException {
+    return EXAMPLE
+        .matcher(Files.readString(DOCS.resolve(page)))
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+  }
+
+  /// An example that is not a program becomes the body of one.
+  private static String framed(String example, String name, String address) {
+    return """
+    import io.quorate.client.*;
+    import java.time.Duration;
+    import java.util.*;
+    import java.util.concurrent.TimeUnit;
+
+    public class %s {
+      public static void main(String[] arguments) throws Exception {
+        try (var quorate = QuorateClient.connect("%s")) {
+          %s
+        }
+      }
+    }
+    """
+        .formatted(name, address, example);
+  }
+
+  /// Writes the source file of an example.
+  ///
+  /// @return the name of its class
+  private static String write(String example, int number, String address) throws IOException {
+    var program = PROGRAM.matcher(example);
+    boolean isProgram = program.find();
+    var name = isProgram ? program.group(1) : "Example" + number;
+    var source =
+        isProgram ? example.replace(DEFAULT_ADDRESS, address) : framed(example, name, address);
+    Files.writeString(WORK.resolve(name + ".java"), source);
+    return name;
+  }
+
+  private static String out(Object... command) throws Exception {
+    var words = new ArrayList<String>();
+    for (var word : command) {
+      words.add(word.toString());
+    }
+    var ran = Cluster.run(words);
+    assertThat(ran.exit()).as("%s%n%s", words, ran.err()).isZero();
+    return ran.out();
+  }
+
+  @Test
+  void javaExamplesWork() throws Exception {
+    var jar = Built.CLIENT_JAR.toString();
+    var jdk = Path.of(System.getProperty("java.home"), "bin");
+    var printed = new ArrayList<String>();
+    try (var cluster = Cluster.of(1, "documentation").startAll()) {
+      var programs = new LinkedHashSet<String>();
+      for (var page : PAGES) {
+        for (var example : examples(page)) {
+          var name = write(example, programs.size(), cluster.endpoint(1));
+          assertThat(programs.add(name)).as("%s of %s is the only such class", name, page).isTrue();
+        }
+      }
+      var compile = new ArrayList<Object>(List.of(jdk.resolve("javac"), "--release", "17"));
+      compile.addAll(List.of("-cp", jar, "-d", WORK));
+      programs.forEach(name -> compile.add(WORK.resolve(name + ".java")));
+      out(compile.toArray());
+      for (var name : programs) {
+        printed.add(out(jdk.resolve("java"), "-cp", WORK + ":" + jar, name));
+      }
+    }
+    assertThat(printed)
+        .hasSizeGreaterThan(6)
+        .contains("hello", "created")
+        .anyMatch(each -> each.startsWith("blue since revision"));
+  }
+}

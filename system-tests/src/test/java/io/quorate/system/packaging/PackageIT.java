@@ -1,0 +1,229 @@
+package io.quorate.system.packaging;
+
+import io.quorate.system.Built;
+import io.quorate.system.Follow;
+import io.quorate.system.Cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.Cluster.Ran;
+import io.quorate.server.net.FreePorts;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Tests the result of `mvn package` in an environment that has only a JDK 25.
+class PackageIT {
+  private static final Path ARCHIVE = Built.ROOT.resolve("cli/target", Built.PACKAGE + ".tar.gz");
+  private static final Path PLACE = Path.of("target", "it", "package").toAbsolutePath();
+  private static final Path HOME = PLACE.resolve(Built.PACKAGE);
+
+  @BeforeAll
+  static void unpack() throws Exception {
+    Cluster.delete(PLACE);
+    Files.createDirectories(PLACE);
+    var ran = Cluster.run(List.of("tar", "-xzf", ARCHIVE.toString(), "-C", PLACE.toString()));
+    assertThat(ran.exit()).as(ran.err()).isZero();
+  }
+
+  /// The launcher with only the JDK on PATH and an otherwise empty environment.
+  private static ProcessBuilder launch(Map<String, String> more, String... arguments) {
+    return launch(HOME, more, arguments);
+  }
+
+  private static ProcessBuilder launch(Path home, Map<String, String> more, String... arguments) {
+    var command = new ArrayList<>(List.of(home.resolve("bin/quorate").toString()));
+    command.addAll(List.of(arguments));
+    var builder = new ProcessBuilder(command);
+    builder.environment().clear();
+    builder.environment().put("PATH", Path.of(System.getProperty("java.home"), "bin").toString());
+    builder.environment().putAll(more);
+    return builder;
+  }
+
+  private static Ran run(String... arguments) throws Exception {
+    return Cluster.run(launch(Map.of(), arguments));
+  }
+
+  private static List<String> server(String name, int port) throws IOException {
+    var client = "http://127.0.0.1:" + port;
+    var peer = "http://127.0.0.1:" + FreePorts.next();
+    return List.of(
+        "server",
+        "--data-dir=" + PLACE.resolve(name),
+        "--listen-client-urls=" + client,
+        "--advertise-client-urls=" + client,
+        "--listen-peer-urls=" + peer,
+        "--initial-advertise-peer-urls=" + peer,
+        "--initial-cluster=default=" + peer);
+  }
+
+  /// Starts a server and runs a put and a get.
+  ///
+  /// @return the server's output
+  private static List<String> serve(String name, Map<String, String> environment) throws Exception {
+    int port = FreePorts.next();
+    var builder = launch(environment, server(name, port).toArray(String[]::new));
+    try (var server = new Follow(builder)) {
+      server.await("ready to serve client requests");
+      var endpoint = "--endpoints=127.0.0.1:" + port;
+      assertThat(run("put", "greeting", "hello", endpoint).out()).isEqualTo("OK, revision 2");
+      assertThat(run("get", "greeting", endpoint).out()).isEqualTo("hello");
+      assertThat(server.terminate()).isZero();
+      return server.lines();
+    }
+  }
+
+  @Test
+  void packageHasOnlyRuntimeFiles() {
+    assertThat(List.of("README.md", "LICENSE", "CHANGELOG.md", "packaging/Dockerfile"))
+        .allMatch(each -> Files.exists(HOME.resolve(each)));
+    assertThat(HOME.resolve("packaging/quorate.service"))
+        .content()
+        .contains("ExecStart=", "RestartPreventExitStatus=2");
+    assertThat(HOME.resolve("lib/server.aot")).as("trained").exists();
+    assertThat(HOME.resolve("lib/.built")).doesNotExist();
+  }
+
+  @Test
+  void archiveIsUsed() throws Exception {
+    var log = PLACE.resolve("aot.log");
+    var printed = serve("data", Map.of("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=" + log));
+    assertThat(printed).noneMatch(line -> line.contains("[aot]") || line.contains("WARNING"));
+    var loaded = Files.readAllLines(log);
+    assertThat(loaded)
+        .as("generated at run time, except by the JDK itself")
+        .noneMatch(line -> line.matches(".* io\\.quorate\\..*\\$\\$TypeSwitch.*"));
+    var ours =
+        loaded.stream().filter(line -> line.contains(" io.quorate.server.Server source:")).toList();
+    assertThat(ours).hasSize(1).allMatch(line -> line.contains("shared objects file"));
+  }
+
+  @Test
+  void runsInADirectoryWithASpace() throws Exception {
+    var above = Files.createDirectories(PLACE.resolve("a b"));
+    var home = above.resolve(HOME.getFileName());
+    var ran = Cluster.run(List.of("cp", "-r", HOME.toString(), home.toString()));
+    assertThat(ran.exit()).as(ran.err()).isZero();
+    for (var command : List.of("put", "server", "sim", "compare")) {
+      var options = Map.of("QUORATE_JAVA_OPTS", "-Xmx300m  -Dany=*");
+      var help = Cluster.run(launch(home, options, command, "--help"));
+      assertThat(help.exit()).as(help.err()).isZero();
+      assertThat(help.err()).isEmpty();
+      assertThat(help.out()).contains("Usage: quorate " + command);
+    }
+  }
+
+  @Test
+  void variableOverridesTheOptionsOfANode() throws Exception {
+    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal -XX:ArchiveRelocationMode=1");
+    assertThat(Cluster.run(launch(options, "server", "--version")).out())
+        .containsPattern(" SurvivorRatio += 3 ")
+        .containsPattern(" ArchiveRelocationMode += 1 ");
+  }
+
+  /// With this variable, a shell's `cd` prints the directory.
+  @Test
+  void relativePathWorksWithCdpath() throws Exception {
+    var builder = launch(Path.of(""), Map.of("CDPATH", "."), "--version");
+    var ran = Cluster.run(builder.directory(HOME.toFile()));
+    assertThat(ran.exit()).as(ran.err()).isZero();
+  }
+
+  /// The native libraries are files of the package, so the temporary directory need not exist.
+  @Test
+  void unpacksNothing() throws Exception {
+    var printed = serve("no-tmp", Map.of("QUORATE_JAVA_OPTS", "-Djava.io.tmpdir=/proc/none"));
+    assertThat(printed).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
+  }
+
+  @Test
+  void requestsGoBeforeTheOptimizingCompiler() throws Exception {
+    var command = server("priority", FreePorts.next()).toArray(String[]::new);
+    try (var server = new Follow(launch(Map.of(), command))) {
+      server.await("ready to serve client requests");
+      int normal = niceness(server.pid(), "quorate").getFirst();
+      assertThat(niceness(server.pid(), "C1 ")).isNotEmpty().containsOnly(normal);
+      assertThat(niceness(server.pid(), "C2 ")).isNotEmpty().containsOnly(normal + 10);
+    }
+  }
+
+  /// @return the niceness of each thread whose name starts with the prefix
+  private static List<Integer> niceness(long pid, String prefix) throws Exception {
+    var threads = Cluster.run(List.of("sh", "-c", "cat /proc/%d/task/*/stat".formatted(pid)));
+    return threads
+        .out()
+        .lines()
+        .filter(stat -> stat.contains("(" + prefix))
+        .map(stat -> stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16])
+        .map(Integer::valueOf)
+        .toList();
+  }
+
+  /// The log says that it warmed up, but has no lines of the nodes used for that.
+  @Test
+  void warmsUpBeforeServing() throws Exception {
+    var printed = serve("warm", Map.of("QUORATE_WARM_UP", "1s"));
+    assertThat(printed).filteredOn(line -> line.contains("warmed up with")).hasSize(1);
+    assertThat(printed).noneMatch(line -> line.matches(".*warm[01].*"));
+    assertThat(printed).filteredOn(line -> line.contains("ready to serve")).hasSize(1);
+    assertThat(PLACE.resolve("warm/warm-up")).doesNotExist();
+  }
+
+  @Test
+  void archiveOfAnotherJvmIsIgnored() throws Exception {
+    var archive = HOME.resolve("lib/server.aot");
+    var whole = PLACE.resolve("server.aot.whole");
+    Files.move(archive, whole);
+    Files.copy(whole, archive);
+    try {
+      nameAnotherJvm(archive);
+      var log = PLACE.resolve("other.log");
+      var printed = serve("other", Map.of("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=" + log));
+      assertThat(printed).allMatch(line -> line.contains(" INFO ") || line.contains(" WARN "));
+      assertThat(Files.readString(log))
+          .contains("io.quorate.server.Server source: file:")
+          .doesNotContain("shared objects file (top)");
+    } finally {
+      Files.delete(archive);
+      Files.move(whole, archive);
+    }
+  }
+
+  /// In a checkout, the jars may be newer than the archive. The JVM itself would run its old
+  /// classes.
+  @Test
+  void archiveOfAnEarlierBuildIsIgnored() throws Exception {
+    var built = Files.createFile(HOME.resolve("lib/.built"));
+    try {
+      Files.setLastModifiedTime(built, FileTime.from(Instant.now().plusSeconds(60)));
+      var log = PLACE.resolve("newer.log");
+      var options = Map.of("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=" + log);
+      assertThat(Cluster.run(launch(options, "put", "--help")).exit()).isZero();
+      assertThat(Files.readString(log)).contains("io.quorate.cli.Main source: file:");
+    } finally {
+      Files.delete(built);
+      Files.deleteIfExists(HOME.resolve("lib/command.jsa"));
+    }
+  }
+
+  /// The archive's header names the JVM that wrote it.
+  private static void nameAnotherJvm(Path archive) throws IOException {
+    try (var file = new RandomAccessFile(archive.toFile(), "rw")) {
+      var head = new byte[4096];
+      file.readFully(head);
+      int at = new String(head, StandardCharsets.ISO_8859_1).indexOf("OpenJDK 64-Bit Server VM");
+      assertThat(at).as("the JVM's name in the head").isPositive();
+      file.seek(at);
+      file.write("ElseJDK".getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+}
