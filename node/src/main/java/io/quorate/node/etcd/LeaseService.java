@@ -1,6 +1,7 @@
 package io.quorate.node.etcd;
 
 import io.quorate.api.LeaseLeasesResponse;
+import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseStatus;
 import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
@@ -41,6 +42,10 @@ final class LeaseService {
     rpcs.unary().put("etcdserverpb.Lease/LeaseTimeToLive", this::timeToLive);
     rpcs.unary().put("etcdserverpb.Lease/LeaseLeases", this::leases);
     rpcs.streams().put("etcdserverpb.Lease/LeaseKeepAlive", this::keepAlive);
+    rpcs.streams()
+        .put(
+            "quorate.v1.Sessions/TieLease",
+            (metadata, responses) -> new LeaseTie(member, responses, this::revokeTied));
   }
 
   private void grant(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -93,6 +98,20 @@ final class LeaseService {
     if (revoke != null) {
       member.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, member.replyTo(reply));
     }
+  }
+
+  /// Nobody waits for the outcome. After a failure, the lease expires.
+  private void revokeTied(long lease) {
+    revoke(
+        Rpc.Metadata.NONE,
+        Bytes.of(LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray()),
+        new Rpc.Reply() {
+          @Override
+          public void complete(Bytes response) {}
+
+          @Override
+          public void fail(int code, String text) {}
+        });
   }
 
   // Time to live
