@@ -1,12 +1,6 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
-import io.quorate.api.DeleteRangeResponse;
-import io.quorate.api.KVGrpc;
-import io.quorate.api.KVGrpc.KVStub;
-import io.quorate.api.PutResponse;
-import io.quorate.api.RangeResponse;
-import io.quorate.api.TxnResponse;
+import io.quorate.client.core.KeyValueCalls;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -18,20 +12,16 @@ import java.util.function.Function;
 /// depend on a future run on threads of the client, and may block.
 public final class AsyncClient {
   private final QuorateClient client;
-  private final Endpoints endpoints;
+  private final Calls calls;
 
-  AsyncClient(QuorateClient client, Endpoints endpoints) {
+  AsyncClient(QuorateClient client, Calls calls) {
     this.client = client;
-    this.endpoints = endpoints;
+    this.calls = calls;
   }
 
   /// Runs any blocking call on a thread of its own, such as `leases().grant(30, 0)`.
   public <T> CompletableFuture<T> call(Function<QuorateClient, T> blocking) {
-    return CompletableFuture.supplyAsync(() -> blocking.apply(client), endpoints.threads());
-  }
-
-  private KVStub stub(Channel channel) {
-    return client.within(KVGrpc.newStub(channel));
+    return CompletableFuture.supplyAsync(() -> blocking.apply(client), calls.shell().threads());
   }
 
   /// Stores a text under a key.
@@ -40,13 +30,8 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<PutResult> put(Put put) {
-    if (client.repeatsWrites()) {
-      return call(blocking -> blocking.put(put));
-    }
     var request = Wire.request(put);
-    return endpoints
-        .<PutResponse>callAsync(true, (channel, answer) -> stub(channel).put(request, answer))
-        .thenApply(Wire::result);
+    return calls.start(task -> KeyValueCalls.put(task, request)).future(Wire::result);
   }
 
   /// Returns a key with its value and revisions; empty if it does not exist.
@@ -56,11 +41,8 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<Found> get(Query query) {
-    var request = client.request(query);
-    return endpoints
-        .<RangeResponse>callAsync(
-            false, (channel, answer) -> client.reads(stub(channel)).range(request, answer))
-        .thenApply(Wire::result);
+    var request = Wire.request(query);
+    return calls.start(task -> KeyValueCalls.range(task, request)).future(Wire::result);
   }
 
   /// Deletes a key.
@@ -72,24 +54,12 @@ public final class AsyncClient {
   }
 
   public CompletableFuture<DeleteResult> delete(Delete delete) {
-    if (client.repeatsWrites()) {
-      return call(blocking -> blocking.delete(delete));
-    }
     var request = Wire.request(delete);
-    return endpoints
-        .<DeleteRangeResponse>callAsync(
-            true, (channel, answer) -> stub(channel).deleteRange(request, answer))
-        .thenApply(Wire::result);
+    return calls.start(task -> KeyValueCalls.delete(task, request)).future(Wire::result);
   }
 
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    if (client.repeatsWrites()) {
-      return call(blocking -> blocking.transact(transaction));
-    }
     var request = Wire.request(transaction);
-    return endpoints
-        .<TxnResponse>callAsync(
-            true, (channel, answer) -> client.reads(stub(channel)).txn(request, answer))
-        .thenApply(Wire::result);
+    return calls.start(task -> KeyValueCalls.txn(task, request)).future(Wire::result);
   }
 }

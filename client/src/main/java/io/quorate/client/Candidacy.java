@@ -1,100 +1,148 @@
 package io.quorate.client;
 
-import io.quorate.client.DistributedLock.Terms;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.shell.CallbackThreads;
+import java.util.concurrent.CompletableFuture;
 
 /// Stands for election until it is closed. Closing it also ends a leadership.
 public final class Candidacy implements AutoCloseable {
   private static final long PAUSE_MILLIS = 500;
 
+  private final Acquirer acquirer;
+  private final Shell shell;
   private final String value;
-  private final LockQueue queue;
-  private final Terms terms;
   private final ElectionListener listener;
   private final Thread thread;
+  private final Shell.Dependent dependent = new ClientEvents();
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private boolean isClosed;
+  private boolean isExiting;
 
-  private Candidacy(
-      String name, LockQueue queue, Terms terms, String value, ElectionListener listener) {
-    this.queue = queue;
-    this.terms = terms;
+  Candidacy(Acquirer acquirer, String value, ElectionListener listener) {
+    this.acquirer = acquirer;
+    this.shell = acquirer.calls().shell();
     this.value = value;
     this.listener = listener;
-    thread = new Thread(this::run, "quorate-client-election-" + name);
-    thread.setDaemon(true);
+    this.thread = CallbackThreads.thread(this::run, "quorate-client-election-" + acquirer.name());
+    shell.add(dependent);
+    thread.start();
   }
 
-  static Candidacy begin(
-      String name, LockQueue queue, Terms terms, String value, ElectionListener listener) {
-    var candidacy = new Candidacy(name, queue, terms, value, listener);
-    candidacy.thread.start();
-    return candidacy;
+  private synchronized boolean stands() {
+    return !isClosed && !isExiting && !shell.isClosing();
   }
 
   private void run() {
-    while (!isClosed()) {
-      try {
-        var events = new Events();
-        var leadership =
-            queue.acquire(terms.client(), events, terms.leaseSeconds(), value, LockQueue.NO_LIMIT);
-        lead(leadership.orElseThrow(), events);
-      } catch (InterruptedException e) {
-        // The candidacy is closed.
-      } catch (QuorateException e) {
-        pause(); // no node answers
-      }
+    try {
+      stand();
+    } catch (InterruptedException e) {
+      // The candidacy has ended during a pause.
+    } finally {
+      shell.remove(dependent);
+      ended.complete(Done.DONE);
     }
   }
 
-  private void lead(HeldLock leadership, Events events) {
-    try (leadership) {
-      listener.onElected(leadership);
-      synchronized (this) {
-        while (!events.isLost && !isClosed) {
-          wait();
+  private void stand() throws InterruptedException {
+    boolean isFailing = false;
+    while (stands()) {
+      try {
+        var term = new Term();
+        var leadership = acquirer.acquire(value, term, Loop.FOREVER).orElseThrow();
+        isFailing = false;
+        term.lead(leadership);
+      } catch (InterruptedException e) {
+        // The loop's condition decides.
+      } catch (QuorateException e) {
+        if (stands()) {
+          if (!isFailing) {
+            listener.onFailure(e);
+          }
+          isFailing = true;
+          Thread.sleep(PAUSE_MILLIS);
         }
       }
-    } catch (InterruptedException e) {
-      // Lost or closed.
-    } catch (QuorateException.LockLost e) {
-      events.onLost(); // the listener has noticed it first
-    }
-    boolean wasLost;
-    synchronized (this) {
-      wasLost = events.isLost;
-      Thread.interrupted(); // it was for this leadership
-    }
-    if (wasLost) {
-      listener.onLost();
     }
   }
 
-  private synchronized boolean isClosed() {
-    return isClosed;
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException e) {
-      // The candidacy is closed.
-    }
-  }
-
-  /// Receives the events of one leadership.
-  private final class Events implements LockListener {
-    private boolean isLost;
+  /// One leadership.
+  private final class Term implements LockListener {
+    private boolean isOver;
 
     @Override
     public void onLost() {
       synchronized (Candidacy.this) {
-        isLost = true;
-        thread.interrupt();
+        if (!isOver) {
+          isOver = true;
+          thread.interrupt();
+        }
       }
     }
 
+    void lead(HeldLock leadership) {
+      boolean isElected = stands() && leadership.isHeld();
+      boolean isLost;
+      try {
+        if (isElected) {
+          listener.onElected(leadership);
+          awaitEnd();
+        }
+      } catch (InterruptedException e) {
+        // Lost or closed.
+      } catch (QuorateException e) {
+        if (leadership.isHeld()) {
+          throw e;
+        }
+      } finally {
+        isLost = leadership.isLost();
+        synchronized (Candidacy.this) {
+          isOver = true;
+          Thread.interrupted(); // it was for this leadership
+        }
+        // The listener stops its other threads before a successor can begin.
+        try (leadership) {
+          if (isElected && isLost) {
+            listener.onLost();
+          }
+        }
+      }
+    }
+
+    /// The listener has returned, so its work runs elsewhere and does not notice an interrupt. The
+    /// leadership therefore lasts through the JVM's shutdown.
+    private void awaitEnd() {
+      synchronized (Candidacy.this) {
+        while (!isOver && !isClosed) {
+          try {
+            Candidacy.this.wait();
+          } catch (InterruptedException e) {
+            isOver |= !isExiting;
+          }
+        }
+      }
+    }
+  }
+
+  private final class ClientEvents implements Shell.Dependent {
+    /// A leader is interrupted by the loss of its lock, and a candidate's wait fails.
     @Override
-    public void onExit() {
-      thread.interrupt();
+    public CompletableFuture<Done> onClose() {
+      return ended;
+    }
+
+    @Override
+    public CompletableFuture<Done> onExit() {
+      synchronized (Candidacy.this) {
+        isExiting = true;
+        thread.interrupt();
+      }
+      return Shell.done();
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return Thread.currentThread().equals(thread);
     }
   }
 
@@ -106,7 +154,7 @@ public final class Candidacy implements AutoCloseable {
       thread.interrupt();
     }
     try {
-      if (Thread.currentThread() != thread) {
+      if (!dependent.isCurrent()) {
         thread.join();
       }
     } catch (InterruptedException e) {

@@ -1,5 +1,8 @@
 package io.quorate.client;
 
+import io.quorate.client.core.Namespace;
+import io.quorate.client.core.View;
+import io.quorate.client.shell.Addresses;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The settings of a [QuorateClient]. Only the endpoints are required.
 public final class ClientBuilder {
   private List<String> endpoints = List.of();
-  private Duration timeout = QuorateClient.DEFAULT_TIMEOUT;
+  private Duration timeout = Duration.ofNanos(View.DEFAULT.timeout());
   private Duration retries = Duration.ZERO;
   private ByteSequence namespace = ByteSequence.of("");
   private @Nullable String group;
@@ -17,7 +20,7 @@ public final class ClientBuilder {
   ClientBuilder() {}
 
   /// The addresses of nodes, such as `127.0.0.1:2379`. If one fails, the client continues with the
-  /// next one.
+  /// next one. An address may also be a list with commas.
   public ClientBuilder endpoints(String... addresses) {
     return endpoints(List.of(addresses));
   }
@@ -76,8 +79,17 @@ public final class ClientBuilder {
 
   /// Creates the client. It connects on first use.
   public QuorateClient build() {
-    var shared = Endpoints.of(endpoints, group, namespace, retries);
-    var client = new QuorateClient(shared, timeout, consistency, null);
-    return isWritingOnce ? client.writingOnce() : client;
+    var view =
+        View.DEFAULT
+            .inGroup(group == null ? View.DEFAULT_GROUP : group)
+            .inside(
+                namespace.length() == 0
+                    ? null
+                    : new Namespace(Wire.bytes(namespace), Wire.bytes(namespace.prefixEnd())))
+            .within(Shell.nanos(timeout))
+            .retryingFor(Shell.nanos(retries))
+            .reading(consistency == null ? null : consistency.level());
+    var shell = new Shell(Addresses.parse(endpoints));
+    return new QuorateClient(new Calls(shell, isWritingOnce ? view.writingOnce() : view), false);
   }
 }

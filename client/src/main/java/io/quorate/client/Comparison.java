@@ -9,6 +9,20 @@ public sealed interface Comparison {
 
   Relation relation();
 
+  /// Holds if the key does not exist.
+  static Comparison absent(ByteSequence key) {
+    return new OfNumber(key, Field.VERSION, Relation.EQUAL, 0);
+  }
+
+  static Comparison absent(String key) {
+    return absent(ByteSequence.of(key));
+  }
+
+  /// Holds if nobody has written or deleted the key since it was read.
+  static Comparison unchanged(KeyValue read) {
+    return new OfNumber(read.key(), Field.MOD_REVISION, Relation.EQUAL, read.modRevision());
+  }
+
   /// How the stored value must relate to the operand.
   enum Relation {
     EQUAL,

@@ -1,8 +1,8 @@
 package io.quorate.client;
 
-import io.grpc.Metadata;
+import io.quorate.client.core.ReadLevel;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 
 /// How recent the state must be that a read sees. A weaker level is faster, and available on nodes
 /// that are cut off from the leader.
@@ -10,26 +10,18 @@ import org.jspecify.annotations.Nullable;
 /// Only Quorate's nodes know the levels between [#linearizable()] and [#eventual()]. An etcd server
 /// answers those as linearizable reads.
 public final class Consistency {
-  private static final Consistency LINEARIZABLE = new Consistency("linearizable", 0, null);
-  private static final Consistency SEQUENTIAL = new Consistency("sequential", 0, null);
-  private static final Consistency EVENTUAL = new Consistency("eventual", 0, null);
+  private static final Consistency LINEARIZABLE = new Consistency(ReadLevel.LINEARIZABLE);
+  private static final Consistency SEQUENTIAL = new Consistency(ReadLevel.SEQUENTIAL);
+  private static final Consistency EVENTUAL = new Consistency(ReadLevel.EVENTUAL);
 
-  private static final Metadata.Key<String> LEVEL = key("quorate-consistency");
-  private static final Metadata.Key<String> MIN_REVISION = key("quorate-min-revision");
-  private static final Metadata.Key<String> MAX_STALENESS = key("quorate-max-staleness");
+  private final ReadLevel level;
 
-  private final String level;
-  private final long minRevision;
-  private final @Nullable Duration maxStaleness;
-
-  private Consistency(String level, long minRevision, @Nullable Duration maxStaleness) {
+  private Consistency(ReadLevel level) {
     this.level = level;
-    this.minRevision = minRevision;
-    this.maxStaleness = maxStaleness;
   }
 
-  private static Metadata.Key<String> key(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  ReadLevel level() {
+    return level;
   }
 
   /// The read sees every write that was completed before it began. This is the default.
@@ -49,7 +41,7 @@ public final class Consistency {
     if (limit.isNegative()) {
       throw new IllegalArgumentException("the maximum staleness must not be negative: " + limit);
     }
-    return new Consistency("bounded", 0, limit);
+    return new Consistency(new ReadLevel("bounded", 0, TimeUnit.MILLISECONDS.convert(limit)));
   }
 
   /// The read sees the state of the node that answers, however old it is.
@@ -62,32 +54,15 @@ public final class Consistency {
     if (revision < 0) {
       throw new IllegalArgumentException("the revision must not be negative: " + revision);
     }
-    return new Consistency(level, revision, maxStaleness);
-  }
-
-  /// Whether etcd's field `serializable` expresses this level.
-  boolean isSerializable() {
-    return level.equals("eventual") && minRevision == 0;
-  }
-
-  /// @param seen the highest revision that the client has seen
-  Metadata metadata(long seen) {
-    var metadata = new Metadata();
-    metadata.put(LEVEL, level);
-    long revision = level.equals("sequential") ? Math.max(seen, minRevision) : minRevision;
-    if (revision > 0) {
-      metadata.put(MIN_REVISION, String.valueOf(revision));
-    }
-    if (maxStaleness != null) {
-      metadata.put(MAX_STALENESS, String.valueOf(maxStaleness.toMillis()));
-    }
-    return metadata;
+    return new Consistency(level.atLeast(revision));
   }
 
   @Override
   public String toString() {
-    return level
-        + (maxStaleness == null ? "" : " " + maxStaleness)
-        + (minRevision == 0 ? "" : " from revision " + minRevision);
+    return level.name()
+        + (level.maxStalenessMillis() < 0
+            ? ""
+            : " " + Duration.ofMillis(level.maxStalenessMillis()))
+        + (level.minRevision() == 0 ? "" : " from revision " + level.minRevision());
   }
 }

@@ -1,13 +1,14 @@
 package io.quorate.client;
 
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.recipes.LockQueue;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// A lock that one client of the cluster holds at a time, or the read lock of a
@@ -19,46 +20,29 @@ import org.jspecify.annotations.Nullable;
 /// If the lease of a held lock expires, another client gets the lock. [HeldLock] describes how to
 /// protect data then.
 public final class DistributedLock implements Lock {
-  /// How a lock is taken.
-  ///
-  /// @param leaseSeconds time after which the lock of a lost program is released
-  record Terms(QuorateClient client, long leaseSeconds, LockListener listener) {
-    Terms {
-      if (leaseSeconds < 1) {
-        throw new IllegalArgumentException("the lease of a lock lasts at least a second");
-      }
-    }
-  }
-
-  /// The lock of a thread.
-  private static final class Hold {
-    final HeldLock lock;
-    int count = 1;
-
-    Hold(HeldLock lock) {
-      this.lock = lock;
-    }
-  }
-
   private final String name;
-  private final LockQueue queue;
-  private final Terms terms;
-  private final Map<Thread, Hold> holds = new ConcurrentHashMap<>();
+  private final Acquirer acquirer;
+  private final LockListener listener;
+  private final Shell shell;
+  private final ThreadHolds holds;
 
-  /// Only one thread at a time waits in the store's queue. Null if several may hold the lock.
-  private final @Nullable ReentrantLock turn;
+  /// The threads of this object exclude each other even after a loss. A read lock admits all.
+  private final Semaphore turn;
 
   /// The write lock of a read lock, and the other way round.
   private @Nullable DistributedLock partner;
 
-  DistributedLock(String name, LockQueue queue, boolean isShared, Terms terms) {
+  DistributedLock(
+      Calls calls, String name, boolean isShared, Duration lease, LockListener listener) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("a lock needs a name");
     }
     this.name = name;
-    this.queue = queue;
-    this.terms = terms;
-    turn = isShared ? null : new ReentrantLock(true);
+    this.acquirer = new Acquirer(calls, name, LockQueue.ofLock(name, isShared), lease.toSeconds());
+    this.listener = listener;
+    this.shell = calls.shell();
+    this.holds = shell.threadHolds();
+    this.turn = new Semaphore(isShared ? Integer.MAX_VALUE / 2 : 1, true);
   }
 
   void pairWith(DistributedLock other) {
@@ -69,36 +53,39 @@ public final class DistributedLock implements Lock {
     return name;
   }
 
+  String group() {
+    return acquirer.calls().view().group();
+  }
+
   /// Waits for the lock. It does not belong to a thread, and is released by [HeldLock#close].
   public HeldLock acquire() throws InterruptedException {
-    return tryAcquire(LockQueue.NO_LIMIT).orElseThrow();
+    return acquirer.acquire(Owner.THIS, listener, Loop.FOREVER).orElseThrow();
   }
 
   /// Waits for the lock for a limited time; empty if others hold it for longer.
   public Optional<HeldLock> tryAcquire(Duration limit) throws InterruptedException {
-    return queue.acquire(terms.client(), terms.listener(), terms.leaseSeconds(), Owner.THIS, limit);
+    return acquirer.acquire(Owner.THIS, listener, Shell.nanos(limit));
   }
 
   /// Waits for the lock. An interruption does not end the wait.
+  ///
+  /// @throws IllegalStateException if this thread holds the lock through another object of the same
+  ///   client, because it would wait for itself
   @Override
   public void lock() {
-    boolean isInterrupted = false;
-    while (true) {
-      try {
-        lockInterruptibly();
-        break;
-      } catch (InterruptedException e) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
+    if (!reenter(Loop.FOREVER)) {
+      take(
+          () -> {
+            turn.acquireUninterruptibly();
+            return true;
+          },
+          () -> acquirer.acquireUninterruptibly(listener, Loop.FOREVER));
     }
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    if (!tryLock(LockQueue.NO_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!tryLock(Loop.FOREVER, TimeUnit.NANOSECONDS)) {
       throw new IllegalStateException("the wait for lock \"%s\" has no limit".formatted(name));
     }
   }
@@ -106,12 +93,7 @@ public final class DistributedLock implements Lock {
   /// Takes the lock if it is free.
   @Override
   public boolean tryLock() {
-    try {
-      return tryLock(0, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return reenter(0) || take(turn::tryAcquire, () -> acquirer.acquireUninterruptibly(listener, 0));
   }
 
   /// @throws QuorateException.LockLost if this thread has locked it before and lost it since
@@ -119,52 +101,91 @@ public final class DistributedLock implements Lock {
   ///   [DistributedReadWriteLock], because it would wait for itself
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-    long start = System.nanoTime();
-    long limit = unit.toNanos(time);
-    var hold = holds.get(Thread.currentThread());
-    if (hold != null) {
-      if (!hold.lock.isHeld()) {
-        throw new QuorateException.LockLost(name);
-      }
-      hold.count++;
-      return true;
-    }
-    if (partner != null && partner.isHeldByThread()) {
-      throw new IllegalStateException(
-          "this thread holds the other lock of \"%s\": release it first".formatted(name));
-    }
-    if (turn != null && !turn.tryLock(limit, TimeUnit.NANOSECONDS)) {
-      return false;
-    }
-    try {
-      tryAcquire(Duration.ofNanos(limit - (System.nanoTime() - start)))
-          .ifPresent(lock -> holds.put(Thread.currentThread(), new Hold(lock)));
-      return isHeldByThread();
-    } finally {
-      if (turn != null && !isHeldByThread()) {
-        turn.unlock();
-      }
-    }
+    Acquirer.requireNoInterrupt();
+    long limit = Shell.nanos(Duration.ofNanos(unit.toNanos(time)));
+    long end = shell.now() + limit;
+    return reenter(limit)
+        || take(
+            () -> turn.tryAcquire(limit, TimeUnit.NANOSECONDS),
+            () ->
+                acquirer.acquire(
+                    Owner.THIS, listener, limit == 0 ? 0 : Math.max(1, end - shell.now())));
   }
 
-  private boolean isHeldByThread() {
-    return holds.containsKey(Thread.currentThread());
+  /// Locks it again if this thread holds it. Refuses a wait for the thread itself.
+  private boolean reenter(long limit) {
+    var held = holds.ofSameName(this);
+    var own = held.get(this);
+    if (own != null) {
+      if (!own.lock.isHeld()) {
+        throw new QuorateException.LockLost(name);
+      }
+      own.count++;
+      return true;
+    }
+    held.forEach((other, hold) -> {
+      boolean excludes = !acquirer.isShared() || !other.acquirer.isShared();
+      if (other.equals(partner)) {
+        throw new IllegalStateException(
+            "this thread holds the other lock of \"%s\": release it first".formatted(name));
+      } else if (excludes && limit == Loop.FOREVER && hold.lock.isHeld()) {
+        throw new IllegalStateException(
+            "this thread holds lock \"%s\" already: use the same object to lock it again"
+                .formatted(name));
+      }
+    });
+    return false;
+  }
+
+  private interface Wait<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  /// Waits for the other threads of this object, and then for other clients.
+  private <E extends Exception> boolean take(
+      Wait<Boolean, E> forTurn, Wait<Optional<HeldLock>, E> forLock) throws E {
+    if (!awaitTurn(forTurn)) {
+      return false;
+    }
+    Optional<HeldLock> taken = Optional.empty();
+    try {
+      taken = forLock.run();
+    } finally {
+      taken.ifPresentOrElse(lock -> holds.add(this, lock), turn::release);
+    }
+    return taken.isPresent();
+  }
+
+  /// Closing the client lets the thread pass, and its wait for the lock then fails.
+  private <E extends Exception> boolean awaitTurn(Wait<Boolean, E> wait) throws E {
+    Shell.Dependent waiter =
+        () -> {
+          turn.release();
+          return Shell.done();
+        };
+    shell.add(waiter);
+    try {
+      if (shell.isClosing()) {
+        throw QuorateException.of(CallError.CLOSED);
+      }
+      return wait.run();
+    } finally {
+      shell.remove(waiter);
+    }
   }
 
   @Override
   public void unlock() {
     var hold = hold();
     if (--hold.count == 0) {
-      holds.remove(Thread.currentThread());
+      holds.remove(this);
       hold.lock.close();
-      if (turn != null) {
-        turn.unlock();
-      }
+      turn.release();
     }
   }
 
-  private Hold hold() {
-    var hold = holds.get(Thread.currentThread());
+  private ThreadHolds.Entry hold() {
+    var hold = holds.ofSameName(this).get(this);
     if (hold == null) {
       throw new IllegalMonitorStateException(
           "this thread does not hold lock \"%s\"".formatted(name));

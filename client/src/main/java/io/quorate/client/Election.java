@@ -1,6 +1,8 @@
 package io.quorate.client;
 
-import io.quorate.client.DistributedLock.Terms;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.RangeResponse;
+import io.quorate.client.core.recipes.LockQueue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -10,30 +12,15 @@ import java.util.function.Consumer;
 /// A leader that pauses for longer than its lease is replaced, and may not know that yet. Protect
 /// its writes with [HeldLock#guarded].
 public final class Election {
-  /// The directory of all elections.
-  private static final String ELECTIONS = "quorate/election/";
-
-  private final String name;
   private final LockQueue queue;
-  private final KeyRange keys;
-  private final Terms terms;
+  private final Acquirer acquirer;
 
-  Election(String name, LockQueue queue, KeyRange keys, Terms terms) {
-    this.name = name;
-    this.queue = queue;
-    this.keys = keys;
-    this.terms = terms;
-  }
-
-  static Election of(String name, Endpoints endpoints, Duration timeout, Terms terms) {
+  Election(Calls calls, String name, Duration lease) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("an election needs a name");
     }
-    return new Election(
-        name,
-        new LockQueue(endpoints, timeout, ELECTIONS, name, false),
-        KeyRange.prefix(ByteSequence.of(LockQueue.directory(ELECTIONS, name))),
-        terms);
+    queue = LockQueue.ofElection(name);
+    acquirer = new Acquirer(calls, name, queue, lease.toSeconds());
   }
 
   /// The leader of an election.
@@ -43,7 +30,7 @@ public final class Election {
   public record Leader(String value, long token) {}
 
   public String name() {
-    return name;
+    return acquirer.name();
   }
 
   /// Stands for election until the result is closed. If this client loses the leadership, it stands
@@ -51,7 +38,7 @@ public final class Election {
   ///
   /// @param value what others read about this client if it leads, such as its address
   public Candidacy stand(String value, ElectionListener listener) {
-    return Candidacy.begin(name, queue, terms, value, listener);
+    return new Candidacy(acquirer, value, listener);
   }
 
   /// The same with the host and process of this client as its value.
@@ -61,9 +48,12 @@ public final class Election {
 
   /// The present leader; empty if there is none.
   public Optional<Leader> leader() {
-    var first = Query.of(keys).sorted(Query.Sort.CREATE_REVISION, false).limit(1);
-    return terms.client().get(first).keyValues().stream()
-        .map(each -> new Leader(each.value().toString(), each.createRevision()))
+    return leaderIn(acquirer.calls().read(KVGrpc.getRangeMethod(), queue.head()));
+  }
+
+  static Optional<Leader> leaderIn(RangeResponse head) {
+    return head.getKvsList().stream()
+        .map(each -> new Leader(each.getValue().toStringUtf8(), each.getCreateRevision()))
         .findFirst();
   }
 
@@ -72,6 +62,14 @@ public final class Election {
   ///
   /// @param listener receives an empty value when there is no leader
   public LeaderObserver observe(Consumer<Optional<Leader>> listener) {
-    return LeaderObserver.begin(this, keys, terms.client(), listener);
+    return observe(listener, failure -> Warnings.log("cannot observe election " + name(), failure));
+  }
+
+  /// The same with a listener for failures, in place of a logged warning.
+  ///
+  /// @param onFailure receives the first failure in a row. The observer keeps trying
+  public LeaderObserver observe(
+      Consumer<Optional<Leader>> listener, Consumer<QuorateException> onFailure) {
+    return new LeaderObserver(acquirer.calls(), queue, listener, onFailure);
   }
 }

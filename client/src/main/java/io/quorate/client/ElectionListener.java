@@ -7,6 +7,12 @@ public interface ElectionListener {
   /// leadership, and any other exception the candidacy.
   void onElected(HeldLock leadership) throws InterruptedException;
 
-  /// The leadership was lost, and the client stands for election again.
+  /// The leadership was lost, and the client stands for election again unless it is closed.
   default void onLost() {}
+
+  /// The client cannot stand for election, or [#onElected] has thrown this. It keeps trying. Called
+  /// for the first failure in a row. The default logs a warning.
+  default void onFailure(QuorateException failure) {
+    Warnings.log("a candidate has failed and tries again", failure);
+  }
 }

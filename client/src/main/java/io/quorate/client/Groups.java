@@ -1,23 +1,18 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Creates, deletes and lists the groups of a cluster. Each group has data of its own, replicated
 /// by a protocol of its own. [ClientBuilder#group] connects a client to one.
 public final class Groups {
-  private final Endpoints endpoints;
-  private final Duration timeout;
+  private final Calls calls;
 
-  Groups(Endpoints endpoints, Duration timeout) {
-    this.endpoints = endpoints;
-    this.timeout = timeout;
+  Groups(Calls calls) {
+    this.calls = calls;
   }
 
   /// Creates a group with the protocol of the group `default`. Refused with `ALREADY_EXISTS` if the
@@ -31,13 +26,13 @@ public final class Groups {
   /// @param protocol `raft`, `paxos` or `zab`
   public void create(String name, String protocol) {
     var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol).build();
-    endpoints.call(true, channel -> groups(channel).create(request));
+    calls.write(GroupsGrpc.getCreateMethod(), request);
   }
 
   /// Deletes a group with all its data. Refused with `NOT_FOUND` if there is none.
   public void delete(String name) {
     var request = DeleteGroupRequest.newBuilder().setName(name).build();
-    endpoints.call(true, channel -> groups(channel).delete(request));
+    calls.write(GroupsGrpc.getDeleteMethod(), request);
   }
 
   /// Returns all groups, with `default` first.
@@ -52,7 +47,7 @@ public final class Groups {
   }
 
   private List<GroupStatus> list(ListGroupsRequest request) {
-    return endpoints.call(false, channel -> groups(channel).list(request)).getGroupsList().stream()
+    return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
         .map(each ->
             new GroupStatus(
                 each.getName(),
@@ -63,10 +58,5 @@ public final class Groups {
                 each.getApplied(),
                 each.getAlarmsList().stream().map(Alarm::of).toList()))
         .toList();
-  }
-
-  private GroupsGrpc.GroupsBlockingStub groups(Channel channel) {
-    return GroupsGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

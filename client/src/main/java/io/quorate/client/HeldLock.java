@@ -1,9 +1,10 @@
 package io.quorate.client;
 
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.TrustedLease;
+import io.quorate.client.core.recipes.Hold;
+import io.quorate.client.shell.ListenerQueue;
+import java.util.concurrent.CompletableFuture;
 
 /// A lock, a permit or a leadership that this program holds, not bound to a thread. Closing it
 /// releases it.
@@ -12,134 +13,96 @@ import org.jspecify.annotations.Nullable;
 /// lease does not notice that another one has the lock. Use [#guarded()] for data in the store, and
 /// send [#token()] along with requests to other systems, which then refuse smaller tokens.
 public final class HeldLock implements AutoCloseable {
-  /// Most locks are released sooner, and need no watch.
-  private static final long WATCH_AFTER_MILLIS = 100;
-
-  private static final long CHECK_PAUSE_MILLIS = 500;
-
-  private final String name;
-  private final OwnedKey own;
-  private final long token;
-  private final boolean isShared;
-  private final QuorateClient client;
+  private final Acquirer origin;
+  private final Shell shell;
+  private final Hold hold;
   private final LockListener listener;
-  private final LockListener events = new Events();
+  private final Events events = new Events();
 
-  private @Nullable ScheduledFuture<?> watching;
-  private @Nullable Watcher watcher;
-  private volatile boolean isLost;
+  /// A slow listener of another event must not delay that of the loss.
+  private final ListenerQueue lossCalls;
+
+  private final ListenerQueue otherCalls;
   private volatile boolean isReleased;
 
-  HeldLock(
-      String name,
-      OwnedKey own,
-      long token,
-      boolean isShared,
-      LockListener listener,
-      QuorateClient client,
-      Endpoints endpoints) {
-    this.name = name;
-    this.own = own;
-    this.token = token;
-    this.isShared = isShared;
+  /// Runs on the loop.
+  HeldLock(Acquirer origin, Hold hold, LockListener listener) {
+    this.origin = origin;
+    this.shell = origin.calls().shell();
+    this.hold = hold;
     this.listener = listener;
-    this.client = client;
-    own.lease().addHolder(events);
-    try {
-      watching =
-          endpoints.timer().schedule(() -> watch(token), WATCH_AFTER_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      // The client is closed.
-    }
+    this.lossCalls = new ListenerQueue(shell.threads());
+    this.otherCalls = new ListenerQueue(shell.threads());
+    shell.add(events);
+    hold.listen(
+        new TrustedLease.User() {
+          @Override
+          public void onDoubt() {
+            otherCalls.call(listener::onDoubt);
+          }
+
+          @Override
+          public void onLost() {
+            otherCalls.close();
+            lossCalls.call(listener::onLost);
+            lossCalls.afterCalls(() -> shell.remove(events));
+          }
+        });
   }
 
-  /// Notices if the key is deleted by hand.
-  private synchronized void watch(long read) {
-    if (!isReleased && !isLost) {
-      var range = KeyRange.single(own.key());
-      watcher = new Removal(range, read, revision -> checkInBackground()).watch(client);
-    }
-  }
-
-  /// The key was deleted, or the watch has ended.
-  private void checkInBackground() {
-    Retries.inBackground(this::isChecked, CHECK_PAUSE_MILLIS);
-  }
-
-  private boolean isChecked() {
-    try {
-      var found = client.get(Query.of(KeyRange.single(own.key())));
-      if (found.keyValues().stream().anyMatch(each -> each.createRevision() == token)) {
-        watch(found.revision());
-      } else {
-        events.onLost();
-      }
-      return true;
-    } catch (QuorateException e) {
-      return isReleased || isLost;
-    }
-  }
-
-  /// Passes the events of the lease on while the lock is held.
-  private final class Events implements LockListener {
+  private final class Events implements Shell.Dependent {
     @Override
-    public void onDoubt() {
-      if (!isReleased && !isLost) {
-        listener.onDoubt();
-      }
+    public CompletableFuture<Done> onClose() {
+      return returned(lossCalls);
     }
 
     @Override
-    public void onLost() {
-      synchronized (HeldLock.this) {
-        if (isReleased || isLost) {
-          return;
-        }
-        isLost = true;
+    public CompletableFuture<Done> onExit() {
+      var exitCalls = new ListenerQueue(shell.threads());
+      if (isHeld()) {
+        exitCalls.call(listener::onExit);
       }
-      listener.onLost();
+      return returned(exitCalls);
     }
 
     @Override
-    public void onExit() {
-      if (!isReleased && !isLost) {
-        listener.onExit();
-      }
+    public boolean isCurrent() {
+      return lossCalls.isCurrent();
     }
+  }
+
+  private static CompletableFuture<Done> returned(ListenerQueue calls) {
+    var returned = new CompletableFuture<Done>();
+    calls.afterCalls(() -> returned.complete(Done.DONE));
+    return returned;
   }
 
   /// The fencing token. It is larger than that of each earlier holder.
   public long token() {
-    return token;
+    return hold.token();
   }
 
   /// Whether the lock is certainly held: its lease was renewed in time, and its key exists.
   public boolean isHeld() {
-    return !isReleased && !isLost && own.lease().isTrusted();
+    return !isReleased && hold.isHeld();
+  }
+
+  boolean isLost() {
+    return !isReleased && !hold.isHeld();
   }
 
   /// Operations that the store runs only while this lock is held. A read lock guards only reads.
   public Guarded guarded() {
-    return new Guarded(client, name, own.key(), token, isShared);
+    return new Guarded(origin, hold);
   }
 
   /// Releases the lock, also if the connection has failed: then the client repeats the request
   /// until a node answers.
   @Override
   public void close() {
-    synchronized (this) {
-      if (isReleased) {
-        return;
-      }
-      isReleased = true;
-      if (watching != null) {
-        watching.cancel(false);
-      }
-      if (watcher != null) {
-        watcher.close();
-      }
-    }
-    own.lease().removeHolder(events);
-    own.close();
+    isReleased = true;
+    otherCalls.close();
+    origin.calls().start(task -> hold.release()).awaitEnd();
+    shell.remove(events);
   }
 }

@@ -1,59 +1,40 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
-import io.quorate.api.LeaseGrpc;
-import io.quorate.api.LeaseKeepAliveRequest;
-import io.quorate.api.LeaseKeepAliveResponse;
-import java.time.Duration;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Renewals;
 
 /// Renews a lease every third of its TTL, until this is closed or [LeaseListener#onEnd] is called.
 /// Closing it does not revoke the lease.
-public final class KeepAlive
-    extends ReconnectingStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
-  private final long id;
-  private final LeaseListener listener;
-  private Instants sent = Instants.now();
+public final class KeepAlive implements AutoCloseable {
+  private final Subscription subscription;
 
-  KeepAlive(Endpoints endpoints, Duration timeout, long id, LeaseListener listener) {
-    super(endpoints, timeout);
-    this.id = id;
-    this.listener = listener;
+  KeepAlive(Calls calls, long id, LeaseListener listener) {
+    subscription = new Subscription(calls.shell());
+    var events = new Events(subscription, listener);
+    subscription.begin(calls.view(), task -> Renewals.keepAlive(task, id, events));
   }
 
+  /// Ends the renewals. A call of the listener may still be running, but no further one begins.
   @Override
-  void call(Channel channel, StreamObserver<LeaseKeepAliveResponse> answers) {
-    requiringLeader(LeaseGrpc.newStub(channel)).leaseKeepAlive(answers);
+  public void close() {
+    subscription.close();
   }
 
-  @Override
-  void onOpen() {
-    sent = Instants.now();
-    send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-    expectAnswer();
-  }
-
-  @Override
-  void onAnswer(LeaseKeepAliveResponse response) {
-    long seconds = response.getTTL();
-    if (seconds <= 0) {
-      end(Leases.gone(id));
-      return;
+  private record Events(Subscription subscription, LeaseListener listener)
+      implements Renewals.Listener {
+    @Override
+    public void onRenewal(long seconds) {
+      subscription.tell(() -> listener.onRenewal(seconds));
     }
-    if (listener instanceof TrustedLease trusted) {
-      trusted.onRenewal(sent, seconds);
+
+    @Override
+    public void onInterruption(CallError why) {
+      subscription.tell(() -> listener.onInterruption(QuorateException.of(why)));
     }
-    listener.onRenewal(seconds);
-    runLater(seconds * 1000 / 3, this::onOpen);
-  }
 
-  @Override
-  void onInterruption(QuorateException failure) {
-    listener.onInterruption(failure);
-  }
-
-  @Override
-  void onEnd(QuorateException failure) {
-    listener.onEnd(failure);
+    @Override
+    public void onEnd(CallError why) {
+      subscription.tellLast(() -> listener.onEnd(QuorateException.of(why)));
+    }
   }
 }

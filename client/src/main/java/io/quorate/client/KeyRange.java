@@ -28,9 +28,17 @@ public record KeyRange(ByteSequence key, ByteSequence end) {
     return new KeyRange(key, ByteSequence.EMPTY);
   }
 
+  public static KeyRange single(String key) {
+    return single(ByteSequence.of(key));
+  }
+
   /// All keys with this prefix; the empty prefix means all keys.
   public static KeyRange prefix(ByteSequence prefix) {
     return prefix.length() == 0 ? from(prefix) : new KeyRange(prefix, prefix.prefixEnd());
+  }
+
+  public static KeyRange prefix(String prefix) {
+    return prefix(ByteSequence.of(prefix));
   }
 
   /// This key and all keys after it.

@@ -1,42 +1,28 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
+import io.grpc.MethodDescriptor;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrpc;
-import io.quorate.api.LeaseKeepAliveRequest;
-import io.quorate.api.LeaseKeepAliveResponse;
 import io.quorate.api.LeaseLeasesRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseTimeToLiveRequest;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.Renewals;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Leases. The keys attached to a lease are deleted when it expires or is revoked. Calls fail like
 /// those of [QuorateClient].
 public final class Leases {
-  private final Endpoints endpoints;
-  private final Duration timeout;
+  private final Calls calls;
 
-  private final @Nullable WriteSession session;
-
-  /// @param session makes writes take effect once; null if they are not repeated
-  Leases(Endpoints endpoints, Duration timeout, @Nullable WriteSession session) {
-    this.session = session;
-    this.endpoints = endpoints;
-    this.timeout = timeout;
+  Leases(Calls calls) {
+    this.calls = calls;
   }
 
-  private <T> T write(Function<Channel, T> call) {
-    return session == null ? endpoints.call(true, call) : session.write(timeout, call);
+  private <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
+    return calls.run(task -> KeyValueCalls.write(task, method, request));
   }
 
   /// A granted lease.
@@ -50,14 +36,24 @@ public final class Leases {
   /// @param id an unused ID, or 0 to let the server choose one
   public Granted grant(long seconds, long id) {
     var request = LeaseGrantRequest.newBuilder().setTTL(seconds).setID(id).build();
-    var response = write(channel -> leases(channel).leaseGrant(request));
+    var response = write(LeaseGrpc.getLeaseGrantMethod(), request);
     return new Granted(response.getID(), response.getTTL());
+  }
+
+  /// Grants a lease whose ID the server chooses.
+  ///
+  /// @param ttl is rounded up to whole seconds
+  public Granted grant(Duration ttl) {
+    if (ttl.isNegative() || ttl.isZero()) {
+      throw new IllegalArgumentException("the TTL of a lease must be positive: " + ttl);
+    }
+    return grant(Math.min(ttl.minusNanos(1).toSeconds(), Long.MAX_VALUE - 1) + 1, 0);
   }
 
   /// Revokes a lease and deletes its keys, all at one revision.
   public void revoke(long id) {
     var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    write(channel -> leases(channel).leaseRevoke(request));
+    write(LeaseGrpc.getLeaseRevokeMethod(), request);
   }
 
   /// Returns the state of a lease; refused with `NOT_FOUND` if it does not exist.
@@ -65,10 +61,10 @@ public final class Leases {
   /// @param keys whether to return the attached keys
   public LeaseStatus status(long id, boolean keys) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
-    var response = endpoints.call(false, channel -> leases(channel).leaseTimeToLive(request));
+    var response = calls.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
     // Not the remaining time: an expired lease exists, with a negative rest, until it is revoked.
     if (response.getGrantedTTL() == 0) {
-      throw gone(id);
+      throw QuorateException.of(CallError.leaseGone(id));
     }
     return new LeaseStatus(
         response.getID(),
@@ -80,10 +76,7 @@ public final class Leases {
   /// Returns the IDs of all leases.
   public List<Long> list() {
     var request = LeaseLeasesRequest.getDefaultInstance();
-    return endpoints
-        .call(false, channel -> leases(channel).leaseLeases(request))
-        .getLeasesList()
-        .stream()
+    return calls.read(LeaseGrpc.getLeaseLeasesMethod(), request).getLeasesList().stream()
         .map(io.quorate.api.LeaseStatus::getID)
         .toList();
   }
@@ -92,19 +85,12 @@ public final class Leases {
   ///
   /// @return its TTL from now on, in seconds
   public long renew(long id) {
-    var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-    long seconds = endpoints.call(false, channel -> exchange(channel, request)).getTTL();
-    if (seconds <= 0) {
-      throw gone(id);
-    }
-    return seconds;
+    return calls.run(task -> Renewals.once(task, id));
   }
 
   /// Keeps a lease alive until the result is closed.
   public KeepAlive keepAlive(long id, LeaseListener listener) {
-    var keepAlive = new KeepAlive(endpoints, timeout, id, listener);
-    keepAlive.begin();
-    return keepAlive;
+    return new KeepAlive(calls, id, listener);
   }
 
   /// The same without a listener.
@@ -118,61 +104,5 @@ public final class Leases {
           @Override
           public void onEnd(QuorateException failure) {}
         });
-  }
-
-  static QuorateException gone(long id) {
-    return new QuorateException.Refused(
-        Status.NOT_FOUND.withDescription(
-            "lease %x does not exist: it has expired, was revoked or was never granted"
-                .formatted(id)));
-  }
-
-  private LeaseGrpc.LeaseBlockingStub leases(Channel channel) {
-    return LeaseGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  /// Opens a stream for a single request.
-  private LeaseKeepAliveResponse exchange(Channel channel, LeaseKeepAliveRequest request) {
-    var answer = new CompletableFuture<LeaseKeepAliveResponse>();
-    var requests =
-        LeaseGrpc.newStub(channel)
-            .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .leaseKeepAlive(new First(answer));
-    requests.onNext(request);
-    requests.onCompleted();
-    try {
-      return answer.get(timeout.toMillis() + 1_000, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof StatusRuntimeException failure
-          ? failure
-          : Status.fromThrowable(e.getCause()).asRuntimeException();
-    } catch (TimeoutException e) {
-      throw Status.DEADLINE_EXCEEDED.withCause(e).asRuntimeException();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Status.CANCELLED.withCause(e).asRuntimeException();
-    }
-  }
-
-  private record First(CompletableFuture<LeaseKeepAliveResponse> answer)
-      implements StreamObserver<LeaseKeepAliveResponse> {
-    @Override
-    public void onNext(LeaseKeepAliveResponse response) {
-      answer.complete(response);
-    }
-
-    @Override
-    public void onError(Throwable e) {
-      answer.completeExceptionally(e);
-    }
-
-    @Override
-    public void onCompleted() {
-      answer.completeExceptionally(
-          Status.UNAVAILABLE
-              .withDescription("the node ended the stream without an answer")
-              .asRuntimeException());
-    }
   }
 }

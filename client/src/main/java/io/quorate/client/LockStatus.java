@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.core.recipes.LockQueue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,9 @@ public record LockStatus(
   static List<LockStatus> of(List<KeyValue> found) {
     var queues = new LinkedHashMap<String, List<KeyValue>>();
     for (var each : found) {
-      queues.computeIfAbsent(LockQueue.name(each.key()), name -> new ArrayList<>()).add(each);
+      queues
+          .computeIfAbsent(LockQueue.lockOf(each.key().toString()), name -> new ArrayList<>())
+          .add(each);
     }
     var locks = new ArrayList<LockStatus>();
     queues.forEach((name, queue) -> {
@@ -39,7 +42,7 @@ public record LockStatus(
                 holder.key(),
                 holder.lease(),
                 queue.size() - holders,
-                LockQueue.isShared(holder.key())));
+                LockQueue.isSharedKey(holder.key().toString())));
       }
     });
     return locks;
@@ -48,7 +51,7 @@ public record LockStatus(
   /// The first client holds the lock. If it reads, so do all readers before the first writer.
   private static int holders(List<KeyValue> queue) {
     int readers = 0;
-    while (readers < queue.size() && LockQueue.isShared(queue.get(readers).key())) {
+    while (readers < queue.size() && LockQueue.isSharedKey(queue.get(readers).key().toString())) {
       readers++;
     }
     return Math.max(1, readers);

@@ -1,9 +1,6 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
-import io.grpc.Context;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmType;
 import io.quorate.api.ClusterGrpc;
@@ -16,23 +13,16 @@ import io.quorate.api.MemberListRequest;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.SnapshotRequest;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /// Operators' tasks. Calls fail like those of [QuorateClient]. Hashes and snapshots are those of
 /// the node that answers; choose it with [QuorateClient#only].
 public final class Maintenance {
-  /// The node reads its whole state once, to learn the size, before it sends the first piece.
-  private static final Duration FIRST_PIECE_TIMEOUT = Duration.ofMinutes(10);
 
-  private final Endpoints endpoints;
-  private final Duration timeout;
+  private final Calls calls;
 
-  Maintenance(Endpoints endpoints, Duration timeout) {
-    this.endpoints = endpoints;
-    this.timeout = timeout;
+  Maintenance(Calls calls) {
+    this.calls = calls;
   }
 
   /// Discards history older than a revision. Reads and watches from before it are then refused.
@@ -42,20 +32,14 @@ public final class Maintenance {
   public long compact(long revision, boolean physical) {
     var request =
         CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build();
-    return endpoints
-        .call(true, channel -> within(KVGrpc.newBlockingStub(channel)).compact(request))
-        .getHeader()
-        .getRevision();
+    return calls.write(KVGrpc.getCompactMethod(), request).getHeader().getRevision();
   }
 
   /// Returns the alarms that are raised in this client's group. [Groups#list] has those of all
   /// groups.
   public List<Alarm> alarms() {
     var request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-    return endpoints
-        .call(false, channel -> within(MaintenanceGrpc.newBlockingStub(channel)).alarm(request))
-        .getAlarmsList()
-        .stream()
+    return calls.read(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList().stream()
         .map(Alarm::of)
         .toList();
   }
@@ -68,31 +52,25 @@ public final class Maintenance {
             .setMemberID(alarm.nodeId())
             .setAlarm(AlarmType.valueOf(alarm.type()))
             .build();
-    endpoints.call(
-        true, channel -> within(MaintenanceGrpc.newBlockingStub(channel)).alarm(request));
+    calls.write(MaintenanceGrpc.getAlarmMethod(), request);
   }
 
   /// Releases storage that deleted and compacted data still occupy, on the node that answers.
   public void defragment() {
     var request = DefragmentRequest.getDefaultInstance();
-    endpoints.call(
-        true, channel -> within(MaintenanceGrpc.newBlockingStub(channel)).defragment(request));
+    calls.write(MaintenanceGrpc.getDefragmentMethod(), request);
   }
 
   /// Makes another node the leader. Only the present leader can do that, so call it there.
   public void moveLeader(long nodeId) {
     var request = MoveLeaderRequest.newBuilder().setTargetID(nodeId).build();
-    endpoints.call(
-        true, channel -> within(MaintenanceGrpc.newBlockingStub(channel)).moveLeader(request));
+    calls.write(MaintenanceGrpc.getMoveLeaderMethod(), request);
   }
 
   /// Returns the members of the cluster, as one node knows them.
   public List<Member> members() {
     var request = MemberListRequest.getDefaultInstance(); // also answered without a quorum
-    return endpoints
-        .call(false, channel -> within(ClusterGrpc.newBlockingStub(channel)).memberList(request))
-        .getMembersList()
-        .stream()
+    return calls.read(ClusterGrpc.getMemberListMethod(), request).getMembersList().stream()
         .map(each ->
             new Member(
                 each.getID(),
@@ -108,9 +86,7 @@ public final class Maintenance {
   /// @param revision the newest revision to include, or 0 for the node's current one
   public KeyValueHash hashKeyValues(long revision) {
     var request = HashKVRequest.newBuilder().setRevision(revision).build();
-    var response =
-        endpoints.call(
-            false, channel -> within(MaintenanceGrpc.newBlockingStub(channel)).hashKV(request));
+    var response = calls.read(MaintenanceGrpc.getHashKVMethod(), request);
     var header = response.getHeader();
     // Only set by servers since 3.6.
     long hashed =
@@ -130,36 +106,17 @@ public final class Maintenance {
   ///
   /// @throws IOException if the sink throws it
   public Snapshot snapshot(SnapshotSink sink) throws IOException {
-    int number = endpoints.preferred();
-    return snapshot(endpoints.channel(number), endpoints.names().get(number), sink);
-  }
 
-  private Snapshot snapshot(Channel channel, String name, SnapshotSink sink) throws IOException {
     var sum = new TrailingDigest();
     var version = "";
-    try (var context = Context.current().withCancellation()) {
-      var before = context.attach();
-      var watchdog = watchdog(context, FIRST_PIECE_TIMEOUT);
-      try {
-        var pieces =
-            MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
-        while (pieces.hasNext()) {
-          watchdog.cancel(false);
-          var piece = pieces.next();
-          version = piece.getVersion();
-          var bytes = piece.getBlob().toByteArray();
-          sum.add(bytes);
-          sink.take(bytes, piece.getRemainingBytes());
-          watchdog = watchdog(context, timeout);
-        }
-      } catch (StatusRuntimeException e) {
-        throw FailOver.failure(
-            context.cancellationCause() instanceof StatusRuntimeException late ? late : e,
-            false,
-            name);
-      } finally {
-        watchdog.cancel(false);
-        context.detach(before);
+    try (var pieces =
+        new Download<>(
+            calls, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())) {
+      for (var piece = pieces.next(); piece != null; piece = pieces.next()) {
+        version = piece.getVersion();
+        var bytes = piece.getBlob().toByteArray();
+        sum.add(bytes);
+        sink.take(bytes, piece.getRemainingBytes());
       }
     }
     if (!sum.matches()) {
@@ -168,20 +125,5 @@ public final class Maintenance {
               "the snapshot is incomplete or damaged: its checksum is wrong. Take it again"));
     }
     return new Snapshot(sum.length(), sum.hex(), version);
-  }
-
-  private ScheduledFuture<?> watchdog(Context.CancellableContext context, Duration patience) {
-    var late =
-        Status.DEADLINE_EXCEEDED
-            .withDescription(
-                "no part of the snapshot arrived for %s ms".formatted(patience.toMillis()))
-            .asRuntimeException();
-    return endpoints
-        .timer()
-        .schedule(() -> context.cancel(late), patience.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private <S extends io.grpc.stub.AbstractStub<S>> S within(S stub) {
-    return stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

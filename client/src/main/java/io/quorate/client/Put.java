@@ -11,6 +11,10 @@ public record Put(ByteSequence key, ByteSequence value, long lease, boolean prev
     return new Put(key, value, 0, false);
   }
 
+  public static Put of(String key, String value) {
+    return of(ByteSequence.of(key), ByteSequence.of(value));
+  }
+
   public Put lease(long id) {
     return new Put(key, value, id, previous);
   }

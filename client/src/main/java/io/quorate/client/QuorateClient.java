@@ -1,25 +1,19 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.stub.AbstractStub;
-import io.grpc.stub.MetadataUtils;
-import io.quorate.api.KVGrpc;
-import io.quorate.api.RangeRequest;
-import io.quorate.api.RangeResponse;
-import io.quorate.api.quorate.CommitRequest;
-import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.InspectStatusRequest;
-import io.quorate.api.quorate.ReserveRequest;
-import io.quorate.api.quorate.TransactionsGrpc;
-import io.quorate.client.DistributedLock.Terms;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.ConnectionMonitor;
+import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.View;
+import io.quorate.client.core.recipes.BufferedTransaction;
+import io.quorate.client.core.recipes.LockQueue;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// A client of a cluster. It is thread-safe; create one and use it for the life of the program.
 ///
@@ -27,29 +21,21 @@ import org.jspecify.annotations.Nullable;
 /// write may have taken effect. Reads are linearizable unless the query says otherwise. If an
 /// endpoint is unavailable, reads are retried at the next one, and writes only if the request was
 /// certainly not sent.
-public final class QuorateClient implements AutoCloseable {
-  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-
+public final class QuorateClient implements KeyValues, AutoCloseable {
   private static final Duration LEASE = Duration.ofSeconds(30);
 
-  private final Endpoints endpoints;
-  private final Duration timeout;
+  private final Calls calls;
 
-  /// The level of this client's reads; null if each query says it.
-  private final @Nullable Consistency consistency;
+  /// Whether [#close] does nothing.
+  private final boolean isBorrowed;
 
-  /// Null if writes are not repeated.
-  private final @Nullable WriteSession session;
+  QuorateClient(Calls calls, boolean isBorrowed) {
+    this.calls = calls;
+    this.isBorrowed = isBorrowed;
+  }
 
-  QuorateClient(
-      Endpoints endpoints,
-      Duration timeout,
-      @Nullable Consistency consistency,
-      @Nullable WriteSession session) {
-    this.session = session;
-    this.endpoints = endpoints;
-    this.timeout = timeout;
-    this.consistency = consistency;
+  private QuorateClient with(View view) {
+    return new QuorateClient(calls.with(view), isBorrowed);
   }
 
   /// Creates a client for the nodes at these addresses, such as `127.0.0.1:2379`. It connects on
@@ -70,19 +56,25 @@ public final class QuorateClient implements AutoCloseable {
 
   /// Returns the same client with calls that do not block.
   public AsyncClient async() {
-    return new AsyncClient(this, endpoints);
+    return new AsyncClient(this, calls);
+  }
+
+  /// Returns the same client with a [#close] that does nothing, also in the clients derived from
+  /// it. Give it to code that must not close the connections.
+  public QuorateClient borrowed() {
+    return new QuorateClient(calls, true);
   }
 
   /// Returns a client with another timeout per call, which shares the connections of this one.
   public QuorateClient within(Duration newTimeout) {
-    return new QuorateClient(endpoints, newTimeout, consistency, session);
+    return with(calls.view().within(Shell.nanos(newTimeout)));
   }
 
   /// Returns a client whose reads have a consistency level, and which shares the connections of
   /// this one. The level also applies to transactions that only read. It replaces
   /// [Query#serializable()].
   public QuorateClient reading(Consistency level) {
-    return new QuorateClient(endpoints, timeout, level, session);
+    return with(calls.view().reading(level.level()));
   }
 
   /// Returns a client whose writes take effect once, and which shares the connections of this one.
@@ -90,70 +82,31 @@ public final class QuorateClient implements AutoCloseable {
   /// it finds out whether the write took effect. So [QuorateException.Unknown] is left for a
   /// cluster that no node answers for.
   ///
-  /// This needs a session in the store, which is opened before the first write. Keep this client
-  /// and use it for many writes. With an etcd server, writes are not repeated.
+  /// This needs a session in the store, which is opened before the first write. All clients with
+  /// these connections share it. With an etcd server, writes are not repeated.
   public QuorateClient writingOnce() {
-    return new QuorateClient(endpoints, timeout, consistency, new WriteSession(endpoints));
-  }
-
-  private <T> T write(Function<Channel, T> call) {
-    return session == null ? endpoints.call(true, call) : session.write(timeout, call);
+    return with(calls.view().writingOnce());
   }
 
   /// Returns a client that calls only one of the addresses, and shares the connections of this one.
   ///
   /// @param number the index of the address in [#addresses()]
   public QuorateClient only(int number) {
-    var one = endpoints.only(number);
-    return new QuorateClient(
-        one, timeout, consistency, session == null ? null : new WriteSession(one));
+    Objects.checkIndex(number, addresses().size());
+    return calls.view().endpoint() == View.ANY_ENDPOINT ? with(calls.view().only(number)) : this;
   }
 
   public List<String> addresses() {
-    return endpoints.names();
+    var all = calls.shell().addresses();
+    int only = calls.view().endpoint();
+    return only == View.ANY_ENDPOINT ? all : List.of(all.get(only));
   }
 
-  /// Whether writes are repeated until their outcome is known.
-  boolean repeatsWrites() {
-    return session != null;
-  }
-
-  <S extends AbstractStub<S>> S within(S stub) {
-    return stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  private KVGrpc.KVBlockingStub keyValues(Channel channel) {
-    return within(KVGrpc.newBlockingStub(channel));
-  }
-
-  /// Adds this client's consistency level to a call that may only read.
-  <S extends AbstractStub<S>> S reads(S stub) {
-    return consistency == null
-        ? stub
-        : stub.withInterceptors(
-            MetadataUtils.newAttachHeadersInterceptor(
-                consistency.metadata(endpoints.seenRevision())));
-  }
-
-  RangeRequest request(Query query) {
-    return Wire.request(
-        consistency == null ? query : query.serializable(consistency.isSerializable()));
-  }
-
-  /// Stores a text under a key.
-  public PutResult put(String key, String value) {
-    return put(Put.of(ByteSequence.of(key), ByteSequence.of(value)));
-  }
-
+  @Override
   public PutResult put(Put put) {
     var request = Wire.request(put);
-    var response = write(channel -> keyValues(channel).put(request));
+    var response = calls.run(task -> KeyValueCalls.put(task, request));
     return Wire.result(response);
-  }
-
-  /// Returns a key with its value and revisions; empty if it does not exist.
-  public Optional<KeyValue> get(String key) {
-    return get(Query.of(KeyRange.single(ByteSequence.of(key)))).keyValues().stream().findFirst();
   }
 
   /// The same at a consistency level.
@@ -161,40 +114,67 @@ public final class QuorateClient implements AutoCloseable {
     return reading(level).get(key);
   }
 
+  @Override
   public Found get(Query query) {
-    return Wire.result(read(query));
-  }
-
-  RangeResponse read(Query query) {
-    var request = request(query);
-    return endpoints.call(false, channel -> reads(keyValues(channel)).range(request));
-  }
-
-  /// Deletes a key.
-  ///
-  /// @return whether it existed
-  public boolean delete(String key) {
-    return delete(Delete.of(KeyRange.single(ByteSequence.of(key)))).deleted() > 0;
-  }
-
-  public DeleteResult delete(Delete delete) {
-    var request = Wire.request(delete);
-    var response = write(channel -> keyValues(channel).deleteRange(request));
+    var request = Wire.request(query);
+    var response = calls.run(task -> KeyValueCalls.range(task, request));
     return Wire.result(response);
   }
 
+  @Override
+  public DeleteResult delete(Delete delete) {
+    var request = Wire.request(delete);
+    var response = calls.run(task -> KeyValueCalls.delete(task, request));
+    return Wire.result(response);
+  }
+
+  @Override
   public TransactionResult transact(Transaction transaction) {
     var request = Wire.request(transaction);
-    var response = write(channel -> reads(keyValues(channel)).txn(request));
+    var response = calls.run(task -> KeyValueCalls.txn(task, request));
     return Wire.result(response);
   }
 
   /// Watches keys until the result is closed, and reconnects when a node fails. The listener
   /// receives events and errors.
+  ///
+  /// A watch without a start revision reports every change after this call has returned. For that,
+  /// the call waits until a node has answered, or until the timeout.
   public Watcher watch(Watch watch, WatchListener listener) {
-    var watcher = new Watcher(endpoints, timeout, watch, listener);
-    watcher.begin();
-    return watcher;
+    return Watcher.begin(calls, watch, listener);
+  }
+
+  /// The same with a function that receives each event. If the watch ends by itself, for example
+  /// after a compaction, a warning is logged. Use a [WatchListener] to react to that.
+  public Watcher watch(KeyRange range, Consumer<Event> listener) {
+    return watch(
+        Watch.of(range),
+        new WatchListener() {
+          @Override
+          public void onEvents(List<Event> events) {
+            events.forEach(listener);
+          }
+
+          @Override
+          public void onEnd(QuorateException failure) {
+            Warnings.log("the watch of " + range.key() + " has ended", failure);
+          }
+        });
+  }
+
+  /// Reports whether the cluster serves this client, until the result is closed. It costs one read
+  /// per second.
+  public Subscription watchConnection(ConnectionListener listener) {
+    var subscription = new Subscription(calls.shell());
+    Consumer<Optional<CallError>> report =
+        failure ->
+            failure
+                .map(QuorateException::of)
+                .ifPresentOrElse(listener::onDisconnected, listener::onConnected);
+    return subscription.begin(
+        calls.view(),
+        task ->
+            ConnectionMonitor.begin(task, state -> subscription.tell(() -> report.accept(state))));
   }
 
   /// Returns a lock for this name. Each returned object competes with all others. If the program
@@ -209,17 +189,7 @@ public final class QuorateClient implements AutoCloseable {
   /// @param lease in whole seconds
   /// @param listener is called when the lock is lost
   public DistributedLock lock(String name, Duration lease, LockListener listener) {
-    return lock(name, false, terms(lease, listener));
-  }
-
-  /// A stale read could show a lock that is lost as held, or too few permits in use.
-  private Terms terms(Duration lease, LockListener listener) {
-    return new Terms(reading(Consistency.linearizable()), lease.toSeconds(), listener);
-  }
-
-  private DistributedLock lock(String name, boolean isShared, Terms terms) {
-    var queue = new LockQueue(endpoints, timeout, LockQueue.LOCKS, name, isShared);
-    return new DistributedLock(name, queue, isShared, terms);
+    return new DistributedLock(calls, name, false, lease, listener);
   }
 
   /// Returns a lock that several clients can hold for reading.
@@ -230,8 +200,8 @@ public final class QuorateClient implements AutoCloseable {
   /// The same with the parameters of [#lock(String, Duration, LockListener)].
   public DistributedReadWriteLock readWriteLock(
       String name, Duration lease, LockListener listener) {
-    var terms = terms(lease, listener);
-    return new DistributedReadWriteLock(lock(name, true, terms), lock(name, false, terms));
+    return new DistributedReadWriteLock(
+        new DistributedLock(calls, name, true, lease, listener), lock(name, lease, listener));
   }
 
   /// Returns a semaphore.
@@ -244,7 +214,7 @@ public final class QuorateClient implements AutoCloseable {
   /// The same with the parameters of [#lock(String, Duration, LockListener)].
   public DistributedSemaphore semaphore(
       String name, int permits, Duration lease, LockListener listener) {
-    return new DistributedSemaphore(name, permits, endpoints, timeout, terms(lease, listener));
+    return new DistributedSemaphore(calls, name, permits, lease, listener);
   }
 
   /// Returns an election of one leader among clients.
@@ -254,7 +224,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /// The same with another time after which a lost leader is replaced, in whole seconds.
   public Election election(String name, Duration lease) {
-    return Election.of(name, endpoints, timeout, terms(lease, new LockListener() {}));
+    return new Election(calls, name, lease);
   }
 
   /// Returns a number that is stored under a key.
@@ -264,15 +234,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /// Returns a client for the data of another group, which shares the connections of this one.
   public QuorateClient inGroup(String name) {
-    var its = endpoints.inGroup(name);
-    return its == endpoints
-        ? this
-        : new QuorateClient(
-            its, timeout, consistency, session == null ? null : new WriteSession(its));
-  }
-
-  String groupName() {
-    return endpoints.groupName();
+    return name.equals(calls.view().group()) ? this : with(calls.view().inGroup(name));
   }
 
   /// Runs a function that reads and writes keys, in one group or several, as if no other client
@@ -281,63 +243,13 @@ public final class QuorateClient implements AutoCloseable {
   ///
   /// An exception of the function ends the transaction without effect.
   public <T> T atomically(Function<SoftwareTransaction, T> function) {
-    return SoftwareTransaction.run(this, timeout, function);
+    return SoftwareTransaction.run(calls, function);
   }
 
   /// Begins a transaction that the program commits itself. [#atomically] is simpler, because it
   /// repeats the transaction after a conflict.
   public SoftwareTransaction begin() {
-    return new SoftwareTransaction(this);
-  }
-
-  /// Whether the server may have transactions across groups.
-  boolean hasTransactions() {
-    return endpoints.hasTransactions();
-  }
-
-  /// Reserves keys for a transaction that has met conflicts. This client must use the first group.
-  ///
-  /// @return the number for the commit; null if the keys cannot be reserved
-  WriteSession.@Nullable Numbered reserve(ReserveRequest request) {
-    var number = endpoints.transactionSession().begin(timeout);
-    if (number == null) {
-      return null;
-    }
-    try {
-      number.call(channel -> within(TransactionsGrpc.newBlockingStub(channel)).reserve(request));
-      return number;
-    } catch (QuorateException e) {
-      number.close(); // the cluster releases what was reserved
-      return null;
-    }
-  }
-
-  /// Commits a transaction that has reserved keys.
-  boolean commit(CommitRequest request, WriteSession.Numbered number) {
-    return number
-        .write(channel -> within(TransactionsGrpc.newBlockingStub(channel)).commit(request))
-        .getCommitted();
-  }
-
-  /// Commits a transaction across groups. This client must use the first of them.
-  boolean commit(CommitRequest request, boolean isReadOnly) {
-    Function<Channel, CommitResponse> call =
-        channel -> within(TransactionsGrpc.newBlockingStub(channel)).commit(request);
-    try {
-      var response =
-          isReadOnly
-              ? endpoints.call(false, call)
-              : endpoints.transactionSession().write(timeout, call);
-      return response.getCommitted();
-    } catch (QuorateException e) {
-      if (!isReadOnly
-          || request.getPartsCount() > 1
-          || !e.code().equals(Status.Code.UNIMPLEMENTED.name())) {
-        throw e;
-      }
-      endpoints.onTransactionsMissing(); // etcd has no groups either
-      return true;
-    }
+    return new SoftwareTransaction(calls, new BufferedTransaction());
   }
 
   /// Stores a key that is deleted when this program ends, or 30 seconds after it was cut off. In
@@ -348,12 +260,13 @@ public final class QuorateClient implements AutoCloseable {
 
   /// The same with another time, in whole seconds.
   public Registration register(Put put, Duration lease) {
-    return Registration.begin(this, endpoints, timeout, lease.toSeconds(), put);
+    return new Registration(calls, put, lease.toSeconds());
   }
 
   /// Returns all locks that are held, in the order in which their holders requested them.
   public List<LockStatus> locks() {
-    var query = Query.of(LockQueue.ALL_LOCKS).sorted(Query.Sort.CREATE_REVISION, false);
+    var query =
+        Query.of(KeyRange.prefix(LockQueue.LOCKS)).sorted(Query.Sort.CREATE_REVISION, false);
     return LockStatus.of(get(query).keyValues());
   }
 
@@ -370,30 +283,28 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   public Leases leases() {
-    return new Leases(endpoints, timeout, session);
+    return new Leases(calls);
   }
 
   /// Returns the operations that create, delete and list groups.
   public Groups groups() {
-    return new Groups(endpoints, timeout);
+    return new Groups(calls);
   }
 
   /// Returns the operations that show and end transactions across groups. [#atomically] and
   /// [#begin] run transactions.
   public Transactions transactions() {
-    return new Transactions(endpoints, timeout);
+    return new Transactions(calls);
   }
 
   public Maintenance maintenance() {
-    return new Maintenance(endpoints, timeout);
+    return new Maintenance(calls);
   }
 
   /// Returns the status of a node. Only Quorate's nodes support this call.
   public NodeStatus status() {
     var request = InspectStatusRequest.getDefaultInstance();
-    return NodeStatus.of(
-        endpoints.call(
-            false, channel -> within(InspectGrpc.newBlockingStub(channel)).status(request)));
+    return NodeStatus.of(calls.read(InspectGrpc.getStatusMethod(), request));
   }
 
   /// Returns the first client URL of each member that has ever started, as one node knows them.
@@ -403,13 +314,13 @@ public final class QuorateClient implements AutoCloseable {
         .toList();
   }
 
-  boolean isOpen() {
-    return !endpoints.timer().isShutdown();
-  }
-
-  /// Releases the locks and closes the connections, also for the clients that share them.
+  /// Tells the holders of locks that these are lost, and waits up to ten seconds for their
+  /// listeners. Then it releases the locks and closes the connections, also for the clients that
+  /// share them.
   @Override
   public void close() {
-    endpoints.close();
+    if (!isBorrowed) {
+      calls.shell().close();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.Status;
+import io.quorate.client.core.CallError;
 
 /// A failed call. The subclass says whether the call may have taken effect.
 public abstract class QuorateException extends RuntimeException {
@@ -9,8 +10,16 @@ public abstract class QuorateException extends RuntimeException {
   private final String code;
 
   private QuorateException(Status status) {
-    super(status.getDescription() == null ? status.getCode().name() : status.getDescription());
+    super(
+        status.getDescription() == null ? status.getCode().name() : status.getDescription(),
+        status.getCause());
     this.code = status.getCode().name();
+  }
+
+  static QuorateException of(CallError why) {
+    return why.effect() == CallError.Effect.NONE
+        ? new Refused(why.status())
+        : new Unknown(why.status(), why.effect() == CallError.Effect.APPLIED);
   }
 
   /// The name of the gRPC status code, such as `UNAVAILABLE`.
@@ -31,8 +40,17 @@ public abstract class QuorateException extends RuntimeException {
   public static final class Unknown extends QuorateException {
     private static final long serialVersionUID = 1;
 
-    Unknown(Status status) {
+    private final boolean tookEffect;
+
+    Unknown(Status status, boolean tookEffect) {
       super(status);
+      this.tookEffect = tookEffect;
+    }
+
+    /// Whether the write is known to have run, so that only its result is missing. Of a
+    /// transaction, either branch may have run.
+    public boolean tookEffect() {
+      return tookEffect;
     }
   }
 

@@ -1,29 +1,24 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
 import io.quorate.api.quorate.ListTransactionsRequest;
 import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.TransactionsGrpc;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /// Shows and ends the transactions across groups that are not finished. The cluster ends them by
 /// itself within seconds, unless a group has no leader.
 public final class Transactions {
-  private final Endpoints endpoints;
-  private final Duration timeout;
+  private final Calls calls;
 
-  Transactions(Endpoints endpoints, Duration timeout) {
-    this.endpoints = endpoints;
-    this.timeout = timeout;
+  Transactions(Calls calls) {
+    this.calls = calls;
   }
 
   /// Returns all transactions that have locked keys. Includes those that are being committed.
   public List<TransactionStatus> list() {
-    return endpoints
-        .call(false, channel -> stub(channel).list(ListTransactionsRequest.getDefaultInstance()))
+    return calls
+        .read(TransactionsGrpc.getListMethod(), ListTransactionsRequest.getDefaultInstance())
         .getTransactionsList()
         .stream()
         .map(Transactions::status)
@@ -46,11 +41,6 @@ public final class Transactions {
   /// @return whether it took effect
   public boolean resolve(String id) {
     var request = ResolveTransactionRequest.newBuilder().setId(id).build();
-    return endpoints.call(false, channel -> stub(channel).resolve(request)).getCommitted();
-  }
-
-  private TransactionsGrpc.TransactionsBlockingStub stub(Channel channel) {
-    return TransactionsGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return calls.read(TransactionsGrpc.getResolveMethod(), request).getCommitted();
   }
 }

@@ -1,131 +1,99 @@
 package io.quorate.client;
 
-import io.grpc.Channel;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-import io.quorate.api.WatchCreateRequest;
-import io.quorate.api.WatchGrpc;
-import io.quorate.api.WatchProgressRequest;
-import io.quorate.api.WatchRequest;
-import io.quorate.api.WatchResponse;
-import java.time.Duration;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.ResumingWatch;
+import io.quorate.client.shell.CallbackThreads;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/// A running watch. It ends when it is closed, or with a call of [WatchListener#onEnd].
-public final class Watcher extends ReconnectingStream<WatchRequest, WatchResponse> {
-  private static final long PROGRESS_MILLIS = 200;
-
-  private final Watch watch;
+/// A running watch. It ends when it or its client is closed, or with a call of
+/// [WatchListener#onEnd].
+public final class Watcher implements AutoCloseable {
+  private final Shell shell;
+  private final Subscription subscription;
   private final WatchListener listener;
 
-  /// The next revision to report; 0 until the watch has begun, if it starts at the current one.
-  private long next;
+  /// Only the loop uses it.
+  private @Nullable ResumingWatch running;
 
-  private boolean isProgressRequested;
-
-  /// Requests for progress that may still be answered, after one was.
-  private int extraRequests;
-
-  private long reportedProgress;
-
-  Watcher(Endpoints endpoints, Duration timeout, Watch watch, WatchListener listener) {
-    super(endpoints, timeout);
-    this.watch = watch;
+  private Watcher(Shell shell, WatchListener listener) {
+    this.shell = shell;
+    this.subscription = new Subscription(shell);
     this.listener = listener;
-    next = watch.revision();
+  }
+
+  static Watcher begin(Calls calls, Watch watch, WatchListener listener) {
+    var watcher = new Watcher(calls.shell(), listener);
+    var request = Wire.request(watch);
+    watcher.subscription.begin(
+        calls.view(),
+        task -> watcher.running = ResumingWatch.begin(task, request, watcher.new Events()));
+    if (watch.revision() == 0) {
+      calls.start(task -> Objects.requireNonNull(watcher.running).begun()).awaitEnd();
+    }
+    return watcher;
   }
 
   /// Requests a call of [WatchListener#onProgress]. It comes once the watch has reported all past
   /// changes.
   public void requestProgress() {
-    run(() -> {
-      isProgressRequested = true;
-      sendProgressRequest();
-    });
+    shell.post(() -> Objects.requireNonNull(running).requestProgress());
   }
 
-  /// Repeats the request, because a server ignores it while the watch lags.
-  private void sendProgressRequest() {
-    if (isProgressRequested) {
-      send(
-          WatchRequest.newBuilder()
-              .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-              .build());
-      extraRequests++;
-      runLater(PROGRESS_MILLIS, this::sendProgressRequest);
-    }
-  }
-
+  /// Ends the watch. A call of the listener may still be running, but no further one begins.
   @Override
-  void call(Channel channel, StreamObserver<WatchResponse> answers) {
-    requiringLeader(WatchGrpc.newStub(channel)).watch(answers);
+  public void close() {
+    subscription.close();
   }
 
-  @Override
-  void onOpen() {
-    var create =
-        WatchCreateRequest.newBuilder()
-            .setKey(Wire.bytes(watch.range().key()))
-            .setRangeEnd(Wire.bytes(watch.range().end()))
-            .setStartRevision(next)
-            .setPrevKv(watch.previous())
-            .setProgressNotify(watch.progress());
-    if (!watch.puts()) {
-      create.addFilters(WatchCreateRequest.FilterType.NOPUT);
+  private final class Events implements ResumingWatch.Listener {
+    @Override
+    public void onBegin(long revision) {
+      subscription.tell(endingOnFailure(() -> listener.onBegin(revision)));
     }
-    if (!watch.deletions()) {
-      create.addFilters(WatchCreateRequest.FilterType.NODELETE);
-    }
-    extraRequests = 0;
-    send(WatchRequest.newBuilder().setCreateRequest(create).build());
-    expectAnswer();
-    sendProgressRequest();
-  }
 
-  @Override
-  void onAnswer(WatchResponse response) {
-    if (response.getCanceled()) {
-      end(reason(response));
-    } else if (response.getCreated()) {
-      if (next == 0) {
-        next = response.getHeader().getRevision() + 1;
-      }
-      listener.onBegin(next);
-    } else if (response.getEventsCount() > 0) {
-      var events = response.getEventsList().stream().map(Event::of).toList();
-      next = events.get(events.size() - 1).keyValue().modRevision() + 1;
-      listener.onEvents(events);
-    } else {
-      long revision = response.getHeader().getRevision();
-      if (extraRequests > 0) {
-        extraRequests--;
-        if (!isProgressRequested && revision == reportedProgress) {
-          return;
+    @Override
+    public Promise<Done> onEvents(List<io.quorate.api.mvcc.Event> events) {
+      return subscription.tellAndWait(
+          endingOnFailure(() -> listener.onEvents(events.stream().map(Event::of).toList())));
+    }
+
+    @Override
+    public void onProgress(long revision) {
+      subscription.tell(endingOnFailure(() -> listener.onProgress(revision)));
+    }
+
+    @Override
+    public void onInterruption(CallError why) {
+      subscription.tell(endingOnFailure(() -> listener.onInterruption(QuorateException.of(why))));
+    }
+
+    @Override
+    public void onEnd(CallError why, long oldest) {
+      subscription.tellLast(() ->
+          listener.onEnd(
+              oldest > 0 ? new QuorateException.Compacted(oldest) : QuorateException.of(why)));
+    }
+
+    /// A listener that has thrown may have missed a change, so the watch must not continue.
+    private Runnable endingOnFailure(Runnable call) {
+      return () -> {
+        try {
+          call.run();
+        } catch (RuntimeException | Error e) {
+          close();
+          CallbackThreads.report(e);
+          listener.onEnd(
+              new QuorateException.Refused(
+                  Status.CANCELLED
+                      .withDescription("the listener of the watch threw " + e)
+                      .withCause(e)));
         }
-      }
-      isProgressRequested = false;
-      reportedProgress = revision;
-      next = Math.max(next, revision + 1);
-      listener.onProgress(revision);
+      };
     }
-  }
-
-  private static QuorateException reason(WatchResponse response) {
-    if (response.getCompactRevision() > 0) {
-      return new QuorateException.Compacted(response.getCompactRevision());
-    }
-    var text = response.getCancelReason();
-    return new QuorateException.Refused(
-        Status.CANCELLED.withDescription(
-            text.isEmpty() ? "the server ended the watch without a reason" : text));
-  }
-
-  @Override
-  void onInterruption(QuorateException failure) {
-    listener.onInterruption(failure);
-  }
-
-  @Override
-  void onEnd(QuorateException failure) {
-    listener.onEnd(failure);
   }
 }

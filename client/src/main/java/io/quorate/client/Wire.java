@@ -12,13 +12,8 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.ResponseOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
-import io.quorate.api.quorate.GroupPart;
-import io.quorate.api.quorate.ReservedPart;
-import io.quorate.api.quorate.ReservedRange;
-import io.quorate.api.quorate.SeenRange;
-import java.util.Collection;
+import io.quorate.api.WatchCreateRequest;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Operations and their results in etcd's form.
@@ -87,37 +82,24 @@ final class Wire {
     return request.build();
   }
 
-  static ReservedPart reservation(String group, Collection<KeyRange> ranges) {
-    var part = ReservedPart.newBuilder().setGroup(group);
-    ranges.forEach(range ->
-        part.addRanges(
-            ReservedRange.newBuilder().setKey(bytes(range.key())).setRangeEnd(bytes(range.end()))));
-    return part.build();
+  static WatchCreateRequest request(Watch watch) {
+    var create =
+        WatchCreateRequest.newBuilder()
+            .setKey(bytes(watch.range().key()))
+            .setRangeEnd(bytes(watch.range().end()))
+            .setStartRevision(watch.revision())
+            .setPrevKv(watch.previous())
+            .setProgressNotify(watch.progress());
+    if (!watch.puts()) {
+      create.addFilters(WatchCreateRequest.FilterType.NOPUT);
+    }
+    if (!watch.deletions()) {
+      create.addFilters(WatchCreateRequest.FilterType.NODELETE);
+    }
+    return create.build();
   }
 
-  /// What a transaction has read and will write in a group.
-  ///
-  /// @param number that of the group which was read; 0 if unknown
-  /// @param revision that of the reads
-  static GroupPart part(
-      String group,
-      int number,
-      Map<KeyRange, Found> reads,
-      long revision,
-      Collection<Operation> writes) {
-    var part = GroupPart.newBuilder().setGroup(group).setNumber(number);
-    reads.forEach((range, found) ->
-        part.addReads(
-            SeenRange.newBuilder()
-                .setKey(bytes(range.key()))
-                .setRangeEnd(bytes(range.end()))
-                .setCount(found.count())
-                .setRevision(revision)));
-    writes.forEach(write -> part.addWrites(operation(write)));
-    return part.build();
-  }
-
-  private static RequestOp operation(Operation operation) {
+  static RequestOp operation(Operation operation) {
     var request = RequestOp.newBuilder();
     if (operation instanceof Put put) {
       request.setRequestPut(request(put));
@@ -196,18 +178,23 @@ final class Wire {
   }
 
   static TransactionResult result(TxnResponse response) {
-    return new TransactionResult(
-        response.getSucceeded(),
-        response.getResponsesList().stream().map(Wire::result).toList(),
-        response.getHeader().getRevision());
+    return result(response, response.getHeader().getRevision());
   }
 
-  private static OperationResult result(ResponseOp response) {
+  /// @param revision that of the outermost transaction, because nested ones report none
+  private static TransactionResult result(TxnResponse response, long revision) {
+    return new TransactionResult(
+        response.getSucceeded(),
+        response.getResponsesList().stream().map(each -> result(each, revision)).toList(),
+        revision);
+  }
+
+  private static OperationResult result(ResponseOp response, long revision) {
     return switch (response.getResponseCase()) {
       case RESPONSE_PUT -> result(response.getResponsePut());
       case RESPONSE_RANGE -> result(response.getResponseRange());
       case RESPONSE_DELETE_RANGE -> result(response.getResponseDeleteRange());
-      case RESPONSE_TXN -> result(response.getResponseTxn());
+      case RESPONSE_TXN -> result(response.getResponseTxn(), revision);
       case RESPONSE_NOT_SET ->
           throw new IllegalStateException("the server answered an operation with nothing");
     };

@@ -1,7 +1,8 @@
 /// The Java client: keys and values, transactions, watches, leases and maintenance. [QuorateClient]
 /// is the entry point.
 ///
-/// Watches and keep-alives continue at another node when a node fails ([ReconnectingStream]).
+/// These types hold no logic of their own. They pass each call through [Shell] to the deterministic
+/// core in `io.quorate.client.core`.
 @NullMarked
 package io.quorate.client;
 

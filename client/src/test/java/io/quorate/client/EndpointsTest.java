@@ -92,11 +92,10 @@ class EndpointsTest {
 
   /// As after a power failure, when nothing refuses the connection.
   @Test
-  void callAfterATimeoutBeginsWithTheNextEndpoint() throws Exception {
+  void silentEndpointIsSkipped() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var fake = new Fake(new Service(), "127.0.0.1:" + silent.getLocalPort())) {
-      var client = fake.client.within(Duration.ofMillis(500));
-      assertThatThrownBy(() -> client.get(QUERY)).hasMessageContaining("did not answer in time");
+      var client = fake.client;
       assertThat(client.get(QUERY).count()).isEqualTo(7);
       assertThat(client.inGroup("other").get(QUERY).count()).isEqualTo(7);
     }

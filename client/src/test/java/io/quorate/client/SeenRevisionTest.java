@@ -37,7 +37,7 @@ class SeenRevisionTest {
   private static final class KeyValues extends KVGrpc.KVImplBase {
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
-      answer.onNext(RangeResponse.getDefaultInstance());
+      answer.onNext(RangeResponse.newBuilder().setHeader(at(7)).build());
       answer.onCompleted();
     }
   }

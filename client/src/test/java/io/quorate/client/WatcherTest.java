@@ -126,10 +126,15 @@ class WatcherTest {
   private final Service service = new Service();
   private final Heard heard = new Heard();
 
+  /// The call waits for the answer that the test is about to give.
+  private void watchFromNow(Fake fake, Watch watch) {
+    new Thread(() -> fake.client.watch(watch, heard)).start();
+  }
+
   @Test
   void resumesAfterTheLastEventNotTheHeader() throws Exception {
     try (var fake = new Fake(service)) {
-      fake.client.watch(KEY, heard);
+      watchFromNow(fake, KEY);
       var first = service.next();
       assertThat(first.request.getStartRevision()).isZero();
       first.created(5);
@@ -151,7 +156,7 @@ class WatcherTest {
   @Test
   void watchFromNowKeepsItsStartAfterAnInterruption() throws Exception {
     try (var fake = new Fake(service)) {
-      fake.client.watch(KEY, heard);
+      watchFromNow(fake, KEY);
       var first = service.next();
       first.created(5);
       first.fail(Status.UNAVAILABLE);
@@ -162,10 +167,10 @@ class WatcherTest {
   @Test
   void resumesAfterAProgressNotification() throws Exception {
     try (var fake = new Fake(service)) {
-      fake.client.watch(KEY.from(3), heard);
+      fake.client.watch(KEY.from(3).progress(true), heard);
       var first = service.next();
       first.created(5);
-      first.answers.onNext(Stream.at(40).setWatchId(-1).build());
+      first.answers.onNext(Stream.at(40).build());
       first.fail(Status.UNAVAILABLE);
       assertThat(service.next().request.getStartRevision()).isEqualTo(41);
       assertThat(List.of(heard.next(), heard.next())).containsExactly("begin 3", "progress 40");
@@ -185,7 +190,7 @@ class WatcherTest {
   @Test
   void refusalEndsTheWatchWithTheServersText() throws Exception {
     try (var fake = new Fake(service)) {
-      fake.client.watch(KEY, heard);
+      watchFromNow(fake, KEY);
       service.next().fail(Status.PERMISSION_DENIED.withDescription("etcdserver: no"));
       assertThat(heard.next()).isEqualTo("end PERMISSION_DENIED: etcdserver: no");
     }
@@ -194,7 +199,7 @@ class WatcherTest {
   @Test
   void eachAddressIsTriedOnce() throws Exception {
     try (var fake = new Fake(service, "127.0.0.1:1")) {
-      fake.client.watch(KEY, heard);
+      watchFromNow(fake, KEY);
       service.next().fail(Status.UNAVAILABLE.withDescription("not now"));
       assertThat(heard.next()).isEqualTo("interrupted UNAVAILABLE");
       assertThat(heard.next()).isEqualTo("end UNAVAILABLE: not now");
@@ -204,7 +209,7 @@ class WatcherTest {
   @Test
   void optionsReachTheServer() throws Exception {
     try (var fake = new Fake(service)) {
-      fake.client.watch(KEY.puts(false).previous(true).progress(true), heard);
+      watchFromNow(fake, KEY.puts(false).previous(true).progress(true));
       var request = service.next().request;
       assertThat(request.getFiltersList()).containsExactly(WatchCreateRequest.FilterType.NOPUT);
       assertThat(request.getPrevKv()).isTrue();

@@ -206,7 +206,7 @@ class LockIT {
       // If the holder did not release it, its lease would expire after 3 seconds and more.
       signal("TERM", holder);
       holder.waitFor();
-      assertThat(second.lock("terminated").tryLock()).isTrue();
+      assertThat(second.lock("terminated").tryLock(1_500, TimeUnit.MILLISECONDS)).isTrue();
     } finally {
       holder.destroyForcibly();
     }

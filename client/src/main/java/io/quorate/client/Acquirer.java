@@ -1,0 +1,56 @@
+package io.quorate.client;
+
+import io.quorate.client.core.recipes.Acquirable;
+import io.quorate.client.core.recipes.LockQueue;
+import java.util.Optional;
+
+/// Waits for a lock, permit or leadership on the program's thread.
+///
+/// @param leaseSeconds time after which that of a lost program is released
+record Acquirer(Calls calls, String name, Acquirable target, long leaseSeconds) {
+
+  Acquirer {
+    if (leaseSeconds < 1) {
+      throw new IllegalArgumentException("the lease of a lock lasts at least a second");
+    }
+    ByteSequence.of(name); // refuses a name that UTF-8 cannot encode
+  }
+
+  boolean isShared() {
+    return target instanceof LockQueue queue && queue.isShared();
+  }
+
+  private Shell.Job<Optional<HeldLock>> start(String value, LockListener listener, long limit) {
+    var claim = new Acquirable.Claim(Wire.bytes(ByteSequence.of(value)), leaseSeconds);
+    return calls.start(task ->
+        target
+            .acquire(task, claim, limit)
+            .map(held -> held.map(hold -> new HeldLock(this, hold, listener))));
+  }
+
+  Optional<HeldLock> acquireUninterruptibly(LockListener listener, long limit) {
+    return start(Owner.THIS, listener, limit).awaitUninterruptibly();
+  }
+
+  /// If an interrupt comes too late to end the wait, the lock is returned and the interrupt stays
+  /// set.
+  ///
+  /// @param value for others to read
+  /// @param limit in nanoseconds
+  Optional<HeldLock> acquire(String value, LockListener listener, long limit)
+      throws InterruptedException {
+    requireNoInterrupt();
+    try {
+      return start(value, listener, limit).await();
+    } catch (QuorateException e) {
+      requireNoInterrupt();
+      throw e;
+    }
+  }
+
+  static void requireNoInterrupt() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+}

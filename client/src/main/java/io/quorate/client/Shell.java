@@ -1,0 +1,244 @@
+package io.quorate.client;
+
+import io.grpc.Status;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.ClientCore;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.View;
+import io.quorate.client.shell.CallbackThreads;
+import io.quorate.client.shell.GrpcTransport;
+import io.quorate.client.shell.NettyLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the threads of a program to the core, which runs on its loop. All views of a client
+/// share one shell.
+final class Shell {
+  /// The longest wait of `close()` for holders to stop their work.
+  private static final long HOLDER_PATIENCE_SECONDS = 10;
+
+  /// Something on the program's side that ends with the client.
+  interface Dependent {
+    /// The client closes, and the core has reported all locks as lost.
+    ///
+    /// @return completes when the work that needs a lock has stopped
+    CompletableFuture<Done> onClose();
+
+    /// The JVM is ending, and waits for the result.
+    default CompletableFuture<Done> onExit() {
+      return done();
+    }
+
+    /// Whether the current thread does this work, and so cannot wait for it.
+    default boolean isCurrent() {
+      return false;
+    }
+  }
+
+  private final List<String> addresses;
+  private final CallbackThreads threads = new CallbackThreads();
+  private final NettyLoop loop = new NettyLoop(this::onCrash);
+  private final GrpcTransport transport = new GrpcTransport(loop, threads);
+  private final ClientCore core;
+  private final Thread hook = new Thread(this::exit, "quorate-client-exit");
+  private final Set<Dependent> dependents = ConcurrentHashMap.newKeySet();
+  private final ThreadHolds threadHolds = new ThreadHolds();
+
+  /// The jobs that the program waits for. Only the loop uses the set.
+  private final Set<Job<?>> pending = new HashSet<>();
+
+  private final AtomicBoolean isClosing = new AtomicBoolean();
+  private final CompletableFuture<Done> closed = new CompletableFuture<>();
+
+  Shell(List<String> addresses) {
+    this.addresses = addresses;
+    this.core = new ClientCore(loop, transport, addresses);
+    try {
+      Runtime.getRuntime().addShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      loop.execute(core::prepareExit); // the JVM is ending already
+    }
+  }
+
+  static CompletableFuture<Done> done() {
+    return CompletableFuture.completedFuture(Done.DONE);
+  }
+
+  /// A duration for the core. A negative one counts as 0, and a very long one never ends.
+  static long nanos(Duration duration) {
+    return Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(duration), Loop.FOREVER));
+  }
+
+  List<String> addresses() {
+    return addresses;
+  }
+
+  Executor threads() {
+    return threads;
+  }
+
+  ThreadHolds threadHolds() {
+    return threadHolds;
+  }
+
+  long now() {
+    return loop.nanos();
+  }
+
+  boolean isClosing() {
+    return isClosing.get();
+  }
+
+  void add(Dependent dependent) {
+    dependents.add(dependent);
+  }
+
+  void remove(Dependent dependent) {
+    dependents.remove(dependent);
+  }
+
+  /// Runs an action on the loop, unless the client is closed.
+  void post(Runnable action) {
+    loop.execute(action);
+  }
+
+  /// Work of the core, as other threads see it.
+  final class Job<T> {
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private @Nullable Task task;
+
+    private void run(View view, Function<Task, Promise<T>> work) {
+      pending.add(this);
+      task = core.begin(view);
+      var promise = work.apply(task);
+      promise.whenEnded(() -> pending.remove(this));
+      promise.handle(
+          result::complete, why -> result.completeExceptionally(QuorateException.of(why)));
+    }
+
+    void cancel() {
+      post(() -> Objects.requireNonNull(task).cancel(CallError.INTERRUPTED));
+    }
+
+    /// Waits for the result. An interrupt cancels the work, and stays set.
+    T await() {
+      try {
+        return result.get();
+      } catch (InterruptedException e) {
+        cancel();
+        Thread.currentThread().interrupt();
+        return awaitUninterruptibly();
+      } catch (ExecutionException e) {
+        throw failure(e);
+      }
+    }
+
+    T awaitUninterruptibly() {
+      try {
+        return result.join();
+      } catch (CompletionException e) {
+        throw failure(e);
+      }
+    }
+
+    /// Waits until the work has ended, with any outcome.
+    void awaitEnd() {
+      result.handle((value, failure) -> Done.DONE).join();
+    }
+
+    /// Functions that depend on the returned future never run on the loop.
+    <R> CompletableFuture<R> future(Function<T, R> conversion) {
+      return result.whenCompleteAsync((value, failure) -> {}, threads).thenApply(conversion);
+    }
+  }
+
+  /// The stack trace shows the caller, not the loop.
+  private static QuorateException failure(Exception wrapper) {
+    return (QuorateException) Objects.requireNonNull(wrapper.getCause()).fillInStackTrace();
+  }
+
+  <T> Job<T> start(View view, Function<Task, Promise<T>> work) {
+    var job = new Job<T>();
+    if (!loop.offer(() -> job.run(view, work))) {
+      job.result.completeExceptionally(QuorateException.of(CallError.CLOSED));
+    }
+    return job;
+  }
+
+  /// The core's state may be broken, so the client stops. Holders hear that their locks are lost.
+  private void onCrash(Throwable e) {
+    var why =
+        CallError.of(Status.INTERNAL.withDescription("the client has failed: " + e).withCause(e));
+    pending.forEach(each -> each.result.completeExceptionally(QuorateException.of(why)));
+    pending.clear();
+    threads.execute(() -> {
+      CallbackThreads.report(e);
+      close();
+    });
+  }
+
+  private void exit() {
+    var prepared = start(View.DEFAULT, task -> core.prepareExit());
+    tellDependents(Dependent::onExit).join();
+    prepared.awaitEnd();
+  }
+
+  private CompletableFuture<Void> tellDependents(
+      Function<Dependent, CompletableFuture<Done>> event) {
+    var waits = new ArrayList<CompletableFuture<Done>>();
+    for (var each : dependents) {
+      var handled = event.apply(each);
+      if (!each.isCurrent()) {
+        waits.add(handled);
+      }
+    }
+    return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// Tells the holders, waits for them, and releases their locks. An interrupt does not prevent it.
+  void close() {
+    if (isClosing.getAndSet(true)) {
+      if (dependents.stream().noneMatch(Dependent::isCurrent)) {
+        closed.join();
+      }
+      return;
+    }
+    start(
+            View.DEFAULT,
+            task -> {
+              core.dismissHolders();
+              return Promise.done();
+            })
+        .awaitEnd();
+    tellDependents(Dependent::onClose)
+        .thenApply(all -> Done.DONE)
+        .completeOnTimeout(Done.DONE, HOLDER_PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .join();
+    start(View.DEFAULT, task -> core.close()).awaitEnd();
+    transport.close();
+    loop.stop();
+    threads.close();
+    closed.complete(Done.DONE);
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The JVM is ending.
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.View;
+import io.quorate.client.shell.ListenerQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Work of the client that calls a listener until it is closed.
+public final class Subscription implements AutoCloseable {
+  private final Shell shell;
+  private final ListenerQueue listener;
+  private final Shell.Dependent dependent =
+      () -> {
+        close();
+        return Shell.done();
+      };
+
+  /// Only the loop uses it.
+  private @Nullable Task task;
+
+  Subscription(Shell shell) {
+    this.shell = shell;
+    this.listener = new ListenerQueue(shell.threads());
+    shell.add(dependent);
+  }
+
+  /// @param work continues until its task is cancelled
+  Subscription begin(View view, Consumer<Task> work) {
+    shell.start(
+        view,
+        begun -> {
+          task = begun;
+          work.accept(begun);
+          return Promise.done();
+        });
+    return this;
+  }
+
+  void tell(Runnable call) {
+    listener.call(call);
+  }
+
+  /// @return completes on the loop when the listener has returned
+  Promise<Done> tellAndWait(Runnable call) {
+    var returned = new Promise<Done>();
+    listener.call(call);
+    listener.afterCalls(() -> shell.post(() -> returned.complete(Done.DONE)));
+    return returned;
+  }
+
+  void tellLast(Runnable call) {
+    listener.call(call);
+    listener.afterCalls(this::close);
+  }
+
+  /// Ends it. A call of the listener may still be running, but no further one begins.
+  @Override
+  public void close() {
+    listener.close();
+    shell.remove(dependent);
+    shell.post(() -> {
+      if (task != null) {
+        task.cancel();
+      }
+    });
+  }
+}

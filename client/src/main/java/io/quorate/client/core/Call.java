@@ -1,0 +1,386 @@
+package io.quorate.client.core;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.client.core.CallError.Effect;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The attempts of one request, until its first response or the task's deadline. This is the one
+/// retry policy of the client.
+///
+/// A request is only sent on a connection that is ready. After a transient failure, the next
+/// endpoint is tried at once, and the same one after a growing pause. If a node is silent, the next
+/// one is tried in addition. The first attempt continues, because the request may only be slow.
+public final class Call<Q, A> {
+
+  /// How a request may be repeated.
+  public enum Kind {
+    READ(false, true),
+    /// Too expensive to run at two nodes at a time.
+    LONG_READ(false, false),
+    /// Repeated only if it certainly had no effect.
+    WRITE(true, false),
+    /// Takes effect once, however often it is sent.
+    IDEMPOTENT_WRITE(true, true);
+
+    private final boolean isWrite;
+    private final boolean mayOverlap;
+
+    Kind(boolean isWrite, boolean mayOverlap) {
+      this.isWrite = isWrite;
+      this.mayOverlap = mayOverlap;
+    }
+  }
+
+  static final long MIN_PAUSE = 50 * Loop.MILLISECOND;
+  private static final long MAX_PATIENCE = Loop.SECOND;
+
+  private static final CallError OUTDATED =
+      CallError.unavailable(
+          Status.UNAVAILABLE.withDescription(
+              "the node still serves a deleted group of the same name"));
+
+  private final Task task;
+  private final Loop loop;
+  private final Endpoints endpoints;
+  private final Kind kind;
+  private final MethodDescriptor<Q, A> method;
+  private final Supplier<Q> request;
+  private final Map<String, String> metadata = new LinkedHashMap<>();
+  private final Promise<A> result = new Promise<>();
+
+  /// One for each endpoint that was tried.
+  private final List<Target> targets = new ArrayList<>(1);
+
+  private final int count;
+  private final int first;
+
+  /// The longest wait for a silent node before the next one is tried, and the longest pause.
+  private long patience;
+
+  private long waitAtNode;
+  private boolean keepsSending;
+  private Consumer<CallError> onRetry = why -> {};
+
+  private Loop.Timer timer = Loop.Timer.NONE;
+  private long nextStart;
+  private @Nullable Target newest;
+  private boolean hasMovedOn;
+  private int sent;
+  private boolean isUncertain;
+  private boolean isSettled;
+  private @Nullable Exchange<Q, A> answered;
+
+  /// The last failure of a request that was sent. It says more than a failed connection to another
+  /// node, for example that there is no leader.
+  private @Nullable CallError reported;
+
+  private @Nullable CallError unreachable;
+
+  /// @param request is asked for each attempt
+  public Call(Task task, Kind kind, MethodDescriptor<Q, A> method, Supplier<Q> request) {
+    this.task = task;
+    this.loop = task.core().loop();
+    this.endpoints = task.core().endpoints();
+    this.kind = kind;
+    this.method = method;
+    this.request = request;
+    this.count = endpoints.count(task.view());
+    this.first = endpoints.first(task.view());
+    this.patience = MAX_PATIENCE;
+    if (!task.view().group().equals(View.DEFAULT_GROUP)) {
+      metadata.put("quorate-group", task.view().group());
+    }
+  }
+
+  Call<Q, A> with(String key, String value) {
+    metadata.put(key, value);
+    return this;
+  }
+
+  /// A node without a leader fails the call.
+  Call<Q, A> requiringLeader() {
+    return with("hasleader", "true");
+  }
+
+  public Call<Q, A> reading(ReadLevel level) {
+    level.addTo(metadata, task.group().history().seenRevision());
+    return this;
+  }
+
+  /// Tries all endpoints within this time, even if they are silent.
+  Call<Q, A> tryingAllWithin(long nanos) {
+    patience = Math.max(Loop.MILLISECOND, Math.min(patience, nanos / count));
+    return this;
+  }
+
+  /// A healthy node may hold the request back for this time.
+  public Call<Q, A> waitingAtNode(long nanos) {
+    waitAtNode = nanos;
+    return this;
+  }
+
+  /// Further requests follow on the [#exchange].
+  Call<Q, A> keepingOpen() {
+    keepsSending = true;
+    return this;
+  }
+
+  /// @param listener receives each failure after which the call continues
+  Call<Q, A> onRetry(Consumer<CallError> listener) {
+    onRetry = listener;
+    return this;
+  }
+
+  public Promise<A> start() {
+    nextStart = loop.nanos();
+    tryingAllWithin(Math.min(task.view().timeout(), task.deadline() - nextStart - waitAtNode));
+    task.onCancel(result, this::fail);
+    advance();
+    return result;
+  }
+
+  /// The attempt that was answered. The responses of a stream follow there.
+  public Exchange<Q, A> exchange() {
+    return Objects.requireNonNull(answered);
+  }
+
+  /// The number of attempts that may have reached a node.
+  int sent() {
+    return sent;
+  }
+
+  /// Whether an attempt was sent and has not succeeded. It may still take effect.
+  public boolean hasStrayAttempt() {
+    return sent > (answered == null ? 0 : 1);
+  }
+
+  /// Whether the failure is the stored answer of a session, which holds for all attempts.
+  boolean isSettled() {
+    return isSettled;
+  }
+
+  /// Does what is due, and sets the timer for the next step.
+  private void advance() {
+    timer.cancel();
+    if (result.hasEnded()) {
+      return;
+    }
+    long now = loop.nanos();
+    if (now >= task.deadline()) {
+
+      fail(bestError());
+      return;
+    }
+    for (var target : targets) {
+      if (target.isRunning() && now >= target.due) {
+        target.onFailure(target.late());
+        return;
+      }
+    }
+    if (now >= nextStart) {
+      startNext(now);
+    }
+    long wake = now < nextStart ? nextStart : Loop.FOREVER;
+    boolean goesOn = targets.size() < count;
+    for (var target : targets) {
+      if (target.isRunning() || target.mayRetry) {
+        goesOn = true;
+        wake = target.due > now ? Math.min(wake, target.due) : wake;
+      }
+    }
+    if (goesOn) {
+      timer = loop.at(Math.min(wake, task.deadline()), this::advance);
+    } else {
+      fail(bestError());
+    }
+  }
+
+  private void startNext(long now) {
+    if (newest != null && newest.isRunning()) {
+      newest.avoid();
+    }
+    if (!kind.mayOverlap && isAwaitingAnswer()) {
+      return;
+    }
+    if (targets.size() < count) {
+      var target = new Target(endpoints.following(first, targets.size()));
+      targets.add(target);
+      target.begin(now);
+    } else {
+      targets.stream()
+          .filter(each -> !each.isRunning() && each.mayRetry && each.due <= now)
+          .min(Comparator.comparingLong(each -> each.due))
+          .ifPresent(each -> each.begin(now));
+    }
+  }
+
+  private boolean isAwaitingAnswer() {
+    for (var target : targets) {
+      if (target.exchange != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private CallError bestError() {
+    if (reported != null) {
+      return reported;
+    }
+    for (var target : targets) {
+      if (target.exchange != null) {
+        return target.late();
+      }
+    }
+    return unreachable != null ? unreachable : CallError.late(endpoints.get(first).address());
+  }
+
+  private void fail(CallError why) {
+    if (why.isTransient()) {
+      targets.stream().filter(Target::isRunning).forEach(Target::avoid);
+    }
+    boolean isUnknown = kind.isWrite && !isSettled && (isUncertain || isAwaitingAnswer());
+    stop();
+    boolean isApplied = kind.isWrite && why.effect() == Effect.APPLIED;
+    result.fail(isApplied ? why : why.with(isUnknown ? Effect.UNKNOWN : Effect.NONE));
+  }
+
+  private void stop() {
+    timer.cancel();
+    targets.forEach(Target::abandon);
+  }
+
+  /// The attempts at one endpoint, one at a time.
+  private final class Target {
+    private final int index;
+    private @Nullable Promise<Transport.Connection> connecting;
+    private @Nullable Exchange<Q, A> exchange;
+    private int failures;
+    private boolean mayRetry = true;
+
+    /// The end of the running attempt, or the earliest start of the next one.
+    private long due;
+
+    Target(int index) {
+      this.index = index;
+    }
+
+    boolean isRunning() {
+      return connecting != null || exchange != null;
+    }
+
+    CallError late() {
+      return CallError.late(endpoints.get(index).address())
+          .with(exchange == null ? Effect.NONE : Effect.UNKNOWN);
+    }
+
+    void avoid() {
+      hasMovedOn = true;
+      endpoints.avoid(index);
+    }
+
+    void begin(long now) {
+      newest = this;
+      nextStart = now + patience;
+      due = now + task.view().timeout();
+      var connection = endpoints.get(index).connect();
+      connecting = connection;
+      connection.handle(
+          this::send,
+          why -> {
+            if (connecting != null) {
+              onFailure(why);
+            }
+          });
+    }
+
+    private void send(Transport.Connection connection) {
+      connecting = null;
+      if (!kind.mayOverlap) {
+        targets.forEach(Target::abandon); // those that are still connecting
+      }
+      sent++;
+      due += waitAtNode;
+      newest = this;
+      nextStart = loop.nanos() + patience + waitAtNode;
+      var opened = new Exchange<>(task, index, connection, method, metadata);
+      exchange = opened;
+      opened
+          .next()
+          .handle(
+              response ->
+                  response.ifPresentOrElse(
+                      each -> onResponse(opened, each), () -> onFailure(Exchange.ENDED)),
+              this::onFailure);
+      opened.send(request.get());
+      if (!keepsSending) {
+        opened.halfClose();
+      }
+    }
+
+    private void onResponse(Exchange<Q, A> from, A response) {
+      if (from.isOutdated() && !kind.isWrite) {
+        onFailure(OUTDATED);
+        return;
+      }
+      answered = from;
+      exchange = null;
+      stop();
+      if (hasMovedOn && count > 1) {
+        endpoints.prefer(index);
+      }
+      result.complete(response);
+    }
+
+    void onFailure(CallError why) {
+      if (exchange == null) {
+        unreachable = why;
+      } else {
+        reported = why;
+        isSettled = exchange.has("quorate-settled");
+      }
+      isUncertain |= why.effect() != Effect.NONE;
+      abandon();
+      if (why.isTransient()) {
+        avoid();
+      }
+      if (!why.isTransient() || isSettled || (kind == Kind.WRITE && isUncertain)) {
+        fail(why);
+        return;
+      }
+      long pause = Math.min(MIN_PAUSE << Math.min(++failures, 10), patience);
+      long now = loop.nanos();
+      due = now + pause - loop.random(pause / 2);
+      mayRetry = now < task.retryUntil();
+      if (equals(newest)) {
+        nextStart = now;
+      }
+      advance();
+      if (!result.hasEnded()) {
+        onRetry.accept(why.with(Effect.NONE));
+      }
+    }
+
+    void abandon() {
+      var connection = connecting;
+      connecting = null;
+      if (connection != null) {
+        due = loop.nanos();
+        connection.fail(CallError.INTERRUPTED);
+      }
+      if (exchange != null) {
+        exchange.cancel();
+        exchange = null;
+      }
+    }
+  }
+}

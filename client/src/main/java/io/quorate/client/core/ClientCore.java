@@ -1,0 +1,152 @@
+package io.quorate.client.core;
+
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The owner of all state of a client.
+public final class ClientCore {
+
+  /// A service of Quorate that etcd lacks.
+  public enum Service {
+    SESSIONS,
+    QUEUES,
+    TRANSACTIONS
+  }
+
+  /// The longest wait for the cluster when the client or its program ends.
+  public static final long FAREWELL = 3 * Loop.SECOND;
+
+  private final Loop loop;
+  private final Endpoints endpoints;
+  private final Scope all = new Scope(null);
+
+  /// The work that holds keys on leases, or waits for that.
+  private final Scope holding = new Scope(all);
+
+  private final Map<String, GroupState> groups = new LinkedHashMap<>();
+  private final Set<Service> missing = EnumSet.noneOf(Service.class);
+
+  /// The leases that may still exist in the cluster.
+  private final Set<TrustedLease> leases = new LinkedHashSet<>();
+
+  /// 0 until a node has answered.
+  private long clusterId;
+
+  private boolean isExiting;
+
+  /// Connects on first use.
+  public ClientCore(Loop loop, Transport transport, List<String> addresses) {
+    this.loop = loop;
+    this.endpoints = new Endpoints(loop, transport, addresses);
+  }
+
+  /// Begins a task with the time limits of a view.
+  public Task begin(View view) {
+    return new Task(this, view, new Scope(all), 0, 0).restarted();
+  }
+
+  /// Runs an action if [#dismissHolders] is called before a promise has ended.
+  public void onDismissal(Promise<?> during, Consumer<CallError> action) {
+    new Task(this, View.DEFAULT, holding, 0, 0).onCancel(during, action);
+  }
+
+  public Loop loop() {
+    return loop;
+  }
+
+  Endpoints endpoints() {
+    return endpoints;
+  }
+
+  public GroupState group(String name) {
+    var known = groups.get(name);
+    return known != null ? known : groups.computeIfAbsent(name, each -> new GroupState(this, each));
+  }
+
+  /// Whether it has not tried to connect yet.
+  public boolean isUnused() {
+    return endpoints.areUnused();
+  }
+
+  boolean wasAnswered() {
+    return clusterId != 0;
+  }
+
+  public boolean mayHave(Service service) {
+    return !missing.contains(service);
+  }
+
+  /// Whether a failure shows that the cluster lacks a service. The client remembers that.
+  public boolean learnsMissing(Service service, CallError why) {
+    boolean isMissing = why.is(Status.Code.UNIMPLEMENTED);
+    if (isMissing) {
+      missing.add(service);
+    }
+    return isMissing;
+  }
+
+  void onClusterId(long id) {
+    long former = clusterId;
+    clusterId = id == 0 ? former : id;
+    if (former != 0 && former != clusterId) {
+      missing.clear();
+      var why =
+          "cluster %s has replaced cluster %s"
+              .formatted(Long.toHexString(id), Long.toHexString(former));
+      List.copyOf(groups.values()).forEach(each -> each.endHistory(why));
+    }
+  }
+
+  void add(TrustedLease lease) {
+    leases.add(lease);
+    if (isExiting) {
+      lease.tieToConnection();
+    }
+  }
+
+  void remove(TrustedLease lease) {
+    leases.remove(lease);
+  }
+
+  /// The program is about to end. The client keeps working, and its leases end with the process.
+  public Promise<Done> prepareExit() {
+    isExiting = true;
+    Promise<Done> ready =
+        begin(View.DEFAULT.within(FAREWELL)).promise(() -> CallError.late("the cluster"));
+    Promise.allEnded(List.copyOf(leases).stream().map(TrustedLease::prepareExit).toList())
+        .forwardTo(ready);
+    return ready.ended();
+  }
+
+  /// The first step of closing: holders hear that their locks are lost, and waits for locks fail.
+  /// The locks stay in the store, and other calls still work.
+  public void dismissHolders() {
+    holding.cancel(CallError.CLOSED);
+  }
+
+  /// Revokes all leases, and then stops.
+  public Promise<Done> close() {
+    dismissHolders();
+    var revocations = new ArrayList<Promise<?>>();
+    for (var lease : List.copyOf(leases)) {
+      revocations.add(lease.revoke(begin(View.DEFAULT.within(FAREWELL))));
+    }
+    var revoked = Promise.allEnded(revocations);
+    revoked.whenEnded(this::stop);
+    return revoked;
+  }
+
+  /// Fails everything that waits, and ends all timers and connections.
+  public void stop() {
+    dismissHolders();
+    all.cancel(CallError.CLOSED);
+    endpoints.close();
+  }
+}

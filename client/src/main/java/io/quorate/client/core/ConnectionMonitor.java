@@ -1,0 +1,42 @@
+package io.quorate.client.core;
+
+import io.quorate.api.KVGrpc;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reports whether the cluster serves a client, until its task is cancelled. A linearizable read
+/// decides, because a connection to a node without a quorum is of little use.
+public final class ConnectionMonitor {
+  private static final long INTERVAL = Loop.SECOND;
+  private static final long PATIENCE = 3 * Loop.SECOND;
+
+  private final Task task;
+  private final Consumer<Optional<CallError>> listener;
+  private @Nullable Boolean isConnected;
+
+  private ConnectionMonitor(Task task, Consumer<Optional<CallError>> listener) {
+    this.task = task;
+    this.listener = listener;
+  }
+
+  /// @param listener receives the first state and each change: a failure, or none
+  public static void begin(Task task, Consumer<Optional<CallError>> listener) {
+    new ConnectionMonitor(task.with(task.view().within(PATIENCE).retryingFor(0)), listener).probe();
+  }
+
+  private void probe() {
+    task.restarted()
+        .read(KVGrpc.getRangeMethod(), GroupState.PROBE)
+        .handle(response -> report(Optional.empty()), why -> report(Optional.of(why)));
+  }
+
+  private void report(Optional<CallError> failure) {
+    if (!task.isCancelled() && !Objects.equals(isConnected, failure.isEmpty())) {
+      isConnected = failure.isEmpty();
+      listener.accept(failure);
+    }
+    task.after(INTERVAL, this::probe);
+  }
+}

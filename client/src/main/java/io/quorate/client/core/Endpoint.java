@@ -1,0 +1,111 @@
+package io.quorate.client.core;
+
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The connection to one address. It connects on demand, so a node that has returned is reached at
+/// once.
+final class Endpoint {
+  /// Protects a node from a program that repeats failed calls without a pause.
+  private static final long MIN_DIAL_INTERVAL = 20 * Loop.MILLISECOND;
+
+  /// TCP repeats a lost handshake ever more rarely, so a new attempt begins after this time.
+  private static final long REDIAL_INTERVAL = Loop.SECOND;
+
+  private final Loop loop;
+  private final Transport transport;
+  private final String address;
+  private final Set<Promise<Transport.Connection>> waiters = new LinkedHashSet<>();
+
+  /// The oldest and the newest attempt. The oldest one stays, because it may only be slow.
+  private final Deque<Dial> dials = new ArrayDeque<>();
+
+  private Transport.@Nullable Connection connection;
+  private Loop.Timer timer = Loop.Timer.NONE;
+  private long lastDial = -Loop.FOREVER;
+
+  Endpoint(Loop loop, Transport transport, String address) {
+    this.loop = loop;
+    this.transport = transport;
+    this.address = address;
+  }
+
+  String address() {
+    return address;
+  }
+
+  boolean wasDialled() {
+    return lastDial > -Loop.FOREVER;
+  }
+
+  /// Returns a connection that is ready. A caller that stops waiting fails the promise.
+  Promise<Transport.Connection> connect() {
+    if (connection != null && connection.isReady()) {
+      return Promise.of(connection);
+    }
+    var waiter = new Promise<Transport.Connection>();
+    waiters.add(waiter);
+    waiter.whenEnded(() -> waiters.remove(waiter));
+    if (waiters.size() == 1) {
+      planDial();
+    }
+    return waiter;
+  }
+
+  private void planDial() {
+    timer.cancel();
+    timer = loop.at(lastDial + (dials.isEmpty() ? MIN_DIAL_INTERVAL : REDIAL_INTERVAL), this::dial);
+  }
+
+  private void dial() {
+    if (!waiters.isEmpty()) {
+      if (dials.size() > 1) {
+        dials.removeLast().pending.close();
+      }
+      dials.addLast(new Dial());
+      lastDial = loop.nanos();
+      planDial();
+    }
+  }
+
+  private final class Dial {
+    final Transport.Connection pending = transport.connect(address, this::onReady, this::onFailure);
+
+    private void onReady() {
+      if (dials.remove(this)) {
+        close();
+        connection = pending;
+        takeWaiters().forEach(each -> each.complete(pending));
+      }
+    }
+
+    private void onFailure(Status status) {
+      if (dials.contains(this)) {
+        close();
+        takeWaiters().forEach(each -> each.fail(CallError.unavailable(status)));
+      }
+    }
+  }
+
+  private List<Promise<Transport.Connection>> takeWaiters() {
+    var taken = List.copyOf(waiters);
+    waiters.clear();
+    return taken;
+  }
+
+  /// Gives up the connection and all attempts to connect.
+  void close() {
+    timer.cancel();
+    dials.forEach(each -> each.pending.close());
+    dials.clear();
+    if (connection != null) {
+      connection.close();
+      connection = null;
+    }
+  }
+}

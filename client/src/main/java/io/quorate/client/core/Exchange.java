@@ -1,0 +1,130 @@
+package io.quorate.client.core;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// One gRPC call to one node. It applies the namespace, and shows each response to the group's
+/// state. Responses are read one at a time, so a slow reader slows the node down.
+public final class Exchange<Q, A> implements Transport.Receiver<A> {
+  static final CallError ENDED =
+      CallError.of(Status.UNAVAILABLE.withDescription("the node ended the stream"));
+
+  private final GroupState group;
+  private final @Nullable Namespace namespace;
+  private final int endpoint;
+  private final boolean isUnary;
+  private final Instants sent;
+  private final Transport.Sender<Q> sender;
+
+  private Promise<Optional<A>> next = Promise.of(Optional.empty());
+  private Optional<A> unaryResponse = Optional.empty();
+  private Predicate<String> metadata = key -> false;
+  private @Nullable Status status;
+  private boolean isOutdated;
+
+  Exchange(
+      Task task,
+      int endpoint,
+      Transport.Connection connection,
+      MethodDescriptor<Q, A> method,
+      Map<String, String> requestMetadata) {
+    this.group = task.group();
+    this.namespace = task.view().namespace();
+    this.endpoint = endpoint;
+    this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
+    this.sent = Instants.now(task.core().loop());
+    this.sender = connection.open(method, requestMetadata, this);
+  }
+
+  int endpoint() {
+    return endpoint;
+  }
+
+  /// A time before the node received the first request.
+  Instants sent() {
+    return sent;
+  }
+
+  /// Whether the node has set a key of the response metadata.
+  boolean has(String key) {
+    return metadata.test(key);
+  }
+
+  /// Whether the node has answered for a group that the client knows to be deleted.
+  boolean isOutdated() {
+    return isOutdated;
+  }
+
+  void send(Q request) {
+    if (status == null) {
+      sender.send(namespace == null ? request : namespace.addTo(request));
+    }
+  }
+
+  void halfClose() {
+    sender.halfClose();
+  }
+
+  /// Returns the next response; empty if the node has ended the call without an error.
+  Promise<Optional<A>> next() {
+    next = new Promise<>();
+    if (status == null) {
+      sender.requestNext();
+    } else {
+      reportEnd(status);
+    }
+    return next;
+  }
+
+  /// The same within the deadline of a task, for a call without effect.
+  public Promise<Optional<A>> next(Task task) {
+    Promise<Optional<A>> result =
+        task.promise(() -> CallError.late(task.core().endpoints().get(endpoint).address()));
+    next().handle(result::complete, why -> result.fail(why.with(CallError.Effect.NONE)));
+    return result;
+  }
+
+  /// Ends the call. No further response or failure is reported.
+  public void cancel() {
+    if (status == null) {
+      status = Status.CANCELLED;
+      sender.cancel();
+    }
+  }
+
+  @Override
+  public void onResponse(A response) {
+    if (status == null) {
+      isOutdated = !group.observe(response);
+    }
+    if (status == null) { // a new history may have ended this call
+      var shown = Optional.of(namespace == null ? response : namespace.removeFrom(response));
+      if (isUnary) {
+        unaryResponse = shown; // its metadata follow
+      } else {
+        next.complete(shown);
+      }
+    }
+  }
+
+  @Override
+  public void onClose(Status end, Predicate<String> responseMetadata) {
+    if (status == null) {
+      status = end;
+      metadata = responseMetadata;
+      reportEnd(end);
+    }
+  }
+
+  private void reportEnd(Status end) {
+    if (end.isOk()) {
+      next.complete(unaryResponse);
+    } else {
+      next.fail(CallError.of(end));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.quorate.client.core;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.api.CompactionResponse;
+import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseKeepAliveResponse;
+import io.quorate.api.LeaseLeasesResponse;
+import io.quorate.api.LeaseRevokeResponse;
+import io.quorate.api.LeaseTimeToLiveResponse;
+import io.quorate.api.PutResponse;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.TxnResponse;
+import io.quorate.api.WatchResponse;
+import io.quorate.api.quorate.PlaceResponse;
+import io.quorate.api.quorate.SettleResponse;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What a client knows of one group, shared by all its views.
+public final class GroupState {
+  /// A cheap read. Only its header matters.
+  static final RangeRequest PROBE =
+      RangeRequest.newBuilder()
+          .setKey(ByteString.copyFromUtf8("quorate/probe"))
+          .setCountOnly(true)
+          .build();
+
+  private final ClientCore core;
+  private final View view;
+  private final SharedResource<Session> session;
+
+  /// The leases of locks and registrations, by their TTL in seconds.
+  private final Map<Long, SharedResource<TrustedLease>> leases = new TreeMap<>();
+
+  private History history;
+
+  /// The group's number; negative until a node has answered.
+  private int number = -1;
+
+  GroupState(ClientCore core, String name) {
+    this.core = core;
+    this.view = View.DEFAULT.inGroup(name);
+    this.history = new History(core.begin(view));
+    this.session = new SharedResource<>(Session::open, Session::isUsable);
+  }
+
+  public History history() {
+    return history;
+  }
+
+  Promise<Session> session(Task task) {
+    return session.get(task);
+  }
+
+  /// Returns the lease that all keys with this TTL share, so that a lock costs a single write.
+  public Promise<TrustedLease> lease(Task task, long seconds) {
+    return leases
+        .computeIfAbsent(
+            seconds,
+            ttl ->
+                new SharedResource<>(
+                    (granting, onRetry) -> TrustedLease.grant(granting, ttl, onRetry),
+                    TrustedLease::takesUsers))
+        .get(task);
+  }
+
+  /// Learns from the header of a response.
+  ///
+  /// @return false if it comes from an earlier group of the same name
+  boolean observe(Object response) {
+    var header = header(response);
+    if (header == null) {
+      return true;
+    }
+    core.onClusterId(header.getClusterId());
+    if (header.getGroup() < number) {
+      return false;
+    } else if (number >= 0 && header.getGroup() > number) {
+      endHistory("group \"%s\" was deleted and created again".formatted(view.group()));
+    }
+    number = header.getGroup();
+    history.onSeen(header.getRevision());
+    return true;
+  }
+
+  /// Ends the history if the group lacks a revision that the client has seen. A cluster that starts
+  /// again with empty directories keeps its id, so only a linearizable read shows this.
+  void verifyHistory(Task task) {
+    var checked = history;
+    long seen = checked.seenRevision();
+    task.read(KVGrpc.getRangeMethod(), PROBE)
+        .handle(
+            response -> {
+              long revision = response.getHeader().getRevision();
+              if (checked.equals(history) && revision < seen) {
+                endHistory(
+                    "the data were replaced: the newest revision is %s, but was %s before"
+                        .formatted(revision, seen));
+                observe(response);
+              }
+            },
+            unanswered -> {});
+  }
+
+  void endHistory(String why) {
+    var ended = history;
+    history = new History(core.begin(view));
+    number = -1;
+    ended.end(
+        CallError.refused(
+            Status.FAILED_PRECONDITION, why + ". This is another history: read the current state"));
+  }
+
+  /// Other responses show no data, or have the header of another group.
+  private static @Nullable ResponseHeader header(Object response) {
+    if (response instanceof RangeResponse range) {
+      return range.getHeader();
+    } else if (response instanceof PutResponse put) {
+      return put.getHeader();
+    } else if (response instanceof TxnResponse txn) {
+      return txn.getHeader();
+    } else if (response instanceof DeleteRangeResponse delete) {
+      return delete.getHeader();
+    } else if (response instanceof PlaceResponse place) {
+      return place.getHeader();
+    } else if (response instanceof WatchResponse watch) {
+      return watch.getHeader();
+    } else if (response instanceof LeaseKeepAliveResponse renewal) {
+      return renewal.getHeader();
+    } else if (response instanceof LeaseGrantResponse grant) {
+      return grant.getHeader();
+    } else if (response instanceof LeaseRevokeResponse revocation) {
+      return revocation.getHeader();
+    } else if (response instanceof LeaseTimeToLiveResponse status) {
+      return status.getHeader();
+    } else if (response instanceof LeaseLeasesResponse list) {
+      return list.getHeader();
+    } else if (response instanceof CompactionResponse compaction) {
+      return compaction.getHeader();
+    } else if (response instanceof SettleResponse settled) {
+      return settled.getHeader();
+    }
+    return null;
+  }
+}

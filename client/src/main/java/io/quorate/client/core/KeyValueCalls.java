@@ -1,0 +1,86 @@
+package io.quorate.client.core;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.PutRequest;
+import io.quorate.api.PutResponse;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
+
+/// Reads at the consistency level of a task's view, and writes with or without a session.
+public final class KeyValueCalls {
+  /// A sequential read that takes longer may wait for a revision of another history.
+  private static final long SUSPICIOUS_WAIT = 500 * Loop.MILLISECOND;
+
+  private KeyValueCalls() {}
+
+  public static Promise<RangeResponse> range(Task task, RangeRequest request) {
+    var level = task.view().level();
+    return read(
+        task,
+        KVGrpc.getRangeMethod(),
+        level == null
+            ? request
+            : request.toBuilder().setSerializable(level.equals(ReadLevel.EVENTUAL)).build());
+  }
+
+  public static Promise<PutResponse> put(Task task, PutRequest request) {
+    return write(task, KVGrpc.getPutMethod(), request);
+  }
+
+  public static Promise<DeleteRangeResponse> delete(Task task, DeleteRangeRequest request) {
+    return write(task, KVGrpc.getDeleteRangeMethod(), request);
+  }
+
+  public static Promise<TxnResponse> txn(Task task, TxnRequest request) {
+    return writes(request)
+        ? write(task, KVGrpc.getTxnMethod(), request)
+        : read(task, KVGrpc.getTxnMethod(), request);
+  }
+
+  public static <Q, A> Promise<A> write(Task task, MethodDescriptor<Q, A> method, Q request) {
+    return write(task, method, request, NumberedWrite.Needs.WHOLE_ANSWER);
+  }
+
+  public static <Q, A> Promise<A> write(
+      Task task, MethodDescriptor<Q, A> method, Q request, NumberedWrite.Needs needs) {
+    return task.view().writesOnce()
+        ? NumberedWrite.once(task, method, request, needs)
+        : task.write(method, request);
+  }
+
+  private static boolean writes(TxnRequest request) {
+    return request.getSuccessList().stream().anyMatch(KeyValueCalls::writes)
+        || request.getFailureList().stream().anyMatch(KeyValueCalls::writes);
+  }
+
+  public static boolean writes(RequestOp operation) {
+    return operation.hasRequestTxn()
+        ? writes(operation.getRequestTxn())
+        : !operation.hasRequestRange();
+  }
+
+  private static <Q, A> Promise<A> read(Task task, MethodDescriptor<Q, A> method, Q request) {
+    var level = task.view().level();
+    if (level == null) {
+      return task.read(method, request);
+    } else if (!level.isSequential()) {
+      return task.call(Call.Kind.READ, method, request).reading(level).start();
+    }
+    var group = task.group();
+    var history = group.history();
+    var attempt = task.child();
+    var result = attempt.call(Call.Kind.READ, method, request).reading(level).start();
+    attempt.after(
+        Math.min(SUSPICIOUS_WAIT, task.view().timeout() / 3), () -> group.verifyHistory(attempt));
+    history.onEnd(result, attempt::cancel);
+    result.whenEnded(attempt::cancel);
+    return result.recover(
+        why -> history.equals(group.history()) ? Promise.failed(why) : read(task, method, request));
+  }
+}

@@ -1,0 +1,268 @@
+package io.quorate.client.core;
+
+import io.grpc.Status;
+import io.quorate.api.WatchCreateRequest;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.WatchProgressRequest;
+import io.quorate.api.WatchRequest;
+import io.quorate.api.WatchResponse;
+import io.quorate.api.mvcc.Event;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A watch that continues at another node when its node fails, until its task is cancelled. The
+/// task's deadline applies to its beginning only.
+public final class ResumingWatch {
+
+  /// Receives the events of a watch.
+  public interface Listener {
+    /// Every change from this revision on follows. Called again after each interruption.
+    default void onBegin(long revision) {}
+
+    /// @return completes when the listener can take further events
+    Promise<Done> onEvents(List<Event> events);
+
+    default void onProgress(long revision) {}
+
+    default void onInterruption(CallError why) {}
+
+    /// @param oldest the oldest revision that is left if the next one is compacted; otherwise 0
+    void onEnd(CallError why, long oldest);
+  }
+
+  private static final long PROGRESS_RETRY = 200 * Loop.MILLISECOND;
+
+  /// An idle watch asks for its progress this often. It then resumes at a recent revision, which is
+  /// not compacted, and it notices a silent node.
+  private static final long IDLE_CHECK = 2 * Loop.SECOND;
+
+  private static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder()
+          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+          .build();
+
+  private final Task task;
+  private final WatchCreateRequest create;
+  private final Listener listener;
+  private final Promise<Done> begun = new Promise<>();
+  private final Promise<Done> running = new Promise<>();
+
+  /// The next revision to report; 0 until the watch has begun, if it starts at the current one.
+  private long next;
+
+  private boolean isProgressRequested;
+  private long reportedProgress;
+  private @Nullable Leg leg;
+
+  private ResumingWatch(Task task, WatchCreateRequest create, Listener listener) {
+    this.task = task;
+    this.create = create;
+    this.listener = listener;
+    this.next = create.getStartRevision();
+  }
+
+  public static ResumingWatch begin(Task task, WatchCreateRequest create, Listener listener) {
+    var watch = new ResumingWatch(task, create, listener);
+    task.onCancel(
+        watch.running,
+        why -> {
+          watch.leaveNode();
+          watch.running.fail(why);
+          watch.begun.complete(Done.DONE);
+        });
+    watch.open(task);
+    return watch;
+  }
+
+  /// Completes when the first revision is fixed, or the watch has ended.
+  public Promise<Done> begun() {
+    return begun;
+  }
+
+  public void close() {
+    task.cancel();
+  }
+
+  /// Requests a call of [Listener#onProgress].
+  public void requestProgress() {
+    isProgressRequested = true;
+    if (leg != null) {
+      leg.requestProgress();
+    }
+  }
+
+  private void open(Task attempts) {
+    var request =
+        WatchRequest.newBuilder()
+            .setCreateRequest(create.toBuilder().setStartRevision(next))
+            .build();
+    var call =
+        attempts
+            .call(Call.Kind.READ, WatchGrpc.getWatchMethod(), request)
+            .requiringLeader()
+            .keepingOpen()
+            .onRetry(listener::onInterruption);
+    call.start()
+        .handle(
+            response -> {
+              var opened = new Leg(call.exchange());
+              leg = opened;
+              opened.onResponse(response);
+            },
+            why -> onFailure(why, why.isOverload()));
+  }
+
+  private void onFailure(CallError why, boolean resumes) {
+    leaveNode();
+    if (resumes) {
+      listener.onInterruption(why.with(CallError.Effect.NONE));
+      task.after(Call.MIN_PAUSE, () -> open(task.endless()));
+    } else {
+      end(why, 0);
+    }
+  }
+
+  private void leaveNode() {
+    var left = leg;
+    leg = null;
+    if (left != null) {
+      left.exchange.cancel();
+      left.timers.cancel();
+    }
+  }
+
+  private void end(CallError why, long oldest) {
+    if (!task.isCancelled()) {
+      task.cancel();
+      listener.onEnd(why.with(CallError.Effect.NONE), oldest);
+    }
+  }
+
+  /// The part of the watch at one node.
+  private final class Leg {
+    final Exchange<WatchRequest, WatchResponse> exchange;
+    final Task timers = task.child().endless();
+    private Loop.Timer progressRetry = Loop.Timer.NONE;
+
+    /// Whether the next progress notification answers a request of the idle check.
+    private boolean isChecking;
+
+    /// The listener's requests for progress that may still be answered.
+    private int openRequests;
+
+    private boolean hasResponded;
+    private boolean isListenerBusy;
+
+    Leg(Exchange<WatchRequest, WatchResponse> exchange) {
+      this.exchange = exchange;
+    }
+
+    void onResponse(WatchResponse response) {
+      hasResponded = true;
+      var taken = Promise.done();
+      if (response.getCanceled()) {
+        var text = response.getCancelReason();
+        end(
+            CallError.refused(
+                Status.CANCELLED,
+                text.isEmpty() ? "the server ended the watch without a reason" : text),
+            response.getCompactRevision());
+      } else if (response.getCreated()) {
+        onCreated(response.getHeader().getRevision());
+      } else if (response.getEventsCount() > 0) {
+        next = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+        isChecking = false;
+        taken = listener.onEvents(response.getEventsList());
+      } else {
+        onProgress(response);
+      }
+      isListenerBusy = true;
+      taken.whenEnded(this::readNext);
+    }
+
+    private void readNext() {
+      isListenerBusy = false;
+      if (!timers.isCancelled()) {
+        exchange
+            .next()
+            .handle(
+                response ->
+                    response.ifPresentOrElse(this::onResponse, () -> onBreak(Exchange.ENDED)),
+                this::onBreak);
+      }
+    }
+
+    private void onBreak(CallError why) {
+      task.core().endpoints().avoid(exchange.endpoint());
+      onFailure(why, why.isTransient());
+    }
+
+    private void onCreated(long revision) {
+      if (!begun.hasEnded()) {
+        task.group().history().onEnd(running, why -> end(why, 0));
+      } else if (revision < next - 1) {
+        task.group().verifyHistory(timers); // the node lags, or its data were replaced
+      }
+      if (next == 0) {
+        next = revision + 1;
+      }
+      timers.after(IDLE_CHECK, this::checkIdle);
+      requestProgress();
+      listener.onBegin(next);
+      begun.complete(Done.DONE);
+    }
+
+    private void onProgress(WatchResponse response) {
+      long revision = response.getHeader().getRevision();
+      next = Math.max(next, revision + 1);
+      isChecking = false;
+      boolean isPeriodic = create.getProgressNotify() && response.getWatchId() >= 0;
+      boolean isNews = openRequests > 0 && revision != reportedProgress;
+      openRequests = Math.max(0, openRequests - 1);
+      if (isProgressRequested || isPeriodic || isNews) {
+        isProgressRequested = false;
+        reportedProgress = revision;
+        listener.onProgress(revision);
+      }
+    }
+
+    /// Repeats the request, because a server ignores it while the watch lags.
+    void requestProgress() {
+      progressRetry.cancel();
+      if (isProgressRequested) {
+        exchange.send(PROGRESS);
+        openRequests += isChecking ? 2 : 1;
+        isChecking = false;
+        progressRetry = timers.after(PROGRESS_RETRY, this::requestProgress);
+      }
+    }
+
+    private void checkIdle() {
+      if (!hasResponded && !isListenerBusy) {
+        if (isChecking || isProgressRequested) {
+          probeNode();
+        }
+        isChecking = true;
+        exchange.send(PROGRESS);
+      }
+      hasResponded = false;
+      timers.after(IDLE_CHECK, this::checkIdle);
+    }
+
+    /// A healthy node may ignore a request for progress, so a read decides.
+    private void probeNode() {
+      if (task.core().endpoints().count(task.view()) > 1) {
+        var view = task.view().inBackground().only(exchange.endpoint()).within(IDLE_CHECK);
+        KeyValueCalls.range(
+                timers.with(view.reading(ReadLevel.EVENTUAL)).restarted(), GroupState.PROBE)
+            .handle(
+                alive -> {},
+                why -> {
+                  if (why.isTransient()) {
+                    onBreak(why);
+                  }
+                });
+      }
+    }
+  }
+}

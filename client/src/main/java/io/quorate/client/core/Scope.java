@@ -1,0 +1,49 @@
+package io.quorate.client.core;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Waits that are cancelled together. Cancelling a scope also cancels those below it.
+final class Scope {
+  private final @Nullable Scope parent;
+
+  /// Includes the waits of all scopes below, so a scope without waits is garbage.
+  private final Set<Consumer<CallError>> waits = new LinkedHashSet<>();
+
+  private @Nullable CallError reason;
+
+  Scope(@Nullable Scope parent) {
+    this.parent = parent;
+  }
+
+  /// Why it was cancelled; null if it was not.
+  @Nullable CallError reason() {
+    return reason != null || parent == null ? reason : parent.reason();
+  }
+
+  void add(Consumer<CallError> wait) {
+    for (var scope = this; scope != null; scope = scope.parent) {
+      scope.waits.add(wait);
+    }
+  }
+
+  void remove(Consumer<CallError> wait) {
+    for (var scope = this; scope != null; scope = scope.parent) {
+      scope.waits.remove(wait);
+    }
+  }
+
+  void cancel(CallError why) {
+    if (reason == null) {
+      reason = why;
+      for (var wait : List.copyOf(waits)) {
+        if (waits.contains(wait)) {
+          wait.accept(why);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.quorate.client.core;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// The port for the network. All events come on the [Loop], never within a call of this port.
+public interface Transport {
+
+  /// Makes one attempt to connect.
+  ///
+  /// @param address host and port
+  Connection connect(String address, Runnable onReady, Consumer<Status> onFailure);
+
+  /// A connection to one node. It never reconnects.
+  interface Connection {
+    /// Whether it is established and not known to be broken.
+    boolean isReady();
+
+    <Q, A> Sender<Q> open(
+        MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver);
+
+    /// Closes it as soon as its calls have ended.
+    void close();
+  }
+
+  /// The client's side of a gRPC call.
+  interface Sender<Q> {
+    void send(Q request);
+
+    /// No further request follows.
+    void halfClose();
+
+    /// Allows one more response.
+    void requestNext();
+
+    void cancel();
+  }
+
+  /// Receives the node's side of a gRPC call.
+  interface Receiver<A> {
+    void onResponse(A response);
+
+    /// @param metadata tells whether the node has set a key of the response metadata
+    void onClose(Status status, Predicate<String> metadata);
+  }
+}

@@ -1,0 +1,255 @@
+package io.quorate.client.core;
+
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.api.quorate.TieLeaseRequest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A lease of the client's locks, registrations or sessions. It is held, then in doubt, then lost.
+///
+/// The client's own clock decides, counted from the sending of the last renewal that was answered.
+/// So users hear of a loss before any node can expire the lease. Lost is final.
+public final class TrustedLease {
+
+  /// Something that depends on the lease.
+  public interface User {
+    default void onDoubt() {}
+
+    void onLost();
+
+    /// The program is about to end, and waits for the result.
+    default Promise<Done> onExit() {
+      return Promise.done();
+    }
+  }
+
+  private static final double UNDOUBTED_SHARE = 2.0 / 3;
+  private static final double TRUSTED_SHARE = 0.9;
+
+  /// Timers stop while the machine is suspended, so the wall clock is read at least this often.
+  private static final long MAX_CHECK_INTERVAL = Loop.SECOND;
+
+  private final ClientCore core;
+  private final long id;
+  private final long ttl;
+
+  /// Is cancelled when the lease is lost or given up.
+  private final Task life;
+
+  private final Renewals renewals;
+  private final Set<User> users = new LinkedHashSet<>();
+
+  /// The numbers of keys that are certainly gone. New keys reuse them, because the store has to
+  /// skip each deleted key of a queue until its history is compacted.
+  private final Deque<Integer> freeNumbers = new ArrayDeque<>();
+
+  private int lastNumber;
+  private volatile Instants renewed;
+  private volatile boolean isOver;
+  private boolean isInDoubt;
+  private boolean isRetired;
+  private Loop.Timer timer = Loop.Timer.NONE;
+  private @Nullable Promise<Done> revocation;
+
+  private TrustedLease(Task granting, LeaseGrantResponse granted, Instants sent) {
+    this.core = granting.core();
+    this.id = granted.getID();
+    this.ttl = Renewals.nanos(granted.getTTL());
+    this.life = core.begin(granting.view().inBackground()).endless();
+    this.renewed = sent;
+    this.renewals = new Renewals(life.child(), id, new Results());
+  }
+
+  /// Each attempt grants a lease of its own. Those whose answers are lost expire without keys.
+  static Promise<TrustedLease> grant(Task task, long seconds, Consumer<CallError> onRetry) {
+    var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+    var call = task.call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseGrantMethod(), request);
+    return call.onRetry(onRetry)
+        .start()
+        .then(granted -> {
+          var sent = call.exchange().sent();
+          if (sent.elapsedNanos(task.core().loop()) > Renewals.nanos(granted.getTTL()) / 2) {
+            return grant(task, seconds, onRetry); // too little time is left for its first renewal
+          }
+          var lease = new TrustedLease(task, granted, sent);
+          task.core().add(lease);
+          lease.renewals.onRenewed(sent, granted.getTTL());
+          return Promise.of(lease);
+        });
+  }
+
+  public long id() {
+    return id;
+  }
+
+  /// In nanoseconds.
+  public long ttl() {
+    return ttl;
+  }
+
+  /// Whether no node can have expired it. Any thread may ask.
+  public boolean isTrusted() {
+    return !isOver && timeUntil(TRUSTED_SHARE) > 0;
+  }
+
+  public boolean isInDoubt() {
+    return isInDoubt;
+  }
+
+  boolean takesUsers() {
+    return !isRetired && isTrusted();
+  }
+
+  /// Begins work that continues until the lease ends.
+  public Task begin(View view) {
+    return life.with(view).child();
+  }
+
+  private long timeUntil(double share) {
+    return (long) (ttl * share) - renewed.elapsedNanos(core.loop());
+  }
+
+  private final class Results implements Renewals.Listener {
+    @Override
+    public void onRenewal(long seconds) {
+      if (isTrusted()) {
+        renewed = renewals.renewed();
+        isInDoubt &= timeUntil(UNDOUBTED_SHARE) <= 0;
+      }
+      check();
+    }
+
+    @Override
+    public void onInterruption(CallError why) {}
+
+    @Override
+    public void onEnd(CallError why) {
+      lose();
+    }
+  }
+
+  private void check() {
+    if (!isTrusted()) {
+      lose();
+      return;
+    }
+    boolean becomesDoubtful = !isInDoubt && timeUntil(UNDOUBTED_SHARE) <= 0;
+    isInDoubt |= becomesDoubtful;
+    long rest = timeUntil(isInDoubt ? TRUSTED_SHARE : UNDOUBTED_SHARE);
+    timer.cancel();
+    timer = life.after(Math.min(rest, MAX_CHECK_INTERVAL), this::check);
+    if (becomesDoubtful) {
+      List.copyOf(users).forEach(User::onDoubt);
+    }
+  }
+
+  /// Tells all users. The lease is revoked when they have left, or when it could have expired. A
+  /// new leader would otherwise give it a whole TTL again.
+  public void lose() {
+    if (!isOver) {
+      long rest = Math.max(timeUntil(1), (long) (ttl * (1 - TRUSTED_SHARE)));
+      end();
+      if (revocation == null) {
+        timer = core.begin(life.view()).after(users.isEmpty() ? 0 : rest, this::discard);
+      }
+    }
+  }
+
+  private void end() {
+    if (!isOver) {
+      isOver = true;
+      isRetired = true;
+      life.cancel();
+      List.copyOf(users).forEach(User::onLost);
+    }
+  }
+
+  public void enter(User user) {
+    users.add(user);
+  }
+
+  public void leave(User user) {
+    users.remove(user);
+    if (isRetired && users.isEmpty()) {
+      discard();
+    }
+  }
+
+  /// Later keys use another lease. This one is revoked when its last user leaves.
+  public void retire() {
+    isRetired = true;
+  }
+
+  /// Revokes the lease in the background.
+  Promise<Done> discard() {
+    timer.cancel();
+    var result = revocation;
+    if (result == null) {
+      result = new Promise<>();
+      revocation = result;
+      result.whenEnded(() -> core.remove(this));
+      revoke(core.begin(life.view()).endless()).forwardTo(result);
+    }
+    return result;
+  }
+
+  Promise<Done> revoke(Task task) {
+    end();
+    var request = LeaseRevokeRequest.newBuilder().setID(id).build();
+    return task.with(life.view())
+        .call(Call.Kind.IDEMPOTENT_WRITE, LeaseGrpc.getLeaseRevokeMethod(), request)
+        .start()
+        .ended();
+  }
+
+  Promise<Done> prepareExit() {
+    return Promise.allEnded(List.copyOf(users).stream().map(User::onExit).toList())
+        .then(done -> users.isEmpty() ? discard() : tieToConnection());
+  }
+
+  /// Asks a node to revoke the lease when the connection closes. If it breaks while the program
+  /// still runs, the lease is lost. etcd lacks the call, so there the lease expires.
+  Promise<Done> tieToConnection() {
+    if (isOver) {
+      return Promise.done();
+    }
+    // Not a part of the lease's life: ending the call would revoke a lease that is only lost.
+    var task = core.begin(life.view().within(Loop.FOREVER));
+    var request = TieLeaseRequest.newBuilder().setLeaseId(id).build();
+    var call = task.call(Call.Kind.WRITE, SessionsGrpc.getTieLeaseMethod(), request);
+    var tied = call.start();
+    tied.handle(
+        response ->
+            call.exchange()
+                .next(task)
+                .whenEnded(() -> {
+                  lose();
+                  call.exchange().cancel();
+                }),
+        why -> {
+          if (why.effect() != CallError.Effect.NONE) {
+            lose();
+          }
+        });
+    return tied.ended();
+  }
+
+  /// A number for the next key on this lease.
+  public int takeNumber() {
+    return freeNumbers.isEmpty() ? ++lastNumber : freeNumbers.removeFirst();
+  }
+
+  /// @param number that of a key which no request can change any more
+  public void returnNumber(int number) {
+    freeNumbers.addLast(number);
+  }
+}

@@ -1,0 +1,70 @@
+package io.quorate.client.core;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of calls. A view has no state, so a program can create any number of them.
+///
+/// @param namespace null if keys have no prefix
+/// @param endpoint the index of the only endpoint to call, or [#ANY_ENDPOINT]
+/// @param timeout nanoseconds that a call waits for an answer
+/// @param retryFor nanoseconds for which endpoints are tried again
+/// @param level null if each read says it
+/// @param writesOnce whether writes are numbered in a session
+public record View(
+    String group,
+    @Nullable Namespace namespace,
+    int endpoint,
+    long timeout,
+    long retryFor,
+    @Nullable ReadLevel level,
+    boolean writesOnce) {
+  public static final String DEFAULT_GROUP = "default";
+  public static final int ANY_ENDPOINT = -1;
+
+  /// Other names are refused by the server, or cannot be sent as metadata.
+  private static final Pattern GROUP_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
+
+  public static final View DEFAULT =
+      new View(DEFAULT_GROUP, null, ANY_ENDPOINT, 10 * Loop.SECOND, 0, null, false);
+
+  public View inGroup(String name) {
+    if (name.equals(group)) {
+      return this;
+    } else if (!GROUP_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "a group's name has letters, digits, dots, hyphens and underscores, not \"%s\""
+              .formatted(name));
+    }
+    return new View(name, namespace, endpoint, timeout, retryFor, level, writesOnce);
+  }
+
+  public View inside(@Nullable Namespace other) {
+    return new View(group, other, endpoint, timeout, retryFor, level, writesOnce);
+  }
+
+  public View only(int index) {
+    return new View(group, namespace, index, timeout, retryFor, level, writesOnce);
+  }
+
+  public View within(long nanos) {
+    return new View(group, namespace, endpoint, nanos, retryFor, level, writesOnce);
+  }
+
+  public View retryingFor(long nanos) {
+    return new View(group, namespace, endpoint, timeout, nanos, level, writesOnce);
+  }
+
+  public View reading(@Nullable ReadLevel other) {
+    return new View(group, namespace, endpoint, timeout, retryFor, other, writesOnce);
+  }
+
+  public View writingOnce() {
+    return new View(group, namespace, endpoint, timeout, retryFor, level, true);
+  }
+
+  /// The same keys with default settings, for work that outlasts its caller.
+  public View inBackground() {
+    return new View(group, namespace, ANY_ENDPOINT, DEFAULT.timeout, 0, null, false);
+  }
+}

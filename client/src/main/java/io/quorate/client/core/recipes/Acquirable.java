@@ -1,0 +1,23 @@
+package io.quorate.client.core.recipes;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import java.util.Optional;
+
+/// A lock, election or semaphore.
+public interface Acquirable {
+
+  /// The key that an attempt puts.
+  ///
+  /// @param value for others to read
+  /// @param leaseSeconds time after which the key of a lost program is deleted
+  record Claim(ByteString value, long leaseSeconds) {}
+
+  /// Waits until the client holds it. After a failure, the attempt's keys are deleted in the
+  /// background.
+  ///
+  /// @param limit nanoseconds to wait for other holders
+  /// @return empty if others hold it for longer
+  Promise<Optional<Hold>> acquire(Task task, Claim claim, long limit);
+}

@@ -1,0 +1,133 @@
+package io.quorate.client.core.recipes;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
+import io.quorate.client.core.ClientCore;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.ReadLevel;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.TrustedLease;
+import org.jspecify.annotations.Nullable;
+
+/// A lock, permit or leadership that the client holds.
+public final class Hold {
+  /// Most locks are released sooner, and need no watch.
+  private static final long WATCH_AFTER = 100 * Loop.MILLISECOND;
+
+  private final OwnedKey own;
+  private final Promise<Done> holding = new Promise<>();
+  private TrustedLease.User listener = () -> {};
+  private volatile boolean isOver;
+  private @Nullable Promise<Done> release;
+
+  Hold(ClientCore core, OwnedKey own) {
+    this.own = own;
+    own.passTo(
+        new TrustedLease.User() {
+          @Override
+          public void onDoubt() {
+            if (!isOver) {
+              listener.onDoubt();
+            }
+          }
+
+          @Override
+          public void onLost() {
+            lose();
+          }
+        });
+    var watching =
+        own.follow(
+            WATCH_AFTER,
+            (task, found) -> {
+              if (found.stream().noneMatch(each -> each.getCreateRevision() == token())) {
+                onKeyMissing();
+              }
+              return Promise.done();
+            });
+    holding.whenEnded(watching::cancel);
+    core.onDismissal(holding, why -> lose());
+  }
+
+  /// Sets the listener, in the turn of the loop in which the lock was acquired.
+  public void listen(TrustedLease.User holder) {
+    listener = holder;
+    if (isOver) {
+      holder.onLost();
+    } else if (own.lease().isInDoubt()) {
+      holder.onDoubt();
+    }
+  }
+
+  public ByteString key() {
+    return own.key();
+  }
+
+  /// The fencing token.
+  public long token() {
+    return own.created();
+  }
+
+  public TrustedLease lease() {
+    return own.lease();
+  }
+
+  /// Any thread may ask.
+  public boolean isHeld() {
+    return !isOver && own.lease().isTrusted();
+  }
+
+  private void lose() {
+    if (!isOver) {
+      end();
+      listener.onLost();
+    }
+  }
+
+  private void end() {
+    isOver = true;
+    holding.complete(Done.DONE);
+  }
+
+  void onKeyMissing() {
+    lose();
+    release();
+  }
+
+  TxnRequest fenced(RequestOp operation) {
+    return TxnRequest.newBuilder()
+        .addCompare(Keys.isCreatedAt(key(), token()))
+        .addSuccess(operation)
+        .build();
+  }
+
+  /// Runs an operation in a transaction that succeeds only while the lock is held.
+  public Promise<TxnResponse> guard(Task task, RequestOp operation) {
+    if (isOver) {
+      return Promise.of(TxnResponse.getDefaultInstance());
+    }
+    // A stale read could show a lost lock as held.
+    var linearizable = task.with(task.view().reading(ReadLevel.LINEARIZABLE));
+    return KeyValueCalls.txn(linearizable, fenced(operation))
+        .map(response -> {
+          if (!response.getSucceeded()) {
+            onKeyMissing();
+          }
+          return response;
+        });
+  }
+
+  /// Gives it up. The result never fails.
+  public Promise<Done> release() {
+    if (release == null) {
+      end();
+      release = own.release();
+    }
+    return release;
+  }
+}

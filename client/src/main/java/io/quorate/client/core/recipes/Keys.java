@@ -1,0 +1,54 @@
+package io.quorate.client.core.recipes;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.Compare;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.WatchCreateRequest;
+
+/// A range of keys, encoded as in etcd, and the requests that recipes make with it.
+///
+/// @param end empty for a single key
+public record Keys(ByteString key, ByteString end) {
+
+  public static Keys single(ByteString key) {
+    return new Keys(key, ByteString.EMPTY);
+  }
+
+  /// @param directory ends with a slash
+  static Keys below(String directory) {
+    return between(directory, directory.substring(0, directory.length() - 1) + (char) ('/' + 1));
+  }
+
+  static Keys between(String first, String end) {
+    return new Keys(ByteString.copyFromUtf8(first), ByteString.copyFromUtf8(end));
+  }
+
+  public RangeRequest.Builder range() {
+    return RangeRequest.newBuilder().setKey(key).setRangeEnd(end);
+  }
+
+  WatchCreateRequest.Builder changesAfter(long revision) {
+    return WatchCreateRequest.newBuilder()
+        .setKey(key)
+        .setRangeEnd(end)
+        .setStartRevision(revision + 1);
+  }
+
+  WatchCreateRequest.Builder deletionsAfter(long revision) {
+    return changesAfter(revision).addFilters(WatchCreateRequest.FilterType.NOPUT);
+  }
+
+  /// @param revision 0 for a key that does not exist
+  static Compare isCreatedAt(ByteString key, long revision) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.CREATE)
+        .setCreateRevision(revision)
+        .build();
+  }
+
+  static RequestOp operation(RangeRequest.Builder range) {
+    return RequestOp.newBuilder().setRequestRange(range).build();
+  }
+}

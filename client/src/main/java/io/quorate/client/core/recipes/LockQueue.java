@@ -1,0 +1,73 @@
+package io.quorate.client.core.recipes;
+
+import io.quorate.api.RangeRequest;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import java.util.Optional;
+
+/// A queue in the store, for a lock or an election. Each attempt has a key in the directory of the
+/// queue, and waits for keys with a lower create revision.
+///
+/// @param isShared whether an attempt waits only for exclusive ones
+public record LockQueue(String directory, boolean isShared) implements Acquirable {
+  /// The directory of all locks.
+  public static final String LOCKS = "quorate/lock/";
+
+  /// The keys of shared attempts begin with this. It sorts after all keys of exclusive ones, which
+  /// begin with a hexadecimal digit, as those of etcd's clients do.
+  private static final String SHARED = "read-";
+
+  public static LockQueue ofLock(String name, boolean isShared) {
+    return new LockQueue(directory(LOCKS, name), isShared);
+  }
+
+  public static LockQueue ofElection(String name) {
+    return new LockQueue(directory("quorate/election/", name), false);
+  }
+
+  /// A slash in the name would put the keys into the directory of another queue.
+  static String directory(String parent, String name) {
+    return parent + name.replace("%", "%25").replace("/", "%2F") + "/";
+  }
+
+  /// The name of the lock that a key is for.
+  public static String lockOf(String key) {
+    var encoded = key.substring(LOCKS.length(), Math.max(key.lastIndexOf('/'), LOCKS.length()));
+    return encoded.replace("%2F", "/").replace("%25", "%");
+  }
+
+  /// Whether a key belongs to a shared attempt.
+  public static boolean isSharedKey(String key) {
+    return key.startsWith(SHARED, key.lastIndexOf('/') + 1);
+  }
+
+  String keyPrefix() {
+    return isShared ? directory + SHARED : directory;
+  }
+
+  /// The keys that an attempt waits for if they are older.
+  Keys blockers() {
+    return isShared ? Keys.between(directory, directory + SHARED) : Keys.below(directory);
+  }
+
+  /// Reads the oldest key.
+  public RangeRequest head() {
+    return Keys.below(directory)
+        .range()
+        .setSortTarget(RangeRequest.SortTarget.CREATE)
+        .setSortOrder(RangeRequest.SortOrder.ASCEND)
+        .setLimit(1)
+        .build();
+  }
+
+  @Override
+  public Promise<Optional<Hold>> acquire(Task task, Claim claim, long limit) {
+    return new Acquisition(
+            Acquisition.limited(task, limit),
+            this,
+            claim,
+            task.now() + limit,
+            round -> Promise.of(false))
+        .start();
+  }
+}

@@ -1,0 +1,25 @@
+package io.quorate.client.core.recipes;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.core.Promise;
+import org.jspecify.annotations.Nullable;
+
+/// How a key gets to the first place of its queue.
+interface QueueSteps {
+
+  /// The place of a key.
+  ///
+  /// @param token the create revision of the key; 0 if it does not exist
+  /// @param isFirst whether the key need not wait any longer
+  /// @param predecessor the nearest key that it waits for; null if unknown
+  /// @param revision the revision at which the queue was read
+  record Place(long token, boolean isFirst, @Nullable ByteString predecessor, long revision) {}
+
+  /// Adds the key at the end of the queue, unless an earlier call did.
+  ///
+  /// @param until the time up to which it may wait for the first place
+  Promise<Place> enter(ByteString value, long until);
+
+  /// Waits until the place may have changed, or until a time.
+  Promise<Place> await(Place last, long until);
+}

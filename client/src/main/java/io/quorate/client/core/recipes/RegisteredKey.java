@@ -1,0 +1,116 @@
+package io.quorate.client.core.recipes;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.KVGrpc;
+import io.quorate.client.core.Call;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.TrustedLease;
+import io.quorate.client.core.View;
+import org.jspecify.annotations.Nullable;
+
+/// A key that exists while the program runs. It returns after a deletion or the loss of its lease.
+public final class RegisteredKey implements TrustedLease.User {
+  private static final long PAUSE = Loop.SECOND / 5;
+
+  private final View view;
+  private final ByteString key;
+  private final Acquirable.Claim claim;
+
+  /// Is cancelled when the registration ends.
+  private final Task life;
+
+  private final Promise<Done> running = new Promise<>();
+  private @Nullable Stored stored;
+
+  private record Stored(OwnedKey own, Task watching) {}
+
+  private RegisteredKey(Task task, ByteString key, Acquirable.Claim claim) {
+    this.view = task.view();
+    this.key = key;
+    this.claim = claim;
+    this.life = task.core().begin(view.inBackground()).endless();
+  }
+
+  /// Stores the key. After a failure, a key that was stored all the same is deleted in the
+  /// background.
+  public static Promise<RegisteredKey> begin(Task task, ByteString key, Acquirable.Claim claim) {
+    var registered = new RegisteredKey(task, key, claim);
+    return registered
+        .store(task)
+        .map(done -> {
+          task.core().onDismissal(registered.running, why -> registered.close());
+          return registered;
+        });
+  }
+
+  private Promise<Done> store(Task task) {
+    return task.group()
+        .lease(task, claim.leaseSeconds())
+        .then(lease -> {
+          var own = OwnedKey.named(view, lease, key);
+          var storing = task.child();
+          own.passTo(storing::cancel);
+          var put =
+              storing.call(
+                  Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getPutMethod(), own.put(claim.value()));
+          return own.create(put)
+              .then(
+                  response -> {
+                    own.passTo(this);
+                    stored =
+                        new Stored(
+                            own,
+                            own.follow(
+                                0,
+                                (watching, found) ->
+                                    found.isEmpty() ? restore(watching, own) : Promise.done()));
+                    return Promise.done();
+                  },
+                  why -> {
+                    boolean isLeaseLost = !lease.isTrusted();
+                    own.release();
+                    return isLeaseLost && !task.isCancelled() ? store(task) : Promise.failed(why);
+                  });
+        });
+  }
+
+  private Promise<Done> restore(Task task, OwnedKey own) {
+    return own.create(task, own.putIfAbsent(claim.value())).map(response -> Done.DONE);
+  }
+
+  @Override
+  public void onLost() {
+    release();
+    storeLater();
+  }
+
+  private void storeLater() {
+    life.after(PAUSE, () -> store(life).handle(done -> {}, why -> storeLater()));
+  }
+
+  /// A service that shuts down should get no new requests.
+  @Override
+  public Promise<Done> onExit() {
+    return close();
+  }
+
+  private Promise<Done> release() {
+    var last = stored;
+    stored = null;
+    if (last == null) {
+      return Promise.done();
+    }
+    last.watching.cancel();
+    return last.own.release();
+  }
+
+  /// Deletes the key, unless another program has stored it since. The result never fails.
+  public Promise<Done> close() {
+    life.cancel();
+    running.complete(Done.DONE);
+    return release();
+  }
+}

@@ -1,0 +1,64 @@
+package io.quorate.client.shell;
+
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Replaces the technical error messages of gRPC and Netty by readable ones.
+final class Failures {
+  /// Netty's `recvAddress(..) failed with error(-104): Connection reset by peer`.
+  private static final Pattern OF_NETTY =
+      Pattern.compile("^\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
+
+  private Failures() {}
+
+  /// @param address the endpoint that was called
+  static Status describe(Status status, String address) {
+    var root = status.getCause();
+    while (root != null && root.getCause() != null) {
+      root = root.getCause();
+    }
+    return status.withDescription(sentence(status, root, address));
+  }
+
+  private static String sentence(Status status, @Nullable Throwable root, String address) {
+    var text = status.getDescription() == null ? "" : status.getDescription();
+    if (root instanceof UnknownHostException) {
+      return "cannot connect to %s: unknown host".formatted(address);
+    }
+    if (root instanceof ConnectException || root instanceof NoRouteToHostException) {
+      return "cannot connect to %s: %s".formatted(address, reason(root));
+    }
+    if (root instanceof IOException) {
+      return "lost the connection to %s: %s".formatted(address, reason(root));
+    }
+    if (text.startsWith("HTTP status code")
+        || (root != null && root.getClass().getSimpleName().equals("Http2Exception"))) {
+      return "%s does not answer like a node. Is it the client port of a node?".formatted(address);
+    }
+    if (text.startsWith("Network closed") || text.startsWith("End of stream")) {
+      return "%s closed the connection. Is it the client port of a node?".formatted(address);
+    }
+    if (text.startsWith("Channel shutdown")) {
+      return "the client is closed";
+    }
+    boolean isOurDeadline =
+        status.getCode() == Status.Code.DEADLINE_EXCEEDED
+            && (text.isEmpty() || text.contains("deadline exceeded after"));
+    if (isOurDeadline) {
+      return "%s did not answer in time".formatted(address);
+    }
+    return text.isEmpty() ? "%s: %s".formatted(address, status.getCode()) : text;
+  }
+
+  private static String reason(Throwable root) {
+    var text = OF_NETTY.matcher(String.valueOf(root.getMessage())).replaceFirst("");
+    int address = text.indexOf(": /");
+    return (address < 0 ? text : text.substring(0, address)).toLowerCase(Locale.ROOT);
+  }
+}

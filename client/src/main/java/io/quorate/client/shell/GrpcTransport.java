@@ -1,0 +1,223 @@
+package io.quorate.client.shell;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.RangeResponse;
+import io.quorate.client.core.Transport;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Connections by gRPC. Each has a channel of its own that never reconnects, because gRPC's pauses
+/// between attempts grow to two minutes.
+public final class GrpcTransport implements Transport {
+  /// The interval of keep-alive pings while a call is waiting, and the time to answer one.
+  private static final int PING_SECONDS = 10;
+
+  private final NettyLoop loop;
+  private final Executor lookups;
+  private final Map<String, Metadata.Key<String>> keys = new HashMap<>();
+  private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
+
+  /// @param lookups resolves host names
+  public GrpcTransport(NettyLoop loop, Executor lookups) {
+    this.loop = loop;
+    this.lookups = lookups;
+    // Loads gRPC's classes before the deadline of a call runs. The channel never connects.
+    channel("localhost").build().shutdown();
+  }
+
+  private NettyChannelBuilder channel(String address) {
+    // A URI needs the brackets and the zone of an IPv6 address escaped.
+    var target = "dns:///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
+    return NettyChannelBuilder.forTarget(target)
+        .eventLoopGroup(loop.group())
+        .channelType(NioSocketChannel.class)
+        .directExecutor()
+        .offloadExecutor(lookups)
+        .disableRetry()
+        .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private Metadata.Key<String> key(String name) {
+    return keys.computeIfAbsent(
+        name, each -> Metadata.Key.of(each, Metadata.ASCII_STRING_MARSHALLER));
+  }
+
+  @Override
+  public Connection connect(String address, Runnable onReady, Consumer<Status> onFailure) {
+    channels.removeIf(ManagedChannel::isTerminated);
+    var connection = new GrpcConnection(address, onReady, onFailure);
+    try {
+      connection.dial(channel(address));
+    } catch (IllegalArgumentException e) {
+      lookups.execute(connection::resolve); // gRPC refuses some names, such as those with "_"
+    }
+    return connection;
+  }
+
+  /// Closes all connections, and waits briefly for that. Not for the loop.
+  public void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      for (var channel : channels) {
+        channel.awaitTermination(1, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private final class GrpcConnection implements Connection {
+    private final String address;
+    private final Runnable onReady;
+    private final Consumer<Status> onFailure;
+    private @Nullable ManagedChannel channel;
+    private boolean isClosed;
+
+    GrpcConnection(String address, Runnable onReady, Consumer<Status> onFailure) {
+      this.address = address;
+      this.onReady = onReady;
+      this.onFailure = onFailure;
+    }
+
+    void resolve() {
+      int colon = address.lastIndexOf(':');
+      try {
+        var all = InetAddress.getAllByName(address.substring(0, colon));
+        var host = all[0].getHostAddress();
+        var literal = (host.contains(":") ? "[" + host + "]" : host) + address.substring(colon);
+        loop.execute(() -> dial(channel(literal)));
+      } catch (UnknownHostException e) {
+        loop.execute(
+            () -> onFailure.accept(Failures.describe(Status.UNAVAILABLE.withCause(e), address)));
+      }
+    }
+
+    void dial(NettyChannelBuilder builder) {
+      if (!isClosed) {
+        var built = builder.build();
+        channel = built;
+        channels.add(built);
+        awaitChange(built, built.getState(true));
+      }
+    }
+
+    private void awaitChange(ManagedChannel dialled, ConnectivityState last) {
+      dialled.notifyWhenStateChanged(last, () -> loop.execute(() -> onChange(dialled)));
+    }
+
+    private void onChange(ManagedChannel dialled) {
+      var state = dialled.getState(false);
+      switch (state) {
+        case CONNECTING -> awaitChange(dialled, state);
+        case READY -> onReady.run();
+        case IDLE ->
+            onFailure.accept(
+                Status.UNAVAILABLE.withDescription(address + " closed the connection"));
+        case TRANSIENT_FAILURE -> reportFailure();
+        case SHUTDOWN -> {}
+      }
+    }
+
+    /// A channel tells why it has failed only to a call. This one has no request.
+    private void reportFailure() {
+      open(
+              KVGrpc.getRangeMethod(),
+              Map.of(),
+              new Receiver<RangeResponse>() {
+                @Override
+                public void onResponse(RangeResponse response) {}
+
+                @Override
+                public void onClose(Status status, Predicate<String> metadata) {
+                  onFailure.accept(status);
+                }
+              })
+          .halfClose();
+    }
+
+    @Override
+    public boolean isReady() {
+      return channel != null && channel.getState(false) == ConnectivityState.READY;
+    }
+
+    @Override
+    public <Q, A> Sender<Q> open(
+        MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
+      var headers = new Metadata();
+      metadata.forEach((name, value) -> headers.put(key(name), value));
+      var call = Objects.requireNonNull(channel).newCall(method, CallOptions.DEFAULT);
+      call.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onMessage(A response) {
+              loop.execute(() -> receiver.onResponse(response));
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              var described = status.isOk() ? status : Failures.describe(status, address);
+              loop.execute(
+                  () -> receiver.onClose(described, name -> trailers.containsKey(key(name))));
+            }
+          },
+          headers);
+      return new GrpcSender<>(call);
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      if (channel != null) {
+        channel.shutdown();
+      }
+    }
+  }
+
+  private record GrpcSender<Q>(ClientCall<Q, ?> call) implements Sender<Q> {
+    @Override
+    public void send(Q request) {
+      call.sendMessage(request);
+    }
+
+    @Override
+    public void halfClose() {
+      call.halfClose();
+    }
+
+    @Override
+    public void requestNext() {
+      call.request(1);
+    }
+
+    @Override
+    public void cancel() {
+      call.cancel("closed by the client", null);
+    }
+  }
+}

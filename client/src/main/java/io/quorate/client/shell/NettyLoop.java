@@ -1,0 +1,82 @@
+package io.quorate.client.shell;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.client.core.Loop;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The loop of a client: one thread for its core and its sockets, so that a call needs no hand-off
+/// between them.
+public final class NettyLoop implements Loop, Executor {
+  private final EventLoopGroup group =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("quorate-client", true), NioIoHandler.newFactory());
+  private final EventLoop thread = group.next();
+  private final long origin = System.nanoTime();
+  private final Consumer<Throwable> onCrash;
+
+  /// @param onCrash receives what an action throws, on the loop
+  public NettyLoop(Consumer<Throwable> onCrash) {
+    this.onCrash = onCrash;
+  }
+
+  EventLoopGroup group() {
+    return group;
+  }
+
+  @Override
+  public long nanos() {
+    return System.nanoTime() - origin;
+  }
+
+  @Override
+  public long wallMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public long random(long bound) {
+    return ThreadLocalRandom.current().nextLong(bound);
+  }
+
+  @Override
+  public Timer after(long nanos, Runnable action) {
+    var scheduled = thread.schedule(() -> run(action), nanos, TimeUnit.NANOSECONDS);
+    return () -> scheduled.cancel(false);
+  }
+
+  /// Does nothing once the loop has stopped.
+  @Override
+  public void execute(Runnable action) {
+    offer(action);
+  }
+
+  /// @return false if the loop has stopped
+  public boolean offer(Runnable action) {
+    try {
+      thread.execute(() -> run(action));
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  private void run(Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException | Error e) {
+      onCrash.accept(e);
+    }
+  }
+
+  public void stop() {
+    group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+  }
+}
