@@ -31,9 +31,9 @@ class ArchitectureTest {
           "replica",
           "store",
           "node",
+          "client",
           "simulation",
           "server",
-          "client",
           "embedded",
           "junit",
           "cli");
@@ -41,6 +41,9 @@ class ArchitectureTest {
   /// Modules that must be deterministic, because the same seed must give the same run.
   private static final List<String> DETERMINISTIC =
       List.of("base", "journal", "consensus", "replica", "store", "node", "simulation");
+
+  /// The deterministic part of the module `client`.
+  private static final String CLIENT_CORE = "io.quorate.client.core";
 
   /// Methods whose results differ between runs or machines, by class; `*` means all methods.
   private static final Map<String, List<String>> CHANCE =
@@ -165,16 +168,30 @@ class ArchitectureTest {
   @Test
   void simulatedCodeIsDeterministic() {
     var found = new ArrayList<String>();
-    for (var module : DETERMINISTIC) {
-      for (var type : classesOf(module)) {
-        for (var access : type.getAccessesFromSelf()) {
-          if (isChance(access)) {
-            found.add(access.getDescription());
-          }
+    var types =
+        new ArrayList<JavaClass>(
+            classesOf("client").that(JavaClass.Predicates.resideInAPackage(CLIENT_CORE + "..")));
+    DETERMINISTIC.forEach(module -> types.addAll(classesOf(module)));
+    for (var type : types) {
+      for (var access : type.getAccessesFromSelf()) {
+        if (isChance(access)) {
+          found.add(access.getDescription());
         }
       }
     }
     assertThat(found).isEmpty();
+  }
+
+  @Test
+  void coreOfTheClientKnowsNothingOfItsShell() {
+    noClasses()
+        .that()
+        .resideInAPackage(CLIENT_CORE + "..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "io.quorate.client", "io.quorate.client.shell", "io.netty..", "io.grpc.netty..")
+        .check(classesOf("client"));
   }
 
   /// `%d` writes the digits of the machine's locale. `%s` always writes ASCII digits.

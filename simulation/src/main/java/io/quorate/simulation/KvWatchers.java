@@ -97,9 +97,9 @@ final class KvWatchers {
     return clients.stream().anyMatch(client -> client.seen.next() <= revision);
   }
 
-  private static List<KeyEvent> shown(WatchResponse response) {
+  static List<KeyEvent> shown(List<Event> events) {
     var shown = new ArrayList<KeyEvent>();
-    for (var event : response.getEventsList()) {
+    for (var event : events) {
       var kv = event.getKv();
       boolean deleted = event.getType() == Event.EventType.DELETE;
       shown.add(
@@ -132,7 +132,7 @@ final class KvWatchers {
         over = true; // it missed events that a snapshot skipped; the next run gets a new observer
         observed.remove(host.id());
       } else if (seen != null) {
-        seen.onEvents(shown(response), response.getHeader().getRevision());
+        seen.onEvents(shown(response.getEventsList()), response.getHeader().getRevision());
       }
     }
   }
@@ -261,7 +261,7 @@ final class KvWatchers {
         seen.onCompacted(response.getCompactRevision());
         leave();
       } else if (response.getEventsCount() > 0) {
-        seen.onEvents(shown(response), revision);
+        seen.onEvents(shown(response.getEventsList()), revision);
       } else if (!response.getCreated()) {
         world
             .coverage()

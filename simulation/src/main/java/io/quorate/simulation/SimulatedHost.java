@@ -12,6 +12,7 @@ import io.quorate.node.Network;
 import io.quorate.node.Node;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.JournalFrames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class SimulatedHost<R>
 
   private SimulatedWorker storage;
   private SimulatedWorker reader;
+  private final List<Runnable> crashListeners = new ArrayList<>();
   private @Nullable Node<R> node;
   private int life;
   private boolean turnPlanned;
@@ -240,6 +242,13 @@ final class SimulatedHost<R>
     }
     world.watch().onCrash(id);
     world.network().onCrash(this);
+    crashListeners.forEach(Runnable::run);
+    crashListeners.clear();
+  }
+
+  /// Runs an action at the next crash of the node.
+  void whenCrashed(Runnable action) {
+    crashListeners.add(action);
   }
 
   /// Whether a frame is partially on disk.

@@ -63,8 +63,8 @@ public final class Simulation {
   /// Interval of requests of sessions.
   private static final long SESSION_GAP = 40 * MILLISECOND;
 
-  /// Interval of requests for locks.
-  private static final long LOCK_GAP = 40 * MILLISECOND;
+  /// Interval of calls of the Java client.
+  private static final long PROGRAM_GAP = 40 * MILLISECOND;
 
   /// Interval of alarm requests.
   private static final long ALARM_GAP = 400 * MILLISECOND;
@@ -82,6 +82,9 @@ public final class Simulation {
 
   /// Longer than any request timeout.
   private static final long ANSWERS = 25 * SECOND;
+
+  /// Time for the last locks to be passed on, and for the lease of a forgotten session to expire.
+  private static final long LAST_LEASE = 120 * SECOND;
 
   /// Limits of the linearizability search: calls per key and number of choices.
   private static final int SEARCHED = 2_000;
@@ -145,6 +148,10 @@ public final class Simulation {
 
   private final Plan plan;
   private final int nodes;
+
+  /// The number of nodes without which the cluster has a quorum.
+  private final int mayLose;
+
   private final List<Planned> faults;
   private final KvMachines machines = new KvMachines();
   private final ConsensusWatch<?> watch;
@@ -155,7 +162,7 @@ public final class Simulation {
   private final KvClients clients;
   private final LeaseClients leaseClients;
   private final SessionClients sessionClients;
-  private final LockClients lockClients;
+  private final ClientPrograms programs;
   private final WatchHistory watched = new WatchHistory();
 
   /// Null without watching clients.
@@ -198,7 +205,7 @@ public final class Simulation {
     var drawnOptions = quorums(draw, plan.protocol, voters, leases);
     var options = isDefault ? drawnOptions : Era.Options.DEFAULT;
     int needed = Math.max(options.electing(), options.deciding());
-    int mayLose = Math.min((voters - 1) / 2, needed == 0 ? voters : voters - needed);
+    this.mayLose = Math.min((voters - 1) / 2, needed == 0 ? voters : voters - needed);
     boolean hasLeases = options.leaseMillis() > 0;
     this.faults =
         plan.profile.draw(faultDraw, nodes, mayLose, hasLeases, CALM, CALM + plan.faults).stream()
@@ -246,7 +253,14 @@ public final class Simulation {
       machines.checkCorruption(draw.delay(SECOND / 2));
     }
     this.sessionClients = new SessionClients(world, caller, draw.split(), history);
-    this.lockClients = new LockClients(world, caller, draw.split(), history);
+    this.programs =
+        new ClientPrograms(
+            world,
+            caller,
+            draw.split(),
+            history,
+            watchers == null ? null : watched,
+            kept().stream().noneMatch(each -> each.fault() instanceof Fault.ClockJump));
   }
 
   private static Era.Options leases(Draw draw) {
@@ -339,7 +353,7 @@ public final class Simulation {
     clients.begin(gap, CALM, healed - SECOND);
     leaseClients.begin(LEASE_GAP, CALM, healed - SECOND);
     sessionClients.begin(SESSION_GAP, CALM, healed - SECOND);
-    lockClients.begin(LOCK_GAP, CALM, healed - SECOND);
+    programs.begin(PROGRAM_GAP, CALM, healed + LEADER_WITHIN);
     if (alarmClients != null) {
       alarmClients.begin(ALARM_GAP, CALM, healed - SECOND);
     }
@@ -372,11 +386,11 @@ public final class Simulation {
     clients.begin(5 * MILLISECOND, world.timeline().now(), world.timeline().now() + EPILOGUE);
     world.run(EPILOGUE);
     awaitAnswers();
-    world.runUntil(() -> leaseClients.areAllGone(machines) && lockClients.areOver(), STEP, ANSWERS);
+    world.runUntil(() -> leaseClients.areAllGone(machines) && programs.areOver(), STEP, LAST_LEASE);
     alarms.checkNoRefusalSince(sound, history);
     clients.readAll();
     sessionClients.readAll();
-    lockClients.readAll();
+    programs.readAll();
     awaitAnswers();
     world.run(SECOND);
     checkWatchersComplete();
@@ -387,6 +401,7 @@ public final class Simulation {
         terms,
         watch.highestTerm());
     checkEnd();
+    programs.runTrial(mayLose > world.hosts().stream().filter(SimulatedHost::isLost).count());
   }
 
   private void awaitAnswers() {
@@ -494,7 +509,7 @@ public final class Simulation {
     check(clients.open() == 0, "C16", "%d calls have no response", clients.open());
     check(world.leader() != null, "C16", "there is no leader at the end");
     verify();
-    lockClients.verify(kept().stream().noneMatch(each -> each.fault() instanceof Fault.ClockJump));
+    programs.verify();
     leaseClients.verifyAllGone(machines);
     Long digest = null;
     for (var host : world.hosts()) {

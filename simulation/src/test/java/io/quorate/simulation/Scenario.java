@@ -156,6 +156,12 @@ final class Scenario {
     }
   }
 
+  /// A real Java client with these endpoints.
+  SimulatedClient client(List<SimulatedHost<Outcome>> endpoints) {
+    return new SimulatedClient(
+        world, new Caller((host, node) -> services(host)), new Draw(endpoints.size()), endpoints);
+  }
+
   private RpcMethods services(SimulatedHost<Outcome> host) {
     return services.computeIfAbsent(nodeOf(host), node -> machines.services(host, node));
   }

@@ -3,13 +3,11 @@ package io.quorate.simulation.history;
 import static io.quorate.simulation.watch.ViolationException.check;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/// Records and verifies what the clients of locks learn (L1 to L5, L8).
+/// Records and verifies what the clients of locks learn (L1 to L3, L5, L8).
 ///
 /// Each acquisition has a key of its own. The key exists from its create revision, which is the
 /// fencing token, until its deletion. An answer shows that a key existed at some revision or was
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockHistory {
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// A client's attempt to get a lock. Times are true times.
+  /// A client's attempt to get a lock.
   public final class Acquisition {
     private final String lock;
     private final String key;
@@ -36,7 +34,6 @@ public final class LockHistory {
     /// The first revision at which the key was missing after its creation.
     private long missingAt = NEVER;
 
-    private long trustedUntil;
     private boolean isLostEarly;
     private boolean isOver;
 
@@ -53,11 +50,9 @@ public final class LockHistory {
       tokens.merge(lock, revision, Math::max);
     }
 
-    /// The client read its place in the queue.
-    ///
-    /// @param predecessor the create revision of the nearest earlier key; 0 if there is none
-    public void onPlace(long predecessor, long revision) {
-      places.add(new Place(this, predecessor, revision));
+    /// The key was the first of its queue.
+    public void onFirst(long revision) {
+      places.add(new Place(this, revision));
       existedAt = Math.max(existedAt, revision);
     }
 
@@ -73,28 +68,14 @@ public final class LockHistory {
       }
     }
 
-    /// The client trusts that it holds the lock, from now on until the given time.
-    public void onTrust(long now, long until) {
-      if (now < until) {
-        trusts.add(new Trust(this, now, until));
-        trustedUntil = Math.max(trustedUntil, until);
-      }
-    }
-
     /// The client learns that its key is missing although it has not deleted it.
     ///
     /// @param isLeaseTrusted whether the key's lease must still live
-    public void onLoss(long now, boolean isLeaseTrusted) {
+    public void onLoss(boolean isLeaseTrusted) {
       isLostEarly = isLeaseTrusted;
-      onRelease(now);
     }
 
-    /// The client begins to delete its key.
-    public void onRelease(long now) {
-      trustedUntil = Math.min(trustedUntil, now);
-    }
-
-    /// The client has ended the attempt, and its key is deleted.
+    /// The client has ended the attempt.
     public void onEnd() {
       isOver = true;
     }
@@ -105,14 +86,7 @@ public final class LockHistory {
     }
   }
 
-  private record Place(Acquisition of, long predecessor, long revision) {}
-
-  private record Trust(Acquisition of, long from, long until) {
-    /// The trust ends early when the client releases the lock.
-    long end() {
-      return Math.min(until, of.trustedUntil);
-    }
-  }
+  private record Place(Acquisition of, long revision) {}
 
   private final Map<String, Acquisition> acquisitions = new TreeMap<>();
 
@@ -120,9 +94,10 @@ public final class LockHistory {
   private final Map<String, Long> tokens = new TreeMap<>();
 
   private final List<Place> places = new ArrayList<>();
-  private final List<Trust> trusts = new ArrayList<>();
 
-  /// A client puts a key that no other attempt uses.
+  /// A client requests a lock.
+  ///
+  /// @param key a name for its key that no other attempt uses
   public Acquisition begin(String lock, String key) {
     var acquisition = new Acquisition(lock, key);
     acquisitions.put(key, acquisition);
@@ -140,11 +115,6 @@ public final class LockHistory {
     }
   }
 
-  /// Whether no client holds a lock or waits for one.
-  public boolean isOver() {
-    return acquisitions.values().stream().allMatch(each -> each.isOver);
-  }
-
   /// Verifies everything after a run that ended without faults.
   ///
   /// @param hasSoundClocks whether no clock drifted too much or jumped
@@ -158,7 +128,7 @@ public final class LockHistory {
     applyPlaces(locks);
     acquisitions.values().forEach(LockHistory::checkLifetime);
     if (hasSoundClocks) {
-      locks.keySet().forEach(this::checkTrust);
+
       acquisitions.values().forEach(LockHistory::checkLoss);
     }
     for (var each : acquisitions.values()) {
@@ -177,15 +147,12 @@ public final class LockHistory {
         each.tokenBefore);
   }
 
-  /// A place shows that the predecessor existed, and that all keys between the two were missing.
+  /// A first place shows that all earlier keys were missing.
   private void applyPlaces(Map<String, List<Acquisition>> locks) {
     for (var place : places) {
       for (var other : locks.getOrDefault(place.of.lock, List.of())) {
-        boolean isEarlier = other.token > 0 && other.token < place.of.token;
-        if (isEarlier && other.token > place.predecessor) {
+        if (other.token < place.of.token) {
           other.onMissing(place.revision);
-        } else if (isEarlier && other.token == place.predecessor) {
-          other.existedAt = Math.max(other.existedAt, place.revision);
         }
       }
     }
@@ -213,27 +180,5 @@ public final class LockHistory {
   /// A key is deleted only by its client or with its lease (L5).
   private static void checkLoss(Acquisition each) {
     check(!each.isLostEarly, "L5", "%s was deleted while its lease lived", each);
-  }
-
-  /// Two clients never trust at the same time that they hold a lock (L4).
-  private void checkTrust(String lock) {
-    @Nullable Trust longest = null;
-    var ofLock =
-        trusts.stream()
-            .filter(trust -> trust.of.lock.equals(lock))
-            .sorted(Comparator.comparingLong(Trust::from))
-            .toList();
-    for (var trust : ofLock) {
-      check(
-          longest == null || longest.of == trust.of || longest.end() <= trust.from,
-          "L4",
-          "two clients trust at %s ns that they hold the lock: %s and %s",
-          trust.from,
-          longest == null ? null : longest.of,
-          trust.of);
-      if (longest == null || longest.end() < trust.end()) {
-        longest = trust;
-      }
-    }
   }
 }

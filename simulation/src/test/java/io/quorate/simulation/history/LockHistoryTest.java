@@ -21,18 +21,14 @@ class LockHistoryTest {
   @BeforeEach
   void lockIsPassedOn() {
     first.onToken(2);
-    first.onPlace(0, 2);
-    first.onTrust(10, 100);
+    first.onFirst(2);
     second.onToken(3);
-    second.onPlace(2, 3);
+
     history.onWrite("first", 4);
-    first.onRelease(20);
     first.onMissing(5);
     first.onEnd();
-    second.onPlace(0, 5);
-    second.onTrust(20, 110);
+    second.onFirst(5);
     second.onGuarded(6);
-    second.onRelease(30);
     second.onMissing(7);
     second.onEnd();
   }
@@ -75,14 +71,7 @@ class LockHistoryTest {
 
   @Test
   void twoHoldersAtOneRevision() {
-    first.onPlace(0, 6);
-    breaks("L2");
-  }
-
-  /// The second client sees the first key in the queue after its deletion.
-  @Test
-  void deletedPredecessor() {
-    second.onPlace(2, 6);
+    first.onFirst(6);
     breaks("L2");
   }
 
@@ -100,22 +89,15 @@ class LockHistoryTest {
   }
 
   @Test
-  void twoClientsTrustAtOneTime() {
-    second.onTrust(19, 110);
-    breaks("L4");
-  }
-
-  @Test
   void keyDeletedByAnother() {
-    second.onLoss(25, true);
+    second.onLoss(true);
     breaks("L5");
   }
 
   /// If the clock of a node jumps, its leases may end early.
   @Test
   void jumpingClocksExcuseEarlyLoss() {
-    second.onTrust(19, 110);
-    second.onLoss(25, true);
+    second.onLoss(true);
     verify(false);
   }
 
