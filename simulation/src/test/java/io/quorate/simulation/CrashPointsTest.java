@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
@@ -12,6 +11,7 @@ import io.quorate.simulation.history.WatchHistory;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Crashes one node, a quorum or all nodes at every disk operation of a short scenario, with every
 /// kind of data loss. No acknowledged write may be lost, and all nodes must agree in the end.
 ///
-/// `-Dcrash.step=1` tries every operation. By default, only every few operations are tried, from a
-/// random start.
+/// `-Dcrash.step=1` tries every operation. By default, only every few operations are tried, from
+/// `-Dcrash.offset` on.
 @Tag("slow")
 class CrashPointsTest {
   private static final long MILLISECOND = 1_000_000;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
@@ -13,14 +12,11 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.ReplicaId;
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.quorate.consensus.script.CodecSuite;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Messages and records survive encoding. Other bytes are rejected with an error message.
-class PaxosCodecTest {
+class PaxosCodecTest extends CodecSuite {
   private static final ReplicaId VOTER = new ReplicaId(-5, 3);
 
   private static final Payload BATCH =
@@ -84,6 +80,10 @@ class PaxosCodecTest {
           new PaxosMessage.Promise(
               BALLOT, 4, 0, List.of(new Proposal(BALLOT, ENTRIES.getFirst())), 7));
 
+  PaxosCodecTest() {
+    super(MultiPaxos.PROTOCOL, MESSAGES, RECORDS);
+  }
+
   @Test
   void whatNoMemberMaySayIsRefused() {
     var codec = MultiPaxos.PROTOCOL.messages();
@@ -114,48 +114,5 @@ class PaxosCodecTest {
     }
     assertThat(Ballot.atLeast(8, 2)).isEqualTo(new Ballot(1, 2));
     assertThat(Ballot.atLeast(1, 2)).isEqualTo(new Ballot(0, 2));
-  }
-
-  @Test
-  void whatIsWrittenIsRead() throws Exception {
-    for (var message : MESSAGES) {
-      var codec = MultiPaxos.PROTOCOL.messages();
-      assertThat(codec.decode(codec.encode(message))).isEqualTo(message);
-    }
-    for (var record : RECORDS) {
-      var codec = MultiPaxos.PROTOCOL.records();
-      assertThat(codec.decode(codec.encode(record))).isEqualTo(record);
-    }
-  }
-
-  @Test
-  void anyOtherBytesAreRefused() {
-    var random = new Random(3);
-    var all = new ArrayList<Bytes>();
-    MESSAGES.forEach(message -> all.add(MultiPaxos.PROTOCOL.messages().encode(message)));
-    RECORDS.forEach(record -> all.add(MultiPaxos.PROTOCOL.records().encode(record)));
-    for (int i = 0; i < 200_000; i++) {
-      var whole = all.get(random.nextInt(all.size()));
-      var bytes =
-          Arrays.copyOfRange(whole.array(), whole.offset(), whole.offset() + whole.length());
-      if (random.nextBoolean()) {
-        bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 3));
-      }
-      for (int j = random.nextInt(4); j > 0 && bytes.length > 0; j--) {
-        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-      }
-      tolerates(MultiPaxos.PROTOCOL.messages(), Bytes.of(bytes));
-      tolerates(MultiPaxos.PROTOCOL.records(), Bytes.of(bytes));
-    }
-  }
-
-  /// Whatever can be decoded is unchanged after another round trip.
-  private static <T> void tolerates(Codec<T> codec, Bytes bytes) {
-    try {
-      var read = codec.decode(bytes);
-      assertThat(codec.decode(codec.encode(read))).isEqualTo(read);
-    } catch (MalformedException e) {
-      assertThat(e.getMessage()).isNotBlank();
-    }
   }
 }

@@ -2,83 +2,56 @@ package io.quorate.consensus.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.consensus.script.Scene;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Status;
+import io.quorate.consensus.script.Dialect;
+import io.quorate.consensus.script.RestartSuite;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
-/// After a crash, a member restarts correctly from any prefix of its records. It does not lead, and
-/// the group loses no decided entry.
-class RestartTest {
-  private static final int STARTED = 2;
-
-  private static final List<String> STORY =
-      List.of(
-          "members 3",
-          "start 1 2 3",
-          "deliver",
-          "propose 3 a",
-          "propose 3 b",
-          "deliver",
-          "transfer 3 1",
-          "deliver",
-          "propose 1 c",
-          "deliver",
-          "elapse 100",
-          "deliver",
-          "suspect 2 1 BROKEN",
-          "suspect 3 1 BROKEN",
-          "elapse 10 2 3",
-          "cut 1",
-          "deliver",
-          "elapse 20",
-          "deliver",
-          "propose 3 d",
-          "deliver",
-          "heal 1",
-          "elapse 1100 1",
-          "deliver",
-          "elapse 100",
-          "deliver");
-
-  /// Plays the scenario. From some command on, the member's disk writes nothing.
-  private static Scene played(long member, int slowFrom) {
-    var scene = new Scene(new ZabDialect());
-    for (int i = 0; i < STORY.size(); i++) {
-      if (i == slowFrom) {
-        scene.run("slow " + member);
-      }
-      scene.run(STORY.get(i));
-    }
-    return scene;
+class RestartTest extends RestartSuite {
+  @Override
+  protected Dialect dialect() {
+    return new ZabDialect();
   }
 
-  @Test
-  void anyPrefixOfTheRecordsIsRight() {
-    int restarts = 0;
-    for (long member = 1; member <= 3; member++) {
-      for (int slowFrom = STARTED; slowFrom <= STORY.size(); slowFrom++) {
-        var scene = played(member, slowFrom);
-        int records = scene.records(member).size();
-        for (int kept = scene.forced(member); kept <= records; kept++) {
-          restart(played(member, slowFrom), member, kept);
-          restarts++;
-        }
-      }
-    }
-    assertThat(restarts).isGreaterThan(150);
+  @Override
+  protected List<String> story() {
+    return List.of(
+        "members 3",
+        "start 1 2 3",
+        "deliver",
+        "propose 3 a",
+        "propose 3 b",
+        "deliver",
+        "transfer 3 1",
+        "deliver",
+        "propose 1 c",
+        "deliver",
+        "elapse 100",
+        "deliver",
+        "suspect 2 1 BROKEN",
+        "suspect 3 1 BROKEN",
+        "elapse 10 2 3",
+        "cut 1",
+        "deliver",
+        "elapse 20",
+        "deliver",
+        "propose 3 d",
+        "deliver",
+        "heal 1",
+        "elapse 1100 1",
+        "deliver",
+        "elapse 100",
+        "deliver");
   }
 
-  private static void restart(Scene scene, long member, int kept) {
-    var others = scene.decided();
-    var before = List.copyOf(scene.records(member).subList(0, kept));
-    scene.run("crash %d %d".formatted(member, kept));
-    scene.run("start " + member);
-    var status = scene.machine(member).status();
+  @Override
+  protected void checkRecovered(Status status, List<JournalRecord> records) {
     assertThat(status.role()).isEqualTo("looking");
     assertThat(status.decided()).isZero();
     long current = 0;
     long last = 0;
-    for (var record : before) {
+    for (var record : records) {
       switch ((ZabRecord) record) {
         case ZabRecord.Promised(long accepted, long now) -> current = Math.max(current, now);
         case ZabRecord.History(long from, var entries) -> {
@@ -89,22 +62,8 @@ class RestartTest {
       }
     }
     assertThat(status.leadership().term())
-        .as("current epoch after %d records", kept)
+        .as("current epoch after %d records", records.size())
         .isEqualTo(current);
-    assertThat(status.last()).as("last after %d records", kept).isEqualTo(last);
-
-    // The group continues, and the member agrees with all decided entries.
-    scene.run("drop");
-    for (int i = 0; i < 60; i++) {
-      scene.run("elapse 100");
-      scene.run("deliver");
-    }
-    scene.run("elapse 100");
-    scene.run("deliver");
-    long other = member % 3 + 1;
-    assertThat(scene.decided().get(member))
-        .as("member %d after %d of its records", member, kept)
-        .containsAll(others.get(other))
-        .isEqualTo(scene.decided().get(other));
+    assertThat(status.last()).as("last after %d records", records.size()).isEqualTo(last);
   }
 }

@@ -1,10 +1,8 @@
 package io.quorate.consensus.zab;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
@@ -13,16 +11,13 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.script.CodecSuite;
 import io.quorate.consensus.zab.ZabMessage.Said;
 import io.quorate.consensus.zab.ZabMessage.State;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Messages and records survive encoding. Other bytes are rejected with an error message.
-class ZabCodecTest {
+class ZabCodecTest extends CodecSuite {
   private static final ReplicaId VOTER = new ReplicaId(-5, 3);
 
   private static final Link LINK = new Link(3, 900);
@@ -68,37 +63,8 @@ class ZabCodecTest {
     return new ZabMessage.FromLeader(LINK, 4, 12, said);
   }
 
-  @Test
-  void whatIsWrittenIsRead() throws Exception {
-    for (var message : MESSAGES) {
-      var codec = Zab.PROTOCOL.messages();
-      assertThat(codec.decode(codec.encode(message))).isEqualTo(message);
-    }
-    for (var record : RECORDS) {
-      var codec = Zab.PROTOCOL.records();
-      assertThat(codec.decode(codec.encode(record))).isEqualTo(record);
-    }
-  }
-
-  @Test
-  void anyOtherBytesAreRefused() {
-    var random = new Random(3);
-    var all = new ArrayList<Bytes>();
-    MESSAGES.forEach(message -> all.add(Zab.PROTOCOL.messages().encode(message)));
-    RECORDS.forEach(record -> all.add(Zab.PROTOCOL.records().encode(record)));
-    for (int i = 0; i < 200_000; i++) {
-      var whole = all.get(random.nextInt(all.size()));
-      var bytes =
-          Arrays.copyOfRange(whole.array(), whole.offset(), whole.offset() + whole.length());
-      if (random.nextBoolean()) {
-        bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 3));
-      }
-      for (int j = random.nextInt(4); j > 0 && bytes.length > 0; j--) {
-        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-      }
-      tolerates(Zab.PROTOCOL.messages(), Bytes.of(bytes));
-      tolerates(Zab.PROTOCOL.records(), Bytes.of(bytes));
-    }
+  ZabCodecTest() {
+    super(Zab.PROTOCOL, MESSAGES, RECORDS);
   }
 
   /// Messages that no correct leader sends are rejected.
@@ -118,16 +84,6 @@ class ZabCodecTest {
       assertThatThrownBy(() -> codec.decode(codec.encode(wrong)))
           .as("%s", wrong)
           .isInstanceOf(MalformedException.class);
-    }
-  }
-
-  /// Whatever can be decoded is unchanged after another round trip.
-  private static <T> void tolerates(Codec<T> codec, Bytes bytes) {
-    try {
-      var read = codec.decode(bytes);
-      assertThat(codec.decode(codec.encode(read))).isEqualTo(read);
-    } catch (MalformedException e) {
-      assertThat(e.getMessage()).isNotBlank();
     }
   }
 }
