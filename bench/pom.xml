@@ -54,6 +54,18 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Only to launch nodes. Its native transport would change the measuring client. -->
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-server</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>

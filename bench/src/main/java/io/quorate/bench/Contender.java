@@ -6,14 +6,15 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
+import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 /// One of the compared systems: three processes on loopback.
 final class Contender implements AutoCloseable {
@@ -41,7 +42,8 @@ final class Contender implements AutoCloseable {
   final Product system;
   private final List<String> program;
   private final Path directory;
-  private final Process[] processes = new Process[NODES];
+  private final List<LocalMember> members = new ArrayList<>();
+  private final List<NodeProcess> processes = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   /// Starts three nodes on an empty directory.
@@ -49,8 +51,13 @@ final class Contender implements AutoCloseable {
     this.system = system;
     this.program = program;
     this.directory = parent.resolve(system.label);
-    delete(directory);
+    Trees.delete(directory);
     Files.createDirectories(directory);
+    for (int node = 0; node < NODES; node++) {
+      var member = LocalMember.onLoopback(node + 1, port(node), port(node) + 1);
+      members.add(member);
+      processes.add(new NodeProcess(directory.resolve(member.name() + ".log")));
+    }
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     for (int node = 0; node < NODES; node++) {
       channels.add(
@@ -59,22 +66,12 @@ final class Contender implements AutoCloseable {
     }
   }
 
-  static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (var files = Files.walk(directory)) {
-        for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
-  }
-
   int port(int node) {
     return system.port + 2 * node;
   }
 
   List<String> addresses() {
-    return IntStream.range(0, NODES).mapToObj(node -> "127.0.0.1:" + port(node)).toList();
+    return members.stream().map(LocalMember::endpoint).toList();
   }
 
   ManagedChannel channel(int node) {
@@ -82,38 +79,14 @@ final class Contender implements AutoCloseable {
   }
 
   void start(int node) throws IOException {
-    var name = "n" + (node + 1);
-    var client = "http://127.0.0.1:" + port(node);
-    var peer = "http://127.0.0.1:" + (port(node) + 1);
-    var cluster = new ArrayList<String>();
-    for (int each = 0; each < NODES; each++) {
-      cluster.add("n%d=http://127.0.0.1:%d".formatted(each + 1, port(each) + 1));
-    }
-    var command = new ArrayList<>(program);
-    command.addAll(
-        List.of(
-            "--name=" + name,
-            "--data-dir=" + directory.resolve(name),
-            "--listen-client-urls=" + client,
-            "--advertise-client-urls=" + client,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=" + String.join(",", cluster),
-            "--initial-cluster-token=bench"));
-    processes[node] =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
-            .start();
+    var member = members.get(node);
+    processes
+        .get(node)
+        .start(program, member.flags(members, "bench", directory.resolve(member.name())));
   }
 
   long[] pids() {
-    var pids = new long[NODES];
-    for (int node = 0; node < NODES; node++) {
-      pids[node] = processes[node].pid();
-    }
-    return pids;
+    return processes.stream().mapToLong(each -> each.process().pid()).toArray();
   }
 
   StatusResponse status(int node) {
@@ -128,7 +101,7 @@ final class Contender implements AutoCloseable {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     while (System.nanoTime() < end) {
       for (int node = 0; node < NODES; node++) {
-        if (processes[node].isAlive() && leads(node)) {
+        if (processes.get(node).isAlive() && leads(node)) {
           return node;
         }
       }
@@ -147,18 +120,13 @@ final class Contender implements AutoCloseable {
   }
 
   /// Kills a node with SIGKILL.
-  void kill(int node) throws InterruptedException {
-    processes[node].destroyForcibly().waitFor();
+  void kill(int node) {
+    processes.get(node).kill();
   }
 
   @Override
   public void close() {
-    for (var process : processes) {
-      if (process != null) {
-        process.destroyForcibly();
-        process.onExit().join();
-      }
-    }
+    processes.forEach(NodeProcess::kill);
     channels.forEach(ManagedChannel::shutdownNow);
   }
 }

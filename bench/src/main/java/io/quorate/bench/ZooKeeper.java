@@ -1,5 +1,6 @@
 package io.quorate.bench;
 
+import io.quorate.server.disk.Trees;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -27,7 +28,7 @@ final class ZooKeeper implements AutoCloseable {
   /// Starts the servers on an empty directory, and returns once one of them leads.
   ZooKeeper(Path parent) throws IOException, InterruptedException {
     var directory = parent.resolve("zookeeper");
-    Contender.delete(directory);
+    Trees.delete(directory);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     for (int node = 1; node <= Contender.NODES; node++) {
       start(node, directory.resolve("n" + node));

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.server.local.LocalMember;
 import io.quorate.journal.DiskException;
 import io.quorate.node.ForeignDiskException;
 import io.quorate.server.Server;
@@ -157,24 +158,8 @@ final class DevCommand implements Callable<Integer> {
   }
 
   private ServerConfig config(int node) {
-    var cluster = new ArrayList<String>();
-    for (int i = 0; i < nodes; i++) {
-      cluster.add("n%d=http://127.0.0.1:%d".formatted(i + 1, clientPortOf(i) + 1));
-    }
-    var client = "http://127.0.0.1:" + clientPortOf(node);
-    var peer = "http://127.0.0.1:" + (clientPortOf(node) + 1);
-    var name = names().get(node);
-    var flags =
-        new ArrayList<>(
-            List.of(
-                "--name=" + name,
-                "--data-dir=" + dataDir.resolve(name),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=" + String.join(",", cluster),
-                "--initial-cluster-token=quorate-dev"));
+var members = IntStream.range(0, nodes).mapToObj(i -> LocalMember.onLoopback(i + 1, clientPortOf(i), clientPortOf(i) + 1)).toList();
+var flags = members.get(node).flags(members, "quorate-dev", dataDir.resolve(names().get(node)));
     if (protocol != null) {
       flags.add("--protocol=" + protocol);
     }

@@ -1,5 +1,7 @@
 package io.quorate.embedded;
 
+import java.util.stream.IntStream;
+import io.quorate.server.local.LocalMember;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
@@ -132,29 +134,14 @@ public final class EmbeddedCluster implements AutoCloseable {
     Files.write(file, ports.stream().map(String::valueOf).toList());
   }
 
-  private String url(int port) {
-    return "http://127.0.0.1:" + ports.get(port);
-  }
+private List<LocalMember> members() {
+return IntStream.range(0, settings.nodes).mapToObj(i -> LocalMember.onLoopback(i + 1, ports.get(2 * i), ports.get(2 * i + 1))).toList();
+}
 
-  private Server launch(int node) throws IOException {
-    var client = url(2 * node - 2);
-    var peer = url(2 * node - 1);
-    var cluster = new ArrayList<String>();
-    for (int i = 0; i < settings.nodes; i++) {
-      cluster.add("n%d=%s".formatted(i + 1, url(2 * i + 1)));
-    }
-    var flags =
-        new ArrayList<>(
-            List.of(
-                "--name=n" + node,
-                "--data-dir=" + directory.resolve("n" + node),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=" + String.join(",", cluster),
-                "--initial-cluster-token=quorate-embedded",
-                "--protocol=" + settings.protocol));
+private Server launch(int node) throws IOException {
+var member = members().get(node - 1);
+var flags = member.flags(members(), "quorate-embedded", directory.resolve(member.name()));
+flags.add("--protocol=" + settings.protocol);
     if (settings.nodes == 1) {
       // Nobody else can lead, so a short timeout only makes the start faster.
       flags.addAll(List.of("--heartbeat-interval=10", "--election-timeout=100"));
@@ -184,9 +171,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// The addresses for clients, such as `127.0.0.1:17042`.
   public List<String> addresses() {
     var addresses = new ArrayList<String>();
-    for (int node = 0; node < settings.nodes; node++) {
-      addresses.add("127.0.0.1:" + ports.get(2 * node));
-    }
+members().forEach(member -> addresses.add(member.endpoint()));
     return addresses;
   }
 

@@ -1,22 +1,19 @@
 package io.quorate.system;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.quorate.server.net.FreePorts;
+import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.NodeProcess;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /// A cluster of server processes on loopback with data below `target/`. Nodes are numbered from 1.
 /// Closing it ends all processes.
@@ -24,28 +21,16 @@ public final class Cluster implements AutoCloseable {
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final class Machine {
-    final String name;
-    final int clientPort;
-    final int peerPort;
-    String address = "127.0.0.1";
+    final NodeProcess launcher;
+    LocalMember member;
     List<String> runner = List.of();
     Path data;
-    @Nullable Process process;
     int logged;
 
-    Machine(String name, int clientPort, int peerPort, Path data) {
-      this.name = name;
-      this.clientPort = clientPort;
-      this.peerPort = peerPort;
-      this.data = data;
-    }
-
-    String peerUrl() {
-      return "http://%s:%d".formatted(address, peerPort);
-    }
-
-    Path log() {
-      return data.resolveSibling(name + ".log");
+    Machine(LocalMember member, Path directory) {
+      this.member = member;
+      data = directory.resolve(member.name());
+      launcher = new NodeProcess(directory.resolve(member.name() + ".log"));
     }
   }
 
@@ -54,11 +39,10 @@ public final class Cluster implements AutoCloseable {
 
   private Cluster(Path directory, int size, List<String> flags) throws IOException {
     this.flags = flags;
-    delete(directory);
+    Trees.delete(directory);
     Files.createDirectories(directory);
-    for (int i = 1; i <= size; i++) {
-      machines.add(
-          new Machine("n" + i, FreePorts.next(), FreePorts.next(), directory.resolve("n" + i)));
+    for (var member : LocalMember.onFreePorts(size)) {
+      machines.add(new Machine(member, directory));
     }
   }
 
@@ -67,17 +51,6 @@ public final class Cluster implements AutoCloseable {
   /// @param name the name of its directory below `target/`
   public static Cluster of(int size, String name, String... flags) throws IOException {
     return new Cluster(Path.of("target", "it", name).toAbsolutePath(), size, List.of(flags));
-  }
-
-  public static void delete(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (var files = Files.walk(directory)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   /// The command line of `quorate` with the launcher script, as users run it.
@@ -110,7 +83,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   public String endpoint(int node) {
-    return machine(node).address + ":" + machine(node).clientPort;
+    return machine(node).member.endpoint();
   }
 
   public String endpoints() {
@@ -120,11 +93,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   public int clientPort(int node) {
-    return machine(node).clientPort;
+    return machine(node).member.clientPort();
   }
 
   public int peerPort(int node) {
-    return machine(node).peerPort;
+    return machine(node).member.peerPort();
   }
 
   public Path data(int node) {
@@ -139,7 +112,9 @@ public final class Cluster implements AutoCloseable {
   /// Runs each node on a host of its own from its next start, instead of on loopback.
   public Cluster onPrivateNetwork() {
     for (int node = 1; node <= size(); node++) {
-      machine(node).address = PrivateNetwork.address(node);
+      machine(node).member =
+          new LocalMember(
+              "n" + node, PrivateNetwork.address(node), clientPort(node), peerPort(node));
       machine(node).runner = PrivateNetwork.on(node);
     }
     return this;
@@ -148,24 +123,9 @@ public final class Cluster implements AutoCloseable {
   /// The flags of a node.
   public List<String> flags(int node) {
     var machine = machine(node);
-    var client = "http://" + endpoint(node);
-    var peer = machine.peerUrl();
-    var others =
-        machines.stream()
-            .map(each -> each.name + "=" + each.peerUrl())
-            .collect(Collectors.joining(","));
-    var all =
-        new ArrayList<>(
-            List.of(
-                "--name=" + machine.name,
-                "--data-dir=" + machine.data,
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=" + others,
-                "--initial-cluster-token=integration-test",
-                "--warm-up=0s"));
+    var members = machines.stream().map(each -> each.member).toList();
+    var all = machine.member.flags(members, "integration-test", machine.data);
+    all.add("--warm-up=0s");
     all.addAll(flags);
     return all;
   }
@@ -182,13 +142,8 @@ public final class Cluster implements AutoCloseable {
     var machine = machine(node);
     var command = new ArrayList<>(machine.runner);
     command.addAll(quorate("server"));
-    command.addAll(List.of(flags));
     machine.logged = log(node).length();
-    machine.process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(machine.log().toFile()))
-            .start();
+    machine.launcher.start(command, List.of(flags));
   }
 
   public Cluster startAll() throws IOException {
@@ -222,39 +177,29 @@ public final class Cluster implements AutoCloseable {
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
           "%s did not log \"%s\", but:%n%s"
-              .formatted(machine.name, text, log(node).substring(machine.logged)),
+              .formatted(machine.member.name(), text, log(node).substring(machine.logged)),
           e);
     }
   }
 
   public String log(int node) {
-    try {
-      return Files.exists(machine(node).log()) ? Files.readString(machine(node).log()) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return machine(node).launcher.log();
   }
 
   public boolean isUp(int node) {
-    var process = machine(node).process;
-    return process != null && process.isAlive();
+    return machine(node).launcher.isAlive();
   }
 
   /// Kills the node with SIGKILL.
-  public void kill(int node) throws InterruptedException {
-    var process = machine(node).process;
-    if (process != null) {
-      process.destroyForcibly();
-      process.waitFor();
-    }
+  public void kill(int node) {
+    machine(node).launcher.kill();
   }
 
   /// SIGTERM.
   ///
   /// @return the exit code
   public int terminate(int node) throws InterruptedException {
-    var process = machine(node).process;
-    assertThat(process).isNotNull();
+    var process = machine(node).launcher.process();
     process.destroy();
     return process.waitFor();
   }
@@ -263,8 +208,7 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @return the exit code
   public int awaitExit(int node) throws InterruptedException {
-    var process = machine(node).process;
-    assertThat(process).isNotNull();
+    var process = machine(node).launcher.process();
     return process.waitFor();
   }
 
@@ -297,16 +241,7 @@ public final class Cluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (var machine : machines) {
-      if (machine.process != null) {
-        machine.process.destroyForcibly();
-      }
-    }
-    for (var machine : machines) {
-      if (machine.process != null) {
-        machine.process.onExit().join();
-      }
-    }
+    machines.forEach(machine -> machine.launcher.kill());
   }
 
   /// The result of a finished command.
@@ -320,7 +255,8 @@ public final class Cluster implements AutoCloseable {
     return run(builder, Duration.ofMinutes(1));
   }
 
-  public static Ran run(ProcessBuilder builder, Duration atMost) throws IOException, InterruptedException {
+  public static Ran run(ProcessBuilder builder, Duration atMost)
+      throws IOException, InterruptedException {
     var out = File.createTempFile("out", null, Path.of("target").toFile());
     var err = File.createTempFile("err", null, Path.of("target").toFile());
     try {

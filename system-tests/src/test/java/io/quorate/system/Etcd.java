@@ -1,43 +1,35 @@
 package io.quorate.system;
 
+import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.NodeProcess;
 import io.quorate.server.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.awaitility.Awaitility;
 
 /// A real etcd server with data below `target/`. Closing it ends the process.
 public final class Etcd implements AutoCloseable {
-  private final int clientPort = FreePorts.next();
-  private final int peerPort = FreePorts.next();
+  private final LocalMember member =
+      new LocalMember("default", "127.0.0.1", FreePorts.next(), FreePorts.next());
   private final Path directory;
-  private Process process;
+  private final NodeProcess process;
 
   /// @param name the name of its directory below `target/`
   public Etcd(String name) throws IOException {
     directory = Path.of("target", "it", name).toAbsolutePath();
-    Cluster.delete(directory);
+    Trees.delete(directory);
     Files.createDirectories(directory);
-    process = start();
+    process = new NodeProcess(directory.resolve("log"));
+    start();
   }
 
-  private Process start() throws IOException {
-    var client = "http://127.0.0.1:" + clientPort;
-    var peer = "http://127.0.0.1:" + peerPort;
-    var started =
-        new ProcessBuilder(
-                EtcdTools.etcd().toString(),
-                "--data-dir=" + directory.resolve("data"),
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=default=" + peer)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
-            .start();
+  private void start() throws IOException {
+    var flags = member.flags(List.of(member), "etcd-cluster", directory.resolve("data"));
+    process.start(List.of(EtcdTools.etcd().toString()), flags);
     Awaitility.await().atMost(Cluster.PATIENCE).ignoreExceptions().until(this::answers);
-    return started;
   }
 
   private boolean answers() {
@@ -47,18 +39,17 @@ public final class Etcd implements AutoCloseable {
   }
 
   public String endpoint() {
-    return "127.0.0.1:" + clientPort;
+    return member.endpoint();
   }
 
   /// Kills and restarts the server.
   public void restart() throws IOException {
     close();
-    process = start();
+    start();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    process.kill();
   }
 }

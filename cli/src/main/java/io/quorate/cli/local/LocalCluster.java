@@ -7,15 +7,14 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
 import io.quorate.server.disk.Trees;
-import io.quorate.server.net.FreePorts;
+import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Three nodes as separate processes on loopback, with a temporary directory. Closing the cluster,
 /// or a signal that ends this process, kills the nodes and deletes the directory.
@@ -25,22 +24,9 @@ public final class LocalCluster implements AutoCloseable {
   private static final int SECONDS = 60;
   private static final int POLL_MILLIS = 100;
 
-  private static final class Machine {
-    final String name;
-    final int clientPort;
-    final int peerPort;
-    final ManagedChannel channel;
-    @Nullable Process process;
+  private record Machine(String name, NodeProcess process, ManagedChannel channel) {}
 
-    Machine(String name, int clientPort, int peerPort) {
-      this.name = name;
-      this.clientPort = clientPort;
-      this.peerPort = peerPort;
-      this.channel =
-          ManagedChannelBuilder.forAddress("127.0.0.1", clientPort).usePlaintext().build();
-    }
-  }
-
+  private final List<LocalMember> members = LocalMember.onFreePorts(NODES);
   private final List<String> program;
   private final String protocol;
   private final Path directory;
@@ -58,8 +44,13 @@ public final class LocalCluster implements AutoCloseable {
     this.directory = Files.createTempDirectory(parent, "quorate-");
     try {
       Runtime.getRuntime().addShutdownHook(atEnd);
-      for (int node = 0; node < NODES; node++) {
-        machines.add(new Machine("n" + (node + 1), FreePorts.next(), FreePorts.next()));
+      for (var member : members) {
+        var process = new NodeProcess(directory.resolve(member.name() + ".log"));
+        var channel =
+            ManagedChannelBuilder.forAddress(member.host(), member.clientPort())
+                .usePlaintext()
+                .build();
+        machines.add(new Machine(member.name(), process, channel));
       }
       for (int node = 0; node < NODES; node++) {
         start(node);
@@ -94,15 +85,11 @@ public final class LocalCluster implements AutoCloseable {
 
   /// The client addresses of all nodes.
   public List<String> addresses() {
-    return machines.stream().map(each -> "127.0.0.1:" + each.clientPort).toList();
+    return members.stream().map(LocalMember::endpoint).toList();
   }
 
   public ManagedChannel channel(int node) {
     return machines.get(node).channel;
-  }
-
-  private Path log(Machine machine) {
-    return directory.resolve(machine.name + ".log");
   }
 
   /// Starts or restarts a node.
@@ -111,30 +98,10 @@ public final class LocalCluster implements AutoCloseable {
       throw new IOException("the cluster is closed");
     }
     var machine = machines.get(node);
-    var client = "http://127.0.0.1:" + machine.clientPort;
-    var peer = "http://127.0.0.1:" + machine.peerPort;
-    var members =
-        machines.stream()
-            .map(each -> "%s=http://127.0.0.1:%d".formatted(each.name, each.peerPort))
-            .collect(Collectors.joining(","));
-    var command = new ArrayList<>(program);
-    command.addAll(
-        List.of(
-            "--name=" + machine.name,
-            "--data-dir=" + directory.resolve(machine.name),
-            "--listen-client-urls=" + client,
-            "--advertise-client-urls=" + client,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=" + members,
-            "--initial-cluster-token=local",
-            "--protocol=" + protocol,
-            "--warm-up=0s")); // the load generator warms up the nodes
-    machine.process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log(machine).toFile()))
-            .start();
+    var flags = members.get(node).flags(members, "local", directory.resolve(machine.name));
+    flags.add("--protocol=" + protocol);
+    flags.add("--warm-up=0s"); // the load generator warms up the nodes
+    machine.process.start(program, flags);
   }
 
   private StatusResponse status(int node) {
@@ -196,8 +163,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private void pause(String what) throws IOException, InterruptedException {
     for (var machine : machines) {
-      var process = machine.process;
-      if (process == null || !process.isAlive()) {
+      if (!machine.process.isAlive()) {
         throw new IOException(report("%s, and %s has ended".formatted(what, machine.name)));
       }
       // Otherwise gRPC waits a second or more after each attempt to reach a node that starts.
@@ -207,11 +173,10 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// The error message for a cluster that does not work, with the last line of each node's log.
-  private String report(String what) throws IOException {
+  private String report(String what) {
     var text = new StringBuilder("the %s cluster failed: %s".formatted(protocol, what));
     for (var machine : machines) {
-      var log = log(machine);
-      var lines = Files.exists(log) ? Files.readAllLines(log) : List.<String>of();
+      var lines = machine.process.log().lines().toList();
       text.append(
           "%n  %s: %s".formatted(machine.name, lines.isEmpty() ? "no log" : lines.getLast()));
     }
@@ -219,11 +184,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// SIGKILL.
-  public void kill(int node) throws InterruptedException {
-    var process = machines.get(node).process;
-    if (process != null) {
-      process.destroyForcibly().waitFor();
-    }
+  public void kill(int node) {
+    machines.get(node).process.kill();
   }
 
   @Override
@@ -239,16 +201,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private synchronized void end() {
     ended = true;
-    for (var machine : machines) {
-      if (machine.process != null) {
-        machine.process.destroyForcibly();
-      }
-    }
-    for (var machine : machines) {
-      if (machine.process != null) {
-        machine.process.onExit().join();
-      }
-    }
+    machines.forEach(machine -> machine.process.kill());
     try {
       Trees.delete(directory);
     } catch (IOException e) {

@@ -1,8 +1,7 @@
 package io.quorate.system.client;
 
+import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Etcd;
-import io.quorate.system.Cluster;
-import java.util.Arrays;
 import java.util.List;
 
 /// What a test of the Java client runs against.
@@ -10,7 +9,7 @@ enum Product {
   QUORATE,
   ETCD;
 
-  /// A running cluster. Closing it ends its processes.
+  /// A running cluster. Closing it stops its nodes.
   record Running(Runnable end, List<String> addresses) implements AutoCloseable {
     @Override
     public void close() {
@@ -18,13 +17,13 @@ enum Product {
     }
   }
 
-  /// @param name the name of its directory below `target/`
+  /// @param name the name of etcd's directory below `target/`
   Running start(String name) throws Exception {
     if (this == ETCD) {
       var etcd = new Etcd(name + "-etcd");
       return new Running(etcd::close, List.of(etcd.endpoint()));
     }
-    var cluster = Cluster.of(3, name).startAll();
-    return new Running(cluster::close, Arrays.asList(cluster.endpoints().split(",")));
+    var cluster = EmbeddedCluster.builder().nodes(3).start();
+    return new Running(cluster::close, cluster.addresses());
   }
 }

@@ -1,14 +1,15 @@
 package io.quorate.system.commands;
 
-import io.quorate.system.Follow;
-import io.quorate.system.Etcd;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorate.system.Cluster.Ran;
 import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
+import io.quorate.system.Cluster.Ran;
+import io.quorate.system.Etcd;
+import io.quorate.system.Follow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,10 +51,10 @@ class CommandsIT {
       endpoint = etcd.endpoint();
       all = endpoint;
     } else {
-      var cluster = Cluster.of(3, "commands").startAll();
+      var cluster = EmbeddedCluster.builder().nodes(3).start();
       servers = cluster;
-      endpoint = cluster.endpoint(1);
-      all = cluster.endpoints();
+      endpoint = cluster.addresses().getFirst();
+      all = String.join(",", cluster.addresses());
     }
   }
 

@@ -1,10 +1,11 @@
 package io.quorate.system.commands;
 
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.node.Protocols;
+import io.quorate.server.disk.Trees;
+import io.quorate.system.Cluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ class CompareIT {
   private final Path directory = Path.of("target", "it", "compare").toAbsolutePath();
 
   private List<String> compare(String... arguments) throws Exception {
-    Cluster.delete(directory);
+    Trees.delete(directory);
     Files.createDirectories(directory.resolve("data"));
     var command = new ArrayList<>(List.of(LAUNCHER, "compare", "--data-dir=data"));
     command.addAll(List.of(arguments));

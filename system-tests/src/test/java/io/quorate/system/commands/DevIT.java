@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import io.quorate.server.disk.Trees;
 import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -96,7 +97,7 @@ class DevIT {
   @Test
   void clusterStartsServesStopsAndRestarts() throws Exception {
     var directory = Path.of("target", "it", "dev").toAbsolutePath();
-    Cluster.delete(directory);
+    Trees.delete(directory);
     Files.createDirectories(directory);
     int port = freePorts();
     var flag = "--client-port=" + port;

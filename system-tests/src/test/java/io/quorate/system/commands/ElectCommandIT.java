@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,11 +17,11 @@ import org.junit.jupiter.api.Timeout;
 @Tag("parallel")
 @Timeout(120)
 class ElectCommandIT {
-  private static Cluster cluster;
+  private static EmbeddedCluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.of(1, "elect-command").startAll();
+    cluster = EmbeddedCluster.start();
   }
 
   @AfterAll
@@ -29,7 +30,7 @@ class ElectCommandIT {
   }
 
   private static List<String> elect(String... arguments) {
-    var all = new ArrayList<>(List.of("elect", "--endpoints=" + cluster.endpoint(1)));
+    var all = new ArrayList<>(List.of("elect", "--endpoints=" + cluster.addresses().getFirst()));
     all.addAll(List.of(arguments));
     return Cluster.quorate(all.toArray(String[]::new));
   }

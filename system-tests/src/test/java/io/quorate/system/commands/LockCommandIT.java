@@ -1,11 +1,11 @@
 package io.quorate.system.commands;
 
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.client.QuorateClient;
-import java.nio.file.Files;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,16 +14,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class LockCommandIT {
-  private static Cluster cluster;
+  private static EmbeddedCluster cluster;
   private static QuorateClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.of(1, "lock-command").startAll();
-    client = QuorateClient.connect(cluster.endpoint(1));
+    cluster = EmbeddedCluster.start();
+    client = QuorateClient.connect(cluster.addresses().getFirst());
   }
 
   @AfterAll
@@ -34,7 +35,7 @@ class LockCommandIT {
 
   private static List<String> command(String... arguments) {
     var all = new ArrayList<>(List.of(arguments));
-    all.add(1, "--endpoints=" + cluster.endpoint(1));
+    all.add(1, "--endpoints=" + cluster.addresses().getFirst());
     return Cluster.quorate(all.toArray(String[]::new));
   }
 
@@ -65,8 +66,8 @@ class LockCommandIT {
 
   /// The lock must not be free while the command still runs.
   @Test
-  void signalEndsTheCommandBeforeTheLockIsReleased() throws Exception {
-    var file = Path.of("target", "it", "lock-command", "ended").toAbsolutePath();
+  void signalEndsTheCommandBeforeTheLockIsReleased(@TempDir Path directory) throws Exception {
+    var file = directory.resolve("ended");
     var script = "trap 'sleep 1; echo ended >" + file + "; exit' TERM; echo up; sleep 100 & wait";
     var locked = command("lock", "signal", "--", "sh", "-c", script);
     var process = new ProcessBuilder(locked).start();
@@ -80,7 +81,6 @@ class LockCommandIT {
       process.waitFor();
     } finally {
       process.destroyForcibly();
-      Files.deleteIfExists(file);
     }
   }
 

@@ -1,9 +1,5 @@
 package io.quorate.system.commands;
 
-import io.quorate.system.SmallDisk;
-import io.quorate.system.Node;
-import io.quorate.system.EtcdTools;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +18,16 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.SessionsGrpc;
-import io.quorate.system.Cluster.Ran;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
+import io.quorate.server.disk.Trees;
+import io.quorate.system.Cluster;
+import io.quorate.system.Cluster.Ran;
+import io.quorate.system.EtcdTools;
+import io.quorate.system.Node;
+import io.quorate.system.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,7 +191,7 @@ class MaintenanceIT {
     restored.awaitLog(3, "restore the same one on every node");
     assertThat(restored.log(1)).doesNotContain("ready to serve client requests");
     restored.kill(3);
-    Cluster.delete(restored.data(3));
+    Trees.delete(restored.data(3));
   }
 
   private static void check(
@@ -213,7 +214,7 @@ class MaintenanceIT {
   @Test
   void snapshotOfAllGroupsStartsANewCluster() throws Exception {
     var directory = Path.of("target", "it", "all-groups").toAbsolutePath();
-    Cluster.delete(directory);
+    Trees.delete(directory);
     try (var old = Cluster.of(1, "old-groups").startAll();
         var restored = Cluster.of(3, "restored-groups");
         var quorate = QuorateClient.connect(old.endpoint(1))) {

@@ -1,9 +1,5 @@
 package io.quorate.system.etcd;
 
-import io.quorate.system.WatchCall;
-import io.quorate.system.EtcdTools;
-import io.quorate.system.Etcd;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +11,10 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Etcd;
+import io.quorate.system.EtcdTools;
+import io.quorate.system.WatchCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -71,10 +71,9 @@ class DifferentialIT {
   void responsesMatchEtcds(String protocol) throws Exception {
     System.out.println("differential test by " + protocol + ": seed " + seed);
     try (var etcd = new Etcd("differential-etcd-" + protocol);
-        var cluster =
-            Cluster.of(1, "differential-" + protocol, "--protocol=" + protocol).startAll();
+        var cluster = EmbeddedCluster.builder().protocol(protocol).start();
         var theirs = new Contestant(etcd.endpoint());
-        var ours = new Contestant(cluster.endpoint(1))) {
+        var ours = new Contestant(cluster.addresses().getFirst())) {
       for (int number = 1; number <= REQUESTS; number++) {
         ask(number, theirs, ours);
         if (watches.size() < WATCHES && random.nextInt(REQUESTS / WATCHES / 2 + 1) == 0) {

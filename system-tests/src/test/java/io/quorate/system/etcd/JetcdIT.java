@@ -1,6 +1,5 @@
 package io.quorate.system.etcd;
 
-import io.quorate.system.Cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +16,7 @@ import io.etcd.jetcd.options.CompactOption;
 import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
+import io.quorate.system.Cluster;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,17 +1,16 @@
 package io.quorate.system.etcd;
 
-import io.quorate.system.Tools;
-import io.quorate.system.Node;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
+import io.quorate.system.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,10 +52,10 @@ class NodeClientIT {
   @ParameterizedTest
   @MethodSource("io.quorate.node.Protocols#names")
   void nodeClientWorks(String protocol) throws Exception {
-    try (var cluster = Cluster.of(3, "node-client", "--protocol=" + protocol).startAll()) {
+    try (var cluster = EmbeddedCluster.builder().nodes(3).protocol(protocol).start()) {
       var urls =
-          IntStream.rangeClosed(1, cluster.size())
-              .mapToObj(each -> "http://" + cluster.endpoint(each))
+          cluster.addresses().stream()
+              .map(address -> "http://" + address)
               .collect(Collectors.joining(","));
       var program = DIRECTORY.resolve("etcd3.js").toString();
       var ran = Cluster.run(List.of(node.toString(), program, urls));

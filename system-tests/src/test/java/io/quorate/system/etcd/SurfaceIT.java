@@ -1,7 +1,5 @@
 package io.quorate.system.etcd;
 
-import io.quorate.system.Node;
-import io.quorate.system.Cluster;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +15,8 @@ import io.grpc.reflection.v1alpha.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthStatusRequest;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Node;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,13 +35,13 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("parallel")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SurfaceIT {
-  private @Nullable Cluster cluster;
+  private @Nullable EmbeddedCluster cluster;
   private @Nullable Node node;
 
   @BeforeAll
   void start() throws Exception {
-    cluster = Cluster.of(1, "surface").startAll();
-    node = Node.at(cluster.endpoint(1));
+    cluster = EmbeddedCluster.start();
+    node = Node.at(cluster.addresses().getFirst());
   }
 
   @AfterAll
@@ -101,7 +101,8 @@ class SurfaceIT {
   private HttpResponse<String> http(String method, String path) throws Exception {
     try (var client = HttpClient.newHttpClient()) {
       return client.send(
-          HttpRequest.newBuilder(URI.create("http://" + requireNonNull(cluster).endpoint(1) + path))
+          HttpRequest.newBuilder(
+                  URI.create("http://" + requireNonNull(cluster).addresses().getFirst() + path))
               .method(method, HttpRequest.BodyPublishers.noBody())
               .version(HttpClient.Version.HTTP_1_1)
               .build(),

@@ -1,8 +1,5 @@
 package io.quorate.system.etcd;
 
-import io.quorate.system.WatchCall;
-import io.quorate.system.Node;
-import io.quorate.system.Cluster;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +14,9 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Node;
+import io.quorate.system.WatchCall;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +32,14 @@ import org.junit.jupiter.api.TestInstance;
 class WatchIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
-  private @Nullable Cluster cluster;
+  private @Nullable EmbeddedCluster cluster;
   private @Nullable Node node;
   private String prefix = "";
 
   @BeforeAll
   void start() throws Exception {
-    cluster = Cluster.of(1, "watch").startAll();
-    node = Node.at(cluster.endpoint(1));
+    cluster = EmbeddedCluster.start();
+    node = Node.at(cluster.addresses().getFirst());
   }
 
   @AfterAll

@@ -1,8 +1,5 @@
 package io.quorate.system.faults;
 
-import io.quorate.system.SmallDisk;
-import io.quorate.system.Node;
-import io.quorate.system.Cluster;
 import static io.quorate.system.Cluster.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.server.disk.Trees;
+import io.quorate.system.Cluster;
+import io.quorate.system.Node;
+import io.quorate.system.SmallDisk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -231,7 +232,7 @@ class BadInputIT {
       write(cluster, 1, "before");
       int victim = cluster.aFollower();
       cluster.kill(victim);
-      Cluster.delete(cluster.data(victim));
+      Trees.delete(cluster.data(victim));
       cluster.start(victim);
       cluster.awaitLog(victim, "refuses this node");
       assertThat(cluster.log(victim))

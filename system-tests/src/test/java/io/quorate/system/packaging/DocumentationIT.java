@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,11 +88,11 @@ class DocumentationIT {
     var jar = Built.CLIENT_JAR.toString();
     var jdk = Path.of(System.getProperty("java.home"), "bin");
     var printed = new ArrayList<String>();
-    try (var cluster = Cluster.of(1, "documentation").startAll()) {
+    try (var cluster = EmbeddedCluster.start()) {
       var programs = new LinkedHashSet<String>();
       for (var page : PAGES) {
         for (var example : examples(page)) {
-          var name = write(example, programs.size(), cluster.endpoint(1));
+          var name = write(example, programs.size(), cluster.addresses().getFirst());
           assertThat(programs.add(name)).as("%s of %s is the only such class", name, page).isTrue();
         }
       }

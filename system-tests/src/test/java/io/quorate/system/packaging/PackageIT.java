@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import io.quorate.server.disk.Trees;
 import io.quorate.system.Built;
 import io.quorate.system.Follow;
 import io.quorate.system.Cluster;
@@ -28,7 +29,7 @@ class PackageIT {
 
   @BeforeAll
   static void unpack() throws Exception {
-    Cluster.delete(PLACE);
+    Trees.delete(PLACE);
     Files.createDirectories(PLACE);
     var ran = Cluster.run(List.of("tar", "-xzf", ARCHIVE.toString(), "-C", PLACE.toString()));
     assertThat(ran.exit()).as(ran.err()).isZero();

@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import io.quorate.server.disk.Trees;
 import io.quorate.system.Built;
 import io.quorate.system.Node;
 import io.quorate.system.EtcdTools;
@@ -61,7 +62,7 @@ class ReleasedDataIT {
   private static Path unpack(Path archive) throws Exception {
     var name = archive.getParent().getFileName() + "-" + archive.getFileName();
     var directory = Path.of("target", "it", "released", name).toAbsolutePath();
-    Cluster.delete(directory);
+    Trees.delete(directory);
     Files.createDirectories(directory);
     run("tar", "-xzf", archive.toString(), "-C", directory.toString());
     return directory;

@@ -1,0 +1,48 @@
+package io.quorate.server.local;
+
+import io.quorate.server.net.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The name and the addresses of a node.
+public record LocalMember(String name, String host, int clientPort, int peerPort) {
+  /// @param number from 1 on
+  public static LocalMember onLoopback(int number, int clientPort, int peerPort) {
+    return new LocalMember("n" + number, "127.0.0.1", clientPort, peerPort);
+  }
+
+  /// The members of a new cluster on loopback.
+  public static List<LocalMember> onFreePorts(int count) throws IOException {
+    var members = new ArrayList<LocalMember>();
+    for (int number = 1; number <= count; number++) {
+      members.add(onLoopback(number, FreePorts.next(), FreePorts.next()));
+    }
+    return members;
+  }
+
+  /// The address for clients.
+  public String endpoint() {
+    return host + ":" + clientPort;
+  }
+
+  private String peerUrl() {
+    return "http://" + host + ":" + peerPort;
+  }
+
+  /// The flags that start this member, for Quorate and for etcd. The caller may add to the list.
+  public List<String> flags(List<LocalMember> cluster, String token, Path data) {
+    var peers = cluster.stream().map(each -> each.name + "=" + each.peerUrl()).toList();
+    return new ArrayList<>(
+        List.of(
+            "--name=" + name,
+            "--data-dir=" + data,
+            "--listen-client-urls=http://" + endpoint(),
+            "--advertise-client-urls=http://" + endpoint(),
+            "--listen-peer-urls=" + peerUrl(),
+            "--initial-advertise-peer-urls=" + peerUrl(),
+            "--initial-cluster=" + String.join(",", peers),
+            "--initial-cluster-token=" + token));
+  }
+}
