@@ -1,11 +1,10 @@
 package io.quorate.embedded;
 
-import java.util.stream.IntStream;
-import io.quorate.server.local.LocalMember;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
 import io.quorate.server.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster whose nodes run in this JVM. They use free ports of this machine, so that other
@@ -89,9 +89,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       for (int node = 1; node <= settings.nodes; node++) {
         servers.put(node, launch(node));
       }
-      for (var server : servers.values()) {
-        awaitReady(server);
-      }
+      awaitReady();
     } catch (RuntimeException | IOException e) {
       close();
       throw e;
@@ -134,14 +132,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     Files.write(file, ports.stream().map(String::valueOf).toList());
   }
 
-private List<LocalMember> members() {
-return IntStream.range(0, settings.nodes).mapToObj(i -> LocalMember.onLoopback(i + 1, ports.get(2 * i), ports.get(2 * i + 1))).toList();
-}
+  private List<LocalMember> members() {
+    return IntStream.range(0, settings.nodes)
+        .mapToObj(i -> LocalMember.onLoopback(i + 1, ports.get(2 * i), ports.get(2 * i + 1)))
+        .toList();
+  }
 
-private Server launch(int node) throws IOException {
-var member = members().get(node - 1);
-var flags = member.flags(members(), "quorate-embedded", directory.resolve(member.name()));
-flags.add("--protocol=" + settings.protocol);
+  private Server launch(int node) throws IOException {
+    var member = members().get(node - 1);
+    var flags = member.flags(members(), "quorate-embedded", directory.resolve(member.name()));
+    flags.add("--protocol=" + settings.protocol);
     if (settings.nodes == 1) {
       // Nobody else can lead, so a short timeout only makes the start faster.
       flags.addAll(List.of("--heartbeat-interval=10", "--election-timeout=100"));
@@ -155,9 +155,11 @@ flags.add("--protocol=" + settings.protocol);
     }
   }
 
-  private void awaitReady(Server server) throws IOException {
+  private void awaitReady() throws IOException {
     try {
-      server.ready().orTimeout(START_SECONDS, TimeUnit.SECONDS).join();
+      for (var server : servers.values()) {
+        server.ready().copy().orTimeout(START_SECONDS, TimeUnit.SECONDS).join();
+      }
     } catch (CompletionException e) {
       var cause = failure.get() == null ? e.getCause() : failure.get();
       throw new IOException(
@@ -171,7 +173,7 @@ flags.add("--protocol=" + settings.protocol);
   /// The addresses for clients, such as `127.0.0.1:17042`.
   public List<String> addresses() {
     var addresses = new ArrayList<String>();
-members().forEach(member -> addresses.add(member.endpoint()));
+    members().forEach(member -> addresses.add(member.endpoint()));
     return addresses;
   }
 
@@ -191,15 +193,17 @@ members().forEach(member -> addresses.add(member.endpoint()));
     }
   }
 
-  /// Starts a stopped node again, with its data.
+  /// Starts a stopped node again, with its data. If a majority of the nodes runs then, waits until
+  /// they serve requests.
   ///
   /// @param node from 1 on
   public void restart(int node) {
     stop(node);
     try {
-      var server = launch(node);
-      servers.put(node, server);
-      awaitReady(server);
+      servers.put(node, launch(node));
+      if (servers.size() > settings.nodes / 2) {
+        awaitReady();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -33,6 +33,24 @@ class EmbeddedClusterTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos", "zab"})
+  void nodesRestartOneByOneAfterAnOutage(String protocol) {
+    try (var cluster = EmbeddedCluster.builder().nodes(3).protocol(protocol).start()) {
+      try (var client = cluster.connect()) {
+        client.put("key", "value");
+      }
+      for (int node = 1; node <= 3; node++) {
+        cluster.stop(node);
+      }
+      cluster.restart(1);
+      cluster.restart(2);
+      try (var client = cluster.connect()) {
+        assertThat(client.get("key")).isPresent();
+      }
+    }
+  }
+
   @Test
   void directoryKeepsTheData(@TempDir Path directory) {
     for (int start = 1; start <= 2; start++) {

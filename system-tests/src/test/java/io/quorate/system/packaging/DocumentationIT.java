@@ -1,10 +1,11 @@
 package io.quorate.system.packaging;
 
-import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.system.Built;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.server.disk.Trees;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// the client's jar as the only library.
 @Tag("parallel")
 class DocumentationIT {
+  private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
   private static final Path DOCS = Path.of("..", "docs");
   private static final Path WORK = Path.of("target", "it", "documentation").toAbsolutePath();
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -78,15 +81,35 @@ class DocumentationIT {
     for (var word : command) {
       words.add(word.toString());
     }
-    var ran = Cluster.run(words);
+    var ran = Cluster.run(new ProcessBuilder(words).directory(WORK.toFile()));
     assertThat(ran.exit()).as("%s%n%s", words, ran.err()).isZero();
     return ran.out();
+  }
+
+  @BeforeAll
+  static void createDirectory() throws IOException {
+    Trees.delete(WORK);
+    Files.createDirectories(WORK);
+  }
+
+  /// These examples need Java 25 and the libraries of a node. The JUnit test is only compiled.
+  @Test
+  void embeddingExamplesWork() throws Exception {
+    var path = WORK + ":" + System.getProperty("java.class.path");
+    var examples = examples("embedding.md");
+    assertThat(examples).isNotEmpty();
+    for (var example : examples) {
+      var name = write(example, 0, DEFAULT_ADDRESS);
+      out(JDK.resolve("javac"), "-cp", path, name + ".java");
+      if (example.contains("void main(")) {
+        out(JDK.resolve("java"), "-XX:TieredStopAtLevel=1", "-cp", path, name);
+      }
+    }
   }
 
   @Test
   void javaExamplesWork() throws Exception {
     var jar = Built.CLIENT_JAR.toString();
-    var jdk = Path.of(System.getProperty("java.home"), "bin");
     var printed = new ArrayList<String>();
     try (var cluster = EmbeddedCluster.start()) {
       var programs = new LinkedHashSet<String>();
@@ -96,12 +119,13 @@ class DocumentationIT {
           assertThat(programs.add(name)).as("%s of %s is the only such class", name, page).isTrue();
         }
       }
-      var compile = new ArrayList<Object>(List.of(jdk.resolve("javac"), "--release", "17"));
+      var compile = new ArrayList<Object>(List.of(JDK.resolve("javac"), "--release", "17"));
       compile.addAll(List.of("-cp", jar, "-d", WORK));
       programs.forEach(name -> compile.add(WORK.resolve(name + ".java")));
       out(compile.toArray());
       for (var name : programs) {
-        printed.add(out(jdk.resolve("java"), "-cp", WORK + ":" + jar, name));
+        printed.add(
+            out(JDK.resolve("java"), "-XX:TieredStopAtLevel=1", "-cp", WORK + ":" + jar, name));
       }
     }
     assertThat(printed)
