@@ -228,7 +228,7 @@ final class CompareCommand implements Callable<Integer> {
   }
 
   private String commandLine() {
-    var text = new StringBuilder("./quorate compare");
+    var text = new StringBuilder("quorate compare");
     spec.commandLine().getParseResult().expandedArgs().stream()
         .filter(argument -> !argument.equals(spec.name()))
         .forEach(argument -> text.append(' ').append(argument));

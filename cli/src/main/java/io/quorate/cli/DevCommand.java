@@ -1,12 +1,12 @@
 package io.quorate.cli;
 
-import io.quorate.server.local.LocalMember;
 import io.quorate.journal.DiskException;
 import io.quorate.node.ForeignDiskException;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -158,8 +158,11 @@ final class DevCommand implements Callable<Integer> {
   }
 
   private ServerConfig config(int node) {
-var members = IntStream.range(0, nodes).mapToObj(i -> LocalMember.onLoopback(i + 1, clientPortOf(i), clientPortOf(i) + 1)).toList();
-var flags = members.get(node).flags(members, "quorate-dev", dataDir.resolve(names().get(node)));
+    var members =
+        IntStream.range(0, nodes)
+            .mapToObj(i -> LocalMember.onLoopback(i + 1, clientPortOf(i), clientPortOf(i) + 1))
+            .toList();
+    var flags = members.get(node).flags(members, "quorate-dev", dataDir.resolve(names().get(node)));
     if (protocol != null) {
       flags.add("--protocol=" + protocol);
     }
@@ -227,7 +230,8 @@ var flags = members.get(node).flags(members, "quorate-dev", dataDir.resolve(name
             ",", IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + clientPortOf(i)).toList());
     var options = clientPort == 2379 ? "" : " --endpoints " + endpoints;
     out.printf("%d node%s ready, data in %s%n", nodes, nodes == 1 ? "" : "s", dataDir);
-    out.printf("  ./quorate put greeting hello%s%n", options);
+    out.printf(
+        "  %s put greeting hello%s%n", System.getProperty("quorate.command", "quorate"), options);
     out.printf("  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello%n", endpoints);
     out.printf("Press Ctrl-C to stop.%n%n");
     out.flush();

@@ -130,7 +130,7 @@ final class Flags {
     boolean isSwitch = flag == null && EtcdFlags.isSwitch(name);
     if (flag == null && !EtcdFlags.isKnown(name)) {
       throw new UsageException(
-          "flag provided but not defined: -%s%s; see ./quorate server --help"
+          "flag provided but not defined: -%s%s; see quorate server --help"
               .formatted(name, Nearest.hint(name, known.keySet())));
     }
     String value;

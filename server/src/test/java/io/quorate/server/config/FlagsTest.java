@@ -76,10 +76,9 @@ class FlagsTest {
   @Test
   void unknownFlagIsRefused() {
     refused(
-        "flag provided but not defined: -frobnicate; see ./quorate server --help",
-        "--frobnicate=1");
+        "flag provided but not defined: -frobnicate; see quorate server --help", "--frobnicate=1");
     refused(
-        "flag provided but not defined: -Name (did you mean \"name\"?); see ./quorate server"
+        "flag provided but not defined: -Name (did you mean \"name\"?); see quorate server"
             + " --help",
         "--Name",
         "n1");

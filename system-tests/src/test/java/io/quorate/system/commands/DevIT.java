@@ -1,9 +1,9 @@
 package io.quorate.system.commands;
 
-import io.quorate.server.disk.Trees;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.disk.Trees;
+import io.quorate.system.Cluster;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -105,7 +105,7 @@ class DevIT {
         "--endpoints=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 2, port + 4);
     try (var dev = new Dev(directory, flag)) {
       dev.awaitReady();
-      assertThat(dev.output()).contains("./quorate put greeting hello", "etcdctl");
+      assertThat(dev.output()).contains(LAUNCHER + " put greeting hello", "etcdctl");
       assertThat(Cluster.run(launch("put", "greeting", "hello", endpoints)).out())
           .isEqualTo("OK, revision 2");
       assertThat(Cluster.run(launch("get", "greeting", endpoints)).out()).isEqualTo("hello");

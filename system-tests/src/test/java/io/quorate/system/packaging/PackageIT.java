@@ -1,13 +1,13 @@
 package io.quorate.system.packaging;
 
-import io.quorate.server.disk.Trees;
-import io.quorate.system.Built;
-import io.quorate.system.Follow;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.Cluster.Ran;
+import io.quorate.server.disk.Trees;
 import io.quorate.server.net.FreePorts;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.Cluster.Ran;
+import io.quorate.system.Follow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -226,5 +227,27 @@ class PackageIT {
       file.seek(at);
       file.write("ElseJDK".getBytes(StandardCharsets.US_ASCII));
     }
+  }
+
+  @Test
+  void linksOfTheDocumentsHaveTargets() throws IOException {
+    var link = Pattern.compile("]\\(([^):#]+)[)#]");
+    var targets = new ArrayList<Path>();
+    try (var files = Files.walk(HOME)) {
+      for (var page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        link.matcher(Files.readString(page))
+            .results()
+            .forEach(found -> targets.add(page.resolveSibling(found.group(1))));
+      }
+    }
+    assertThat(targets).hasSizeGreaterThan(100).filteredOn(Files::notExists).isEmpty();
+  }
+
+  @Test
+  void readmeNamesTheLauncherOfThePackage() {
+    assertThat(HOME.resolve("README.md"))
+        .content()
+        .contains("bin/quorate dev")
+        .doesNotContain("./quorate ");
   }
 }
