@@ -21,7 +21,6 @@ import picocli.CommandLine.ParseResult;
 @Command(
     name = "quorate",
     description = "A strongly consistent, replicated key-value store that speaks the etcd v3 API.",
-    versionProvider = VersionLine.class,
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
@@ -59,6 +58,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("snapshot", SnapshotCommand.class);
     COMMANDS.put("sim", SimCommand.class);
     COMMANDS.put("compare", CompareCommand.class);
+    COMMANDS.put("version", VersionCommand.class);
     COMMANDS.put("generate-completion", CompletionCommand.class);
   }
 
@@ -119,6 +119,7 @@ public final class Main extends CommandGroup {
   static CommandLine commandLine(String... arguments) {
     var commandLine = new CommandLine(new Main());
     commands(arguments).forEach(commandLine::addSubcommand);
+    provideVersion(commandLine);
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     // An argument that begins with @ is a key or value, not a file of arguments.
     commandLine.setExpandAtFiles(false);
@@ -127,9 +128,15 @@ public final class Main extends CommandGroup {
     commandLine.setExecutionExceptionHandler((e, failed, _) -> failed(e, failed.getErr()));
     commandLine.setExecutionStrategy(parsed -> {
       requireOptionsOfLast(parsed);
+      DashArguments.check(parsed.asCommandLineList().getLast().getParseResult());
       return new CommandLine.RunLast().execute(parsed);
     });
     return commandLine;
+  }
+
+  private static void provideVersion(CommandLine command) {
+    command.getCommandSpec().versionProvider(new VersionLine());
+    command.getSubcommands().values().forEach(Main::provideVersion);
   }
 
   /// Only the last command runs, so it would ignore the options of the others.
@@ -202,6 +209,9 @@ public final class Main extends CommandGroup {
       CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
     } else {
       err.println("Its commands are " + String.join(", ", subcommands) + ".");
+    }
+    if (e instanceof CommandLine.UnmatchedArgumentException unmatched) {
+      DashArguments.advice(unmatched).ifPresent(err::println);
     }
     err.println("See " + name + " --help.");
     return USAGE;

@@ -41,7 +41,7 @@ import picocli.CommandLine.Unmatched;
 final class ServerCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCommand.class);
   private static final List<String> HELP = List.of("--help", "-help", "-h");
-  private static final List<String> VERSION = List.of("--version", "-version");
+  private static final List<String> VERSION = List.of("--version", "-version", "-V");
 
   @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
   @Unmatched List<String> flags = new ArrayList<>();

@@ -96,6 +96,39 @@ class MainTest {
         .containsExactly("quorate: Unknown option: '--lmit=3'", "See quorate get --help.");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"version", "-V", "put -V", "lease grant --version", "server -V"})
+  void versionIsPrinted(String typed) {
+    var ran = run(typed.split(" "));
+    assertThat(ran.exit).isZero();
+    assertThat(ran.out.lines()).containsExactly(new VersionLine().getVersion());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "put k -----BEGIN",
+        "put k -hello",
+        "put k -Value",
+        "lock x dump -h db1",
+        "lock x dump -hdb1",
+        "lock x dump --version",
+        "lock x dump --all"
+      })
+  void argumentThatLooksLikeAnOptionIsRefusedWithAdvice(String typed) {
+    var ran = run((typed + " --timeout=0").split(" "));
+    assertThat(ran.exit).isEqualTo(2);
+    assertThat(ran.err).contains("put -- before").doesNotContain("--timeout must be");
+  }
+
+  @Test
+  void ownOptionWithinCommandAppliesWithAWarning() {
+    assertThat(run("lock", "x", "dump", "--timeout", "0").err)
+        .contains("warning: --timeout", "put -- before", "--timeout must be");
+    assertThat(run("lock", "x", "--timeout=0", "--", "dump", "-h").err)
+        .startsWith("quorate: --timeout must be");
+  }
+
   @Test
   void unknownSubcommandGetsTheirNames() {
     var ran = run("group", "remove");

@@ -109,7 +109,13 @@ final class Flags {
     new TreeMap<>(environment).forEach(this::otherVariable);
     if (known.containsKey(CONFIG_FILE) && !text(CONFIG_FILE).isEmpty()) {
       var file = text(CONFIG_FILE);
-      ConfigFile.read(file).forEach(setting -> fromFile(file, setting));
+      var settings = ConfigFile.read(file);
+      if (settings.isEmpty()) {
+        warnings.add(
+            "--config-file: %s contains no settings; check that it was written completely"
+                .formatted(file));
+      }
+      settings.forEach(setting -> fromFile(file, setting));
     }
   }
 

@@ -77,8 +77,13 @@ class ConfigFileTest {
 
   @ParameterizedTest
   @CsvSource({"''", "'# nothing'", "---", "~"})
-  void emptyFileIsAccepted(String content) {
-    assertThat(parse(content)).isEqualTo(ServerConfig.parse(List.of(), Map.of()));
+  void emptyFileIsAcceptedWithAWarning(String content) {
+    var config = parse(content);
+    assertThat(config)
+        .usingRecursiveComparison()
+        .ignoringFields("warnings")
+        .isEqualTo(ServerConfig.parse(List.of(), Map.of()));
+    assertThat(config.warnings()).singleElement().asString().contains("contains no settings");
   }
 
   /// etcd would ignore everything except the file.

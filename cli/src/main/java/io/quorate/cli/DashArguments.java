@@ -1,0 +1,58 @@
+package io.quorate.cli;
+
+import java.util.Optional;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/// Detects arguments that were read as options, but are probably a value or part of COMMAND.
+final class DashArguments {
+  private DashArguments() {}
+
+  /// Refuses those that would print the help and end with exit code 0. Warns about the others.
+  static void check(ParseResult parsed) {
+    var commandLine = parsed.commandSpec().commandLine();
+    boolean isInCommand = false;
+    for (var argument : parsed.matchedArgs()) {
+      isInCommand |= isCommand(argument);
+      if (isInCommand && argument instanceof OptionSpec option) {
+        var message =
+            "%s is read as an option of %s. To pass it to COMMAND, put -- before COMMAND."
+                .formatted(
+                    String.join(" or ", option.names()), parsed.commandSpec().qualifiedName());
+        if (option.usageHelp() || option.versionHelp()) {
+          throw new ParameterException(commandLine, message);
+        }
+        commandLine.getErr().println("quorate: warning: " + message);
+      }
+    }
+    // A value such as -hello is read as -h and a rest, which a request for help would ignore.
+    boolean isHelp = parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested();
+    var values =
+        parsed.originalArgs().stream()
+            .filter(each -> each.matches("(?s)-[hV].+") && !each.equals("-help"))
+            .toList();
+    if (isHelp && !parsed.unmatched().isEmpty() && !values.isEmpty()) {
+      throw new UnmatchedArgumentException(commandLine, values);
+    }
+  }
+
+  /// Advice for an unknown option, unless it looks like a mistyped one.
+  static Optional<String> advice(UnmatchedArgumentException e) {
+    var parameters = e.getCommandLine().getCommandSpec().positionalParameters();
+    if (parameters.isEmpty() || !e.isUnknownOption()) {
+      return Optional.empty();
+    } else if (parameters.stream().anyMatch(DashArguments::isCommand)) {
+      return Optional.of("If it is an option of COMMAND, put -- before COMMAND.");
+    }
+    return e.getUnmatched().getFirst().matches("--[a-z][a-z-]*(=.*)?")
+        ? Optional.empty()
+        : Optional.of("If it is not an option, put -- before it, and all options before --.");
+  }
+
+  private static boolean isCommand(ArgSpec argument) {
+    return argument.isPositional() && argument.paramLabel().equals("COMMAND");
+  }
+}
