@@ -4,189 +4,31 @@ import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import io.quorate.api.CompactionRequest;
+import io.quorate.api.CompactionResponse;
 import io.quorate.api.DeleteRangeRequest;
-import io.quorate.api.LeaseGrantRequest;
-import io.quorate.api.LeaseGrantResponse;
-import io.quorate.api.PutRequest;
-import io.quorate.api.PutResponse;
-import io.quorate.api.RangeRequest;
-import io.quorate.api.RangeResponse;
+import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.RequestOp;
-import io.quorate.api.TxnRequest;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
-import io.quorate.api.quorate.CreateGroupRequest;
-import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupPart;
-import io.quorate.api.quorate.ListTransactionsRequest;
-import io.quorate.api.quorate.ListTransactionsResponse;
-import io.quorate.api.quorate.OpenSessionRequest;
-import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.ResolveTransactionResponse;
-import io.quorate.api.quorate.SeenRange;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
-import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.consensus.raft.Raft;
-import io.quorate.node.CallFailure;
-import io.quorate.node.Callback;
 import io.quorate.node.Consistency;
 import io.quorate.node.Rpc;
-import io.quorate.node.SessionId;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.TransactionCommands.Decide;
-import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.commit.TransactionRecord.Participant;
-import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests transactions across a group with Multi-Paxos, one with Zab, and `default` with Raft.
-class TransactionTest {
-  /// Group numbers.
-  private static final int PAXOS = 2;
-
-  private static final int ZAB = 3;
-
-  private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
-  private SessionId session = new SessionId(0, 0, 0);
-  private long number;
-
-  @BeforeEach
-  void begin() {
-    scenario.begin();
-    scenario.serve();
-    world.run(SECOND); // until all nodes support groups
-    create("a", "paxos");
-    create("b", "zab");
-    world.run(SECOND);
-    session = openSession("a");
-  }
-
-  private static Rpc.Metadata in(String group) {
-    return new Rpc.Metadata(false, null, null, group);
-  }
-
-  private <T> T done(PendingCall<T> call) {
-    scenario.until(call::isAnswered, 20 * SECOND);
-    return call.response();
-  }
-
-  private <T> PendingCall<T> call(
-      int node, String method, Rpc.Metadata metadata, MessageLite request, Parser<T> parser) {
-    return PendingCall.of(scenario, world.host(node), method, metadata, request, parser);
-  }
-
-  private void create(String name, String protocol) {
-    var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol).build();
-    done(
-        call(
-            0,
-            "quorate.v1.Groups/Create",
-            Rpc.Metadata.NONE,
-            request,
-            CreateGroupResponse.parser()));
-  }
-
-  private SessionId openSession(String group) {
-    var grant = LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build();
-    done(call(0, "etcdserverpb.Lease/LeaseGrant", in(group), grant, LeaseGrantResponse.parser()));
-    var open = OpenSessionRequest.newBuilder().setLeaseId(1).build();
-    var opened = call(0, "quorate.v1.Sessions/Open", in(group), open, OpenSessionResponse.parser());
-    return SessionId.parse(done(opened).getSession());
-  }
-
-  private static ByteString key(String key) {
-    return ByteString.copyFromUtf8(key);
-  }
-
-  private static RequestOp putOp(String key, String value) {
-    var put = PutRequest.newBuilder().setKey(key(key)).setValue(key(value));
-    return RequestOp.newBuilder().setRequestPut(put).build();
-  }
-
-  private PendingCall<PutResponse> put(int node, String group, String key, String value) {
-    var request = PutRequest.newBuilder().setKey(key(key)).setValue(key(value)).build();
-    return call(node, "etcdserverpb.KV/Put", in(group), request, PutResponse.parser());
-  }
-
-  private PendingCall<RangeResponse> read(int node, String key, Rpc.Metadata metadata) {
-    var request = RangeRequest.newBuilder().setKey(key(key)).build();
-    return call(node, "etcdserverpb.KV/Range", metadata, request, RangeResponse.parser());
-  }
-
-  private String get(int node, String group, String key) {
-    return text(done(read(node, key, in(group))));
-  }
-
-  private static String text(RangeResponse found) {
-    return found.getCount() == 0 ? "" : found.getKvs(0).getValue().toStringUtf8();
-  }
-
-  private GroupPart.Builder reading(String group, String key) {
-    var found = done(read(0, key, in(group)));
-    return GroupPart.newBuilder()
-        .setGroup(group)
-        .addReads(
-            SeenRange.newBuilder()
-                .setKey(key(key))
-                .setCount(found.getCount())
-                .setRevision(found.getHeader().getRevision()))
-        .setNumber(found.getHeader().getGroup());
-  }
-
-  private static GroupPart.Builder writing(String group, String key, String value) {
-    return GroupPart.newBuilder().setGroup(group).addWrites(putOp(key, value));
-  }
-
-  private PendingCall<CommitResponse> commit(int node, long as, GroupPart.Builder... parts) {
-    var request = CommitRequest.newBuilder();
-    for (var part : parts) {
-      request.addParts(part);
-    }
-    var sequence = new SessionId.Sequence(session, as, as - 1);
-    return call(
-        node,
-        "quorate.v1.Transactions/Commit",
-        new Rpc.Metadata(false, null, sequence, null),
-        request.build(),
-        CommitResponse.parser());
-  }
-
-  private PendingCall<CommitResponse> commit(int node, GroupPart.Builder... parts) {
-    return commit(node, ++number, parts);
-  }
-
-  private void assertNothingLeft() {
-    world.run(10 * SECOND);
-    assertThat(transactions(1)).isEmpty();
-  }
-
-  private List<?> transactions(int node) {
-    var response =
-        call(
-            node,
-            "quorate.v1.Transactions/List",
-            Rpc.Metadata.NONE,
-            ListTransactionsRequest.getDefaultInstance(),
-            ListTransactionsResponse.parser());
-    return done(response).getTransactionsList();
-  }
-
+class TransactionTest extends TransactionScenario {
   @Test
   void writesTakeEffectInAllGroups() {
     var call =
@@ -197,6 +39,22 @@ class TransactionTest {
     assertThat(List.of(get(0, "a", "k"), get(1, "b", "k"), get(2, "default", "k")))
         .containsExactly("3", "2", "1");
     assertNothingLeft();
+  }
+
+  /// With a small stack, few groups are enough to reveal a recursion over them.
+  @Test
+  @Tag("slow")
+  void wideTransactionNeedsNoDeepStack() throws Exception {
+    var parts = new ArrayList<>(List.of(writing("a", "k", "1")));
+    for (int i = 0; i < 200; i++) {
+      create("g" + i, "zab");
+      parts.add(writing("g" + i, "k", "1"));
+    }
+    world.run(SECOND);
+    var commit = new FutureTask<>(() -> done(commit(0, parts.toArray(GroupPart.Builder[]::new))));
+    assertThat(done(commit(0, parts.getFirst(), parts.getLast())).getCommitted()).isTrue();
+    Thread.ofPlatform().stackSize(160 << 10).start(commit);
+    assertThat(commit.get().getRevisionsList()).hasSameSizeAs(parts);
   }
 
   @Test
@@ -238,71 +96,6 @@ class TransactionTest {
     assertThat(done(commit(1, one, other)).getCommitted()).isTrue();
     done(put(0, "b", "k", "1"));
     assertThat(done(commit(1, one, other)).getCommitted()).isFalse();
-  }
-
-  // A node dies between two steps. Its commands are proposed here one by one.
-
-  private Outcome propose(int group, Bytes command) {
-    var outcomes = new ArrayList<Outcome>();
-    var host = world.host(0);
-    host.onLoop(() ->
-        Scenario.nodeOf(host).groups().stream()
-            .filter(each -> each.number() == group)
-            .forEach(each ->
-                each.propose(
-                    command,
-                    new Callback<>() {
-                      @Override
-                      public void onResult(Outcome outcome) {
-                        outcomes.add(outcome);
-                      }
-
-                      @Override
-                      public void onFailure(CallFailure why) {}
-                    })));
-    scenario.until(() -> !outcomes.isEmpty(), SECOND);
-    return outcomes.getFirst();
-  }
-
-  private static TransactionPart part(GroupPart.Builder part) {
-    var reads =
-        part.getReadsList().stream()
-            .map(each ->
-                new io.quorate.store.commit.SeenRange(
-                    Bytes.of(each.getKey().toByteArray()),
-                    Bytes.of(each.getRangeEnd().toByteArray()),
-                    each.getCount(),
-                    each.getRevision()))
-            .toList();
-    var writes = TxnRequest.newBuilder().addAllSuccess(part.getWritesList()).build();
-    try {
-      return TransactionPart.of(reads, Bytes.of(writes.toByteArray()));
-    } catch (MalformedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  /// Prepares the next transaction in the group with Zab.
-  private long prepare(GroupPart.Builder part) throws MalformedException {
-    var id = new TransactionId(PAXOS, session.number(), ++number);
-    var request = Prepare.CODEC.encode(new Prepare(id, number - 1, part(part)));
-    var outcome = propose(ZAB, Command.of(Command.Type.TXN_PREPARE, request).encode());
-    return new WireReader(((Outcome.Done) outcome).body()).u64();
-  }
-
-  private void decide(long position, GroupPart.Builder part) {
-    var participants = List.of(new Participant(ZAB, position));
-    var request = Decide.CODEC.encode(new Decide(PAXOS, part(part), participants));
-    var command =
-        new Command(Command.Type.TXN_DECIDE, session.number(), number, number - 1, 0, request);
-    assertThat(((Outcome.Settled) propose(PAXOS, command.encode())).answer())
-        .isInstanceOf(Outcome.Done.class);
-  }
-
-  private long timeOf(PendingCall<?> call) {
-    long start = world.timeline().now();
-    done(call);
-    return world.timeline().now() - start;
   }
 
   @Test
@@ -350,6 +143,40 @@ class TransactionTest {
     var method = "quorate.v1.Transactions/Commit";
     var answer = call(1, method, Rpc.Metadata.NONE, request.build(), CommitResponse.parser());
     return done(answer).getCommitted();
+  }
+
+  private void putAndDelete(String group, String key) {
+    done(put(0, group, key, "1"));
+    var request = DeleteRangeRequest.newBuilder().setKey(key(key)).build();
+    done(call(0, "etcdserverpb.KV/DeleteRange", in(group), request, DeleteRangeResponse.parser()));
+  }
+
+  /// The key may have been in this group while another group confirmed its absence.
+  @Test
+  void keyThatCameAndWentIsAConflictForAReader() {
+    putAndDelete("a", "job");
+    var single = reading("a", "job");
+    var range = reading("a", "j");
+    range.getReadsBuilder(0).setRangeEnd(key("k"));
+    putAndDelete("a", "other");
+    assertThat(isConfirmed(single, reading("b", "job"))).isTrue();
+    assertThat(isConfirmed(range, reading("b", "job"))).isTrue();
+    putAndDelete("a", "job");
+    assertThat(isConfirmed(single, reading("b", "job"))).isFalse();
+    assertThat(isConfirmed(range, reading("b", "job"))).isFalse();
+  }
+
+  @Test
+  void compactionDoesNotHideAKeyThatCameAndWent() {
+    done(put(0, "a", "stays", "1"));
+    var present = reading("a", "stays");
+    var absent = reading("a", "job");
+    putAndDelete("a", "job");
+    long revision = done(put(0, "a", "other", "1")).getHeader().getRevision();
+    var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
+    done(call(1, "etcdserverpb.KV/Compact", in("a"), request, CompactionResponse.parser()));
+    assertThat(isConfirmed(absent, reading("b", "job"))).isFalse();
+    assertThat(isConfirmed(present, reading("b", "job"))).isTrue();
   }
 
   @Test

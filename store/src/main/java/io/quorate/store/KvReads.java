@@ -3,6 +3,7 @@ package io.quorate.store;
 import io.quorate.base.Bytes;
 import io.quorate.store.apply.Layers;
 import io.quorate.store.apply.ReadSet;
+import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.hash.HashJobs;
 import io.quorate.store.hash.HashOutcome;
@@ -158,8 +159,7 @@ final class KvReads {
                 false,
                 state -> {
                   long newest = state.revisions().newest();
-                  return seen.stream()
-                          .allMatch(each -> each.isUnchanged(state.keys(), newest, lease -> {}))
+                  return ReadCheck.wasNeverChanged(seen, state)
                       ? new Outcome.Done(newest, Bytes.EMPTY)
                       : new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
                 },

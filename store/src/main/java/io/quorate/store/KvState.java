@@ -23,6 +23,8 @@ import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
 import io.quorate.store.command.TransactionCommands;
+import io.quorate.store.commit.ReadCheck;
+import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.Transactions;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
@@ -138,6 +140,7 @@ final class KvState {
             stored,
             new Transactions.Ports(
                 keys,
+                this::check,
                 writes,
                 leases::contains,
                 memtables::active,
@@ -333,6 +336,10 @@ final class KvState {
     if (observer != null) {
       observer.onWrite(new WriteEvent(revision, changes, memtables.active(), keys));
     }
+  }
+
+  private ReadCheck check(List<SeenRange> seen) {
+    return gate.isPrepared() ? gate.checkedReads() : ReadCheck.of(seen, keys, revisions.newest());
   }
 
   private Outcome applyPrepared() {

@@ -318,7 +318,7 @@ public final class KvStore implements StateMachine<Outcome> {
     return state.transactions();
   }
 
-  /// Checks whether the keys that a transaction has read are unchanged.
+  /// Checks whether the keys that a transaction has read were unchanged ever since.
   ///
   /// @param then is called on the loop
   public void confirm(List<SeenRange> reads, Consumer<Outcome> then) {

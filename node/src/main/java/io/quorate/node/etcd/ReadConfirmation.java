@@ -1,64 +1,75 @@
 package io.quorate.node.etcd;
 
-import io.quorate.node.CallFailure;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
 import io.quorate.node.etcd.TransactionCommit.Result;
 import io.quorate.node.etcd.TransactionCommit.Share;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Commits a transaction across groups that only reads. If all keys are unchanged and not locked
-/// after the last read, all reads saw the state of one moment.
+/// Commits a transaction across groups that only reads. The groups confirm the reads in parallel,
+/// each at another moment. If no key was changed between its read and that moment, and none is
+/// locked, then all reads saw the state at the start of the commit.
 final class ReadConfirmation {
-  private ReadConfirmation() {}
+  private final Result result;
 
-  static void begin(List<Share> shares, Result result) {
-    confirm(shares, new ArrayList<>(), result);
+  /// By the number of the group.
+  private final Map<Integer, Long> revisions = new TreeMap<>();
+
+  private boolean hasFailed;
+
+  private ReadConfirmation(Result result) {
+    this.result = result;
   }
 
-  private static void confirm(List<Share> shares, List<Long> revisions, Result result) {
-    if (revisions.size() == shares.size()) {
-      result.onCommitted(revisions);
-      return;
-    }
-    var share = shares.get(revisions.size());
+  static void begin(List<Share> shares, Result result) {
+    var confirmation = new ReadConfirmation(result);
+    Countdown.forAll(shares, confirmation::begin, () -> confirmation.commit(shares));
+  }
+
+  private void begin(Share share, Runnable confirmed) {
+    Consumer<Outcome> then =
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done(long revision, _) -> {
+              revisions.put(share.group().number(), revision);
+              confirmed.run();
+            }
+            case Outcome.Failed(var why) when why != Failure.TRANSACTION_CONFLICT ->
+                fail(() -> result.onRefused(outcome));
+            default -> fail(result::onConflict);
+          }
+        };
     share
         .group()
         .group()
         .barrier(
-            new Callback<>() {
-              @Override
-              public void onResult(Long index) {
-                confirm(
-                    share,
-                    outcome -> {
-                      switch (outcome) {
-                        case Outcome.Done(long revision, _) -> {
-                          revisions.add(revision);
-                          confirm(shares, revisions, result);
-                        }
-                        case Outcome.Failed(var why) when why != Failure.TRANSACTION_CONFLICT ->
-                            result.onRefused(outcome);
-                        default -> result.onConflict();
-                      }
-                    });
-              }
+            Callback.of(index -> confirm(share, then), why -> fail(() -> result.onFailure(why))));
+  }
 
-              @Override
-              public void onFailure(CallFailure why) {
-                result.onFailure(why);
-              }
-            });
+  private void commit(List<Share> shares) {
+    result.onCommitted(
+        shares.stream().map(each -> requireNonNull(revisions.get(each.group().number()))).toList());
+  }
+
+  private void fail(Runnable answer) {
+    if (!hasFailed) {
+      hasFailed = true;
+      answer.run();
+    }
   }
 
   private static void confirm(Share share, Consumer<Outcome> then) {
     var store = share.group().store();
     var reads = share.part().reads();
-    var guard = store.transactions().guard(reads.stream().map(SeenRange::keys).toList());
+    var guard = store.transactions().guard(SeenRange.keysOf(reads));
     store.confirm(
         reads,
         outcome -> {

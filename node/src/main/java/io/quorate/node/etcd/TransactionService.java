@@ -121,23 +121,33 @@ final class TransactionService {
       Reader<P, T> reader,
       Rpc.Reply reply,
       Consumer<List<T>> then) {
-    var next = left.pollFirstEntry();
-    if (next == null) {
-      then.accept(found);
-      return;
+    while (!left.isEmpty()) {
+      var name = left.firstKey();
+      var group = groups.named(name);
+      if (group == null) {
+        whenOpen(name, reply, () -> collect(left, found, reader, reply, then));
+        return;
+      }
+      var part = reader.read(left.pollFirstEntry().getValue(), group);
+      if (part == null) {
+        return;
+      }
+      found.add(part);
     }
+    then.accept(found);
+  }
+
+  /// Continues in a later turn, if a group exists that this node has not opened yet.
+  private void whenOpen(String name, Rpc.Reply reply, Runnable then) {
     groups.find(
-        next.getKey(),
+        name,
         why -> EtcdMember.fail(why, reply),
         group -> {
-          var part = group == null ? null : reader.read(next.getValue(), group);
           if (group == null) {
             // Another code than for the session, which this call has reached.
-            reply.fail(
-                Code.FAILED_PRECONDITION.number(), GroupRouting.unknown(next.getKey()).text());
-          } else if (part != null) {
-            found.add(part);
-            collect(left, found, reader, reply, then);
+            reply.fail(Code.FAILED_PRECONDITION.number(), GroupRouting.unknown(name).text());
+          } else {
+            then.run();
           }
         });
   }
@@ -241,16 +251,17 @@ final class TransactionService {
   }
 
   private void whenSupported(List<GroupServices> all, Rpc.Reply reply, Runnable then) {
-    if (all.isEmpty()) {
+    var behind = all.stream().filter(each -> each.store().featureLevel() < LEVEL).toList();
+    if (behind.isEmpty()) {
       then.run();
       return;
     }
-    var next = all.getFirst().member();
+    var next = behind.getFirst().member();
     next.whenSupported(
         LEVEL,
         Failure.NO_TRANSACTIONS_YET,
         next.replyTo(reply),
-        () -> whenSupported(all.subList(1, all.size()), reply, then));
+        () -> whenSupported(behind, reply, then));
   }
 
   private final class Answer implements TransactionCommit.Result {

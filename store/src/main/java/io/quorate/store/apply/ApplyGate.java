@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.command.Command;
+import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.watch.WriteObserver;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ public final class ApplyGate {
 
   /// The prepared changes of the next command; null if it is applied directly.
   private @Nullable PreparedCommand prepared;
+
+  /// The same for a command that checks the reads of a transaction across groups.
+  private @Nullable ReadCheck checkedReads;
 
   private boolean isPreparing;
 
@@ -63,7 +68,7 @@ public final class ApplyGate {
 
   /// Whether the next command is prepared.
   public boolean isPrepared() {
-    return prepared != null;
+    return prepared != null || checkedReads != null;
   }
 
   /// The next command in its prepared form.
@@ -71,9 +76,15 @@ public final class ApplyGate {
     return requireNonNull(prepared);
   }
 
+  /// The result of the check that the next command needs, if the command is prepared.
+  public ReadCheck checkedReads() {
+    return requireNonNull(checkedReads);
+  }
+
   /// The command was applied or rejected.
   public void onCommandEnd() {
     prepared = null;
+    checkedReads = null;
   }
 
   public void expect(Iterable<Bytes> commands) {
@@ -90,7 +101,7 @@ public final class ApplyGate {
       return false;
     } else if (!hasRoom(ready)) {
       return false;
-    } else if (prepared != null) {
+    } else if (isPrepared()) {
       return true;
     }
     if (fetching == Fetching.FETCHED) {
@@ -126,24 +137,33 @@ public final class ApplyGate {
   /// Whether a command can be applied on the loop. If it would scan too many keys, its preparation
   /// starts.
   private boolean canBeApplied(Bytes next, boolean responseNeeded, Runnable ready) {
-    if (prepared != null || !scansKeys || !exceedsLoopBudget(next)) {
+    if (isPrepared() || !scansKeys) {
       return true;
     }
-    prepare(next, responseNeeded, ready);
+    var scans = ReadSet.of(List.of(next), layers.keys(), observer);
+    if (!new ScanBudget(layers, maxLoopKeys).isExceededBy(scans)) {
+      return true;
+    }
+    if (scans.seen().isEmpty()) {
+      boolean isInSession = Command.isInSession(next);
+      var budget = responseBudget.apply(isInSession);
+      prepare(
+          state -> PreparedCommand.of(next, state, budget, responseNeeded || isInSession),
+          done -> prepared = done,
+          ready);
+    } else {
+      prepare(
+          state -> ReadCheck.of(scans.seen(), state.keys(), state.revisions().newest()),
+          done -> checkedReads = done,
+          ready);
+    }
     return false;
   }
 
-  private boolean exceedsLoopBudget(Bytes command) {
-    var toPass = ReadSet.of(List.of(command), layers.keys(), observer);
-    return new ScanBudget(layers, maxLoopKeys).isExceededBy(toPass);
-  }
-
   /// No command is applied until the preparation is done.
-  private void prepare(Bytes command, boolean responseNeeded, Runnable ready) {
+  private <T> void prepare(Function<StoreView, T> work, Consumer<T> keep, Runnable ready) {
     require(!isPreparing, "another command is being prepared");
     isPreparing = true;
-    boolean isInSession = Command.isInSession(command);
-    var budget = responseBudget.apply(isInSession);
     layers
         .flusher()
         .whenFlushed(() ->
@@ -153,12 +173,11 @@ public final class ApplyGate {
                     layers.reader(),
                     from -> {
                       try (var snapshot = from.snapshot()) {
-                        return PreparedCommand.of(
-                            command, StoreView.of(snapshot), budget, responseNeeded || isInSession);
+                        return work.apply(StoreView.of(snapshot));
                       }
                     },
                     done -> {
-                      prepared = done;
+                      keep.accept(done);
                       isPreparing = false;
                       ready.run();
                     }));

@@ -6,7 +6,6 @@ import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.mvcc.EngineKeys;
-import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Keys.Found;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.query.ResponseBudget;
@@ -127,9 +126,11 @@ public final class Fetcher {
   private void readAhead(EngineKeys from, ReadSet.Range range) {
     var found = new ArrayList<Found>();
     var budget = new ResponseBudget(VALUE_BYTES);
-    try (var walk = from.walk(range.keys(), Keys.NEWEST)) {
-      while (found.size() < readAheadKeys && walk.next() && budget.take(walk.version().size())) {
-        found.add(new Found(walk.key(), walk.version()));
+    try (var walk = from.walkWithDeleted(range.keys())) {
+      for (int i = 0; i < readAheadKeys && walk.next() && budget.take(walk.version().size()); i++) {
+        if (!walk.version().isDelete()) {
+          found.add(new Found(walk.key(), walk.version()));
+        }
       }
     }
     if (range.withValues()) {

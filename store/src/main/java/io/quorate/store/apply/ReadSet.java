@@ -5,6 +5,8 @@ import io.quorate.base.MalformedException;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.TransactionCommands;
+import io.quorate.store.commit.ReadCheck;
+import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.memtable.LayeredKeys;
 import io.quorate.store.request.Compare;
@@ -23,6 +25,10 @@ public final class ReadSet {
   /// @param withValues whether the values are needed as well
   record Range(KeyRange keys, boolean withValues) {}
 
+  /// If a transaction has read more single keys, they count as scans: the cache may not hold them
+  /// all.
+  private static final int MAX_FETCHED_READS = 1_000;
+
   private final LayeredKeys inMemory;
   private final @Nullable WriteObserver observer;
 
@@ -31,6 +37,7 @@ public final class ReadSet {
 
   private final List<Range> ranges = new ArrayList<>();
   private final List<Long> leases = new ArrayList<>();
+  private final List<SeenRange> seen = new ArrayList<>();
 
   private ReadSet(LayeredKeys inMemory, @Nullable WriteObserver observer) {
     this.inMemory = inMemory;
@@ -80,6 +87,11 @@ public final class ReadSet {
     return leases;
   }
 
+  /// The reads of transactions across groups that the commands check.
+  List<SeenRange> seen() {
+    return seen;
+  }
+
   private void command(Command command) throws MalformedException {
     var request = command.request();
     switch (command.type()) {
@@ -109,11 +121,16 @@ public final class ReadSet {
     }
   }
 
-  /// The number of keys that it may have read is limited, so they are read on the loop.
   private void part(TransactionPart part) {
-    for (var seen : part.reads()) {
-      if (seen.keys().isSingle()) {
-        key(seen.key(), false);
+    if (part.check(Integer.MAX_VALUE) != null) {
+      return; // The command will fail without reading anything.
+    }
+    seen.addAll(part.reads());
+    for (var range : ReadCheck.scannedBy(part.reads())) {
+      if (part.reads().size() > MAX_FETCHED_READS) {
+        ranges.add(new Range(range, false));
+      } else {
+        keys(range, false);
       }
     }
     op(part.writes());

@@ -5,7 +5,8 @@
 /// - A command that would scan more than 1,000 keys is too slow for the loop. Deleted keys count
 ///   until they are purged. [ScanBudget] detects such a command, and the reader computes its
 ///   changes as a [PreparedCommand]. No other command is applied meanwhile, and the loop then
-///   applies the changes in one step.
+///   applies the changes in one step. The reader checks the reads of a transaction across groups in
+///   the same way.
 /// - [ApplyGate] also delays commands while the memtables are full. It checks this before each
 ///   command, so an entry may pause between two commands.
 @NullMarked

@@ -5,12 +5,12 @@ import io.quorate.store.commit.TransactionRecord.Holding;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.TransactionRecord.Reserved;
 import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// Each query returns the owner of a lock that is in the way, or null. A transaction is not stopped
 /// by its own locks.
 final class KeyLocks {
-  private record RangeLock(KeyRange keys, TransactionId by) {}
 
   private final TreeMap<Bytes, TransactionId> written = new TreeMap<>();
 
@@ -35,9 +34,9 @@ final class KeyLocks {
   private final TreeMap<Bytes, TreeSet<TransactionId>> read = new TreeMap<>();
 
   /// Ranges that must not be written.
-  private final List<RangeLock> readRanges = new ArrayList<>();
+  private final Map<TransactionId, KeySet> readRanges = new TreeMap<>();
 
-  private final List<RangeLock> reserved = new ArrayList<>();
+  private final Map<TransactionId, KeySet> reserved = new TreeMap<>();
   private final TreeMap<Long, TreeSet<TransactionId>> leases = new TreeMap<>();
 
   static List<Bytes> writtenKeys(TransactionPart part) {
@@ -56,26 +55,29 @@ final class KeyLocks {
     switch (by) {
       case Prepared prepared -> {
         writtenKeys(prepared.part()).forEach(key -> written.put(key, by.id()));
-        prepared.part().reads().forEach(seen -> addRead(seen.keys(), by.id()));
+        addReads(SeenRange.keysOf(prepared.part().reads()), by.id());
         prepared
             .leases()
             .forEach(id -> leases.computeIfAbsent(id, key -> new TreeSet<>()).add(by.id()));
       }
-      case Reserved reservation ->
-          reservation
-              .ranges()
-              .forEach(keys -> {
-                addRead(keys, by.id());
-                reserved.add(new RangeLock(keys, by.id()));
-              });
+      case Reserved reservation -> {
+        addReads(reservation.ranges(), by.id());
+        reserved.put(by.id(), new KeySet(reservation.ranges()));
+      }
     }
   }
 
-  private void addRead(KeyRange keys, TransactionId by) {
-    if (keys.isSingle()) {
-      read.computeIfAbsent(keys.from(), key -> new TreeSet<>()).add(by);
-    } else {
-      readRanges.add(new RangeLock(keys, by));
+  private void addReads(List<KeyRange> all, TransactionId by) {
+    var ranges = new ArrayList<KeyRange>();
+    for (var keys : all) {
+      if (keys.isSingle()) {
+        read.computeIfAbsent(keys.from(), key -> new TreeSet<>()).add(by);
+      } else {
+        ranges.add(keys);
+      }
+    }
+    if (!ranges.isEmpty()) {
+      readRanges.put(by, new KeySet(ranges));
     }
   }
 
@@ -89,8 +91,8 @@ final class KeyLocks {
       case Reserved reservation ->
           reservation.ranges().forEach(keys -> remove(read, keys.from(), by.id()));
     }
-    readRanges.removeIf(each -> each.by.equals(by.id()));
-    reserved.removeIf(each -> each.by.equals(by.id()));
+    readRanges.remove(by.id());
+    reserved.remove(by.id());
   }
 
   private static <K> void remove(
@@ -103,7 +105,7 @@ final class KeyLocks {
 
   /// @param reader null if it is no transaction across groups
   @Nullable TransactionId againstRead(KeyRange keys, @Nullable TransactionId reader) {
-    for (var each : within(written, keys).entrySet()) {
+    for (var each : keys.select(written).entrySet()) {
       if (!each.getValue().equals(reader)) {
         return each.getValue();
       }
@@ -116,7 +118,7 @@ final class KeyLocks {
     if (by != null) {
       return by;
     }
-    for (var owners : within(read, keys).values()) {
+    for (var owners : keys.select(read).values()) {
       for (var each : owners) {
         if (!each.equals(writer)) {
           return each;
@@ -131,22 +133,13 @@ final class KeyLocks {
   }
 
   private static @Nullable TransactionId overlapping(
-      List<RangeLock> locks, KeyRange keys, @Nullable TransactionId self) {
-    for (var each : locks) {
-      if (!each.by.equals(self) && each.keys.overlaps(keys)) {
-        return each.by;
+      Map<TransactionId, KeySet> locks, KeyRange keys, @Nullable TransactionId self) {
+    for (var each : locks.entrySet()) {
+      if (!each.getKey().equals(self) && each.getValue().overlaps(keys)) {
+        return each.getKey();
       }
     }
     return null;
-  }
-
-  private static <V> NavigableMap<Bytes, V> within(NavigableMap<Bytes, V> locked, KeyRange keys) {
-    if (locked.isEmpty() || keys.isEmpty()) {
-      return new TreeMap<>();
-    }
-    return keys.to() == null
-        ? locked.tailMap(keys.from(), true)
-        : locked.subMap(keys.from(), true, keys.to(), false);
   }
 
   @Nullable TransactionId against(TransactionPart part, TransactionId self) {

@@ -5,9 +5,8 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.mvcc.Keys;
 import io.quorate.store.request.KeyRange;
-import java.util.function.LongConsumer;
+import java.util.List;
 
 /// What a transaction has read: a range of keys, as it was at a revision.
 ///
@@ -33,26 +32,7 @@ public record SeenRange(Bytes key, Bytes rangeEnd, long count, long revision) {
     return KeyRange.of(key, rangeEnd);
   }
 
-  /// Whether the range holds as many keys as before, and none that is newer. Reads one key more
-  /// than the range had.
-  ///
-  /// @param newest the current revision. A range that was seen at a later one is from another
-  ///   cluster, such as the one before a restore
-  /// @param leases takes the leases of the keys
-  public boolean isUnchanged(Keys now, long newest, LongConsumer leases) {
-    if (revision > newest) {
-      return false;
-    }
-    long found = 0;
-    try (var walk = now.walk(keys(), Keys.NEWEST)) {
-      while (walk.next()) {
-        found++;
-        if (found > count || walk.version().mod() > revision) {
-          return false;
-        }
-        leases.accept(walk.version().lease());
-      }
-    }
-    return found == count;
+  public static List<KeyRange> keysOf(List<SeenRange> reads) {
+    return reads.stream().map(SeenRange::keys).toList();
   }
 }

@@ -31,6 +31,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -46,6 +47,7 @@ public final class Transactions {
   /// What the transactions of a group work with.
   ///
   /// @param keys the newest state
+  /// @param check compares the reads of the current command with the newest state
   /// @param leases tells whether a lease exists
   /// @param memtable gives the memtable that receives the changes
   /// @param refusal the failure with which alarms reject a request; null if they allow it
@@ -53,6 +55,7 @@ public final class Transactions {
   /// @param position gives the position of the current command in the log
   public record Ports(
       Keys keys,
+      Function<List<SeenRange>, ReadCheck> check,
       KvWrites writes,
       LongPredicate leases,
       Supplier<Memtable> memtable,
@@ -223,11 +226,11 @@ public final class Transactions {
   ///
   /// @param leases takes the leases that it depends on, and 0
   private @Nullable Failure check(TransactionPart part, LongConsumer leases) {
-    for (var seen : part.reads()) {
-      if (!seen.isUnchanged(ports.keys, ports.revision.getAsLong(), leases)) {
-        return Failure.TRANSACTION_CONFLICT;
-      }
+    var checked = ports.check.apply(part.reads());
+    if (!checked.isUnchanged()) {
+      return Failure.TRANSACTION_CONFLICT;
     }
+    checked.leases().forEach(leases::accept);
     for (var op : part.writes().success()) {
       if (op instanceof Request.Put put) {
         if (put.lease() != 0 && !ports.leases.test(put.lease())) {

@@ -7,6 +7,8 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A range of keys, ordered as unsigned bytes.
@@ -63,5 +65,13 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
 
   public boolean isEmpty() {
     return to != null && to.compareTo(from) <= 0;
+  }
+
+  /// A view of the entries whose keys are in this range.
+  public <V> NavigableMap<Bytes, V> select(NavigableMap<Bytes, V> all) {
+    if (isEmpty()) {
+      return new TreeMap<>();
+    }
+    return to == null ? all.tailMap(from, true) : all.subMap(from, true, to, false);
   }
 }

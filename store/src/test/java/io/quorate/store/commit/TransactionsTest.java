@@ -29,6 +29,7 @@ import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.WriteLimits;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Tests a group's part in transactions across groups. `TransactionTest` in the module `simulation`
@@ -38,9 +39,11 @@ class TransactionsTest {
   private static final TransactionId TWO = new TransactionId(1, 77, 2);
 
   private final StoreHarness store = new StoreHarness();
+  private int checksByReader;
 
   private Outcome apply(Bytes command) {
     while (!store.store.isReady(List.of(command), true, () -> {})) {
+      checksByReader += store.store.isPreparing() ? 1 : 0;
       store.settle();
     }
     var outcome = store.store.apply(command, true);
@@ -331,6 +334,33 @@ class TransactionsTest {
   }
 
   // Limits
+
+  @Test
+  void readerChecksARangeWithManyDeletedKeys() throws Exception {
+    store.fill("job/", 2_000);
+    store.delete("job/", "job0");
+    store.grant(7, 60);
+    store.put(putOf("job/last", "1").setLease(7));
+    var part = part(List.of(seen("job/", "job0", 1)), put("a"));
+    long position = prepared(ONE, part);
+    assertThat(store.revoke(7).failure()).isEqualTo(Failure.LOCKED);
+    finish(ONE, position);
+    long session = openSession();
+    assertThat(((Outcome.Settled) decide(session, 1, part)).answer())
+        .isInstanceOf(Outcome.Done.class);
+    store.put("job/new", "1");
+    assertThat(prepare(TWO, part)).isEqualTo(new Outcome.Failed(Failure.TRANSACTION_CONFLICT));
+    assertThat(checksByReader).isEqualTo(3);
+  }
+
+  @Test
+  void readerChecksManyAbsentKeys() throws Exception {
+    prepared(ONE, part(List.of(seen("k", "", 0), seen("l", "m", 0)), put("a")));
+    assertThat(checksByReader).isZero();
+    var reads = IntStream.range(0, 2_000).mapToObj(i -> seen("k" + i, "", 0)).toList();
+    prepared(TWO, part(reads, put("b")));
+    assertThat(checksByReader).isOne();
+  }
 
   @Test
   void partsAreValidated() {
