@@ -147,6 +147,7 @@ final class StoreMetrics {
       case TXN_FORGET -> "TxnForget";
       case TXN_CLOSE -> "TxnClose";
       case TXN_RESERVE -> "TxnReserve";
+      case NOTICE -> "Notice";
     };
   }
 

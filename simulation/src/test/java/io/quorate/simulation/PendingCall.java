@@ -17,6 +17,7 @@ final class PendingCall<T> implements Rpc.Reply {
   private final SimulatedHost<Outcome> host;
   private final Parser<T> parser;
   private @Nullable Runnable whenCancelled;
+  private Runnable whenAnswered = () -> {};
   private @Nullable T response;
   private @Nullable String error;
 
@@ -60,12 +61,21 @@ final class PendingCall<T> implements Rpc.Reply {
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }
+    whenAnswered.run();
   }
 
   @Override
   public void fail(int code, String text) {
     assertThat(isAnswered()).as("answered before").isFalse();
     error = code + " " + text;
+    whenAnswered.run();
+  }
+
+  void whenAnswered(Runnable action) {
+    whenAnswered = action;
+    if (isAnswered()) {
+      action.run();
+    }
   }
 
   boolean isAnswered() {

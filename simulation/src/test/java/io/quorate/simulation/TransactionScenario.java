@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,6 +42,9 @@ import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 
 /// Three nodes with the groups `a` (Multi-Paxos), `b` (Zab) and `default` (Raft), and the calls
@@ -150,11 +154,15 @@ abstract class TransactionScenario {
   }
 
   PendingCall<CommitResponse> commit(int node, long as, GroupPart.Builder... parts) {
+    return commit(node, session, as, parts);
+  }
+
+  PendingCall<CommitResponse> commit(int node, SessionId in, long as, GroupPart.Builder... parts) {
     var request = CommitRequest.newBuilder();
     for (var part : parts) {
       request.addParts(part);
     }
-    var sequence = new SessionId.Sequence(session, as, as - 1);
+    var sequence = new SessionId.Sequence(in, as, as - 1);
     return call(
         node,
         "quorate.v1.Transactions/Commit",
@@ -246,5 +254,48 @@ abstract class TransactionScenario {
     long start = world.timeline().now();
     done(call);
     return world.timeline().now() - start;
+  }
+
+  // Load
+
+  void delayMessages(long nanos) {
+    for (var from : world.hosts()) {
+      world.hosts().forEach(to -> world.network().slow(from.id(), to.id(), nanos));
+    }
+  }
+
+  /// Makes a call whenever the previous one is answered.
+  ///
+  /// @param call takes the number of the call, from 1
+  void keepCalling(LongFunction<PendingCall<?>> call) {
+    keepCalling(call, 1);
+  }
+
+  private void keepCalling(LongFunction<PendingCall<?>> call, long next) {
+    call.apply(next)
+        .whenAnswered(
+            () -> world.timeline().in(MILLISECOND / 10, () -> keepCalling(call, next + 1)));
+  }
+
+  /// Starts clients at all nodes whose commits overlap. Each writes the number of its commit to a
+  /// key of its own in group `a`.
+  ///
+  /// @param other takes that key and value, and gives the part in another group
+  void keepCommitting(int clients, BiFunction<String, String, GroupPart.Builder> other) {
+    var sessions = Stream.generate(() -> openSession("a")).limit(clients).toList();
+    delayMessages(5 * MILLISECOND);
+    for (int i = 0; i < clients; i++) {
+      int client = i;
+      var key = "k" + client;
+      keepCalling(next ->
+          commit(
+              client % 3,
+              sessions.get(client),
+              next,
+              writing("a", key, String.valueOf(next)),
+              other.apply(key, String.valueOf(next))));
+      world.run(3 * MILLISECOND);
+    }
+    world.run(SECOND / 5);
   }
 }

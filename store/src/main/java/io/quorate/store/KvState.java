@@ -5,7 +5,6 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
@@ -21,6 +20,7 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
+import io.quorate.store.command.Notice;
 import io.quorate.store.command.Publication;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.ReadCheck;
@@ -92,6 +92,7 @@ final class KvState {
   private long entryResponseBytes;
 
   private @Nullable WriteObserver observer;
+  private Notice.Observer noticeObserver = (position, notice) -> {};
 
   /// @param counts is increased by the writes of each batch
   KvState(KvStore.Ports ports, KvStore.Limits limits, SharedEngine engine, WriteCounts counts) {
@@ -157,6 +158,10 @@ final class KvState {
   void observe(WriteObserver by) {
     observer = by;
     gate.setObserver(by);
+  }
+
+  void observeNotices(Notice.Observer by) {
+    noticeObserver = by;
   }
 
   String directory() {
@@ -310,6 +315,7 @@ final class KvState {
       case TXN_FORGET -> transactions.forget(TransactionCommands.FORGET_CODEC.decode(bytes));
       case TXN_CLOSE -> transactions.close();
       case TXN_RESERVE -> transactions.reserve(TransactionCommands.Reserve.CODEC.decode(bytes));
+      case NOTICE -> announce(Notice.CODEC.decode(bytes));
     };
   }
 
@@ -378,7 +384,12 @@ final class KvState {
     if (expiry.lessor() != leases.lessorship().number()) {
       return done();
     }
-    // The lessor tries the others again.
+    var lockedBy =
+        expiry.leases().size() == 1 ? transactions.lockOnLease(expiry.leases().getFirst()) : null;
+    if (lockedBy != null) {
+      return new Outcome.Locked(lockedBy);
+    }
+    // Only versions before 0.3.0 name several leases. Their lessor tries the locked ones again.
     var free = expiry.leases().stream().filter(id -> transactions.lockOnLease(id) == null).toList();
     return gate.isPrepared() && free.size() < expiry.leases().size() ? done() : revoke(free, true);
   }
@@ -409,9 +420,13 @@ final class KvState {
     if (failure != null) {
       return new Outcome.Failed(failure);
     }
-    var response = new WireWriter(Long.BYTES);
-    response.u64(id);
-    return new Outcome.Done(revisions.newest(), response.toBytes());
+    return Outcome.Done.ofPosition(revisions.newest(), id);
+  }
+
+  private Outcome announce(Notice notice) {
+    long position = flusher.commandPosition();
+    noticeObserver.onNotice(position, notice);
+    return Outcome.Done.ofPosition(revisions.newest(), position);
   }
 
   private Outcome becomeLessor(Lessorship next) {

@@ -9,6 +9,7 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
+import io.quorate.store.command.Notice;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.Transactions;
 import io.quorate.store.engine.Engine;
@@ -121,6 +122,7 @@ public final class KvStore implements StateMachine<Outcome> {
   private @Nullable WriteObserver observer;
   private @Nullable LeaseObserver leaseObserver;
   private @Nullable CommandObserver commandObserver;
+  private Notice.Observer noticeObserver = (position, notice) -> {};
 
   private KvStore(Ports ports, Limits limits, SharedEngine engine) {
     this.ports = ports;
@@ -208,6 +210,7 @@ public final class KvStore implements StateMachine<Outcome> {
     purgedBefore += replaced.purger().purgedVersions();
     state = new KvState(ports, limits, installation.take(), counts);
     replaced.retire(true);
+    state.observeNotices(noticeObserver);
     if (observer != null) {
       state.observe(observer);
       observer.onReplace();
@@ -335,6 +338,12 @@ public final class KvStore implements StateMachine<Outcome> {
   /// Registers the observer of commands.
   public void observeCommands(CommandObserver by) {
     commandObserver = by;
+  }
+
+  /// Registers the observer of notices.
+  public void observeNotices(Notice.Observer by) {
+    noticeObserver = by;
+    state.observeNotices(by);
   }
 
   /// Registers the observer of leases.

@@ -10,6 +10,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.Rpc;
+import io.quorate.node.contention.LockWaits;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
@@ -55,13 +56,14 @@ public final class EtcdMember {
       String groupName,
       Group<Outcome> group,
       KvStore store,
+      LockWaits locks,
       int maxRequestBytes) {
     this.node = node;
     this.groupName = groupName;
     this.group = group;
     this.store = store;
     this.maxRequestBytes = maxRequestBytes;
-    this.locks = new LockWaits(this);
+    this.locks = locks;
   }
 
   public Node<Outcome> node() {
@@ -229,37 +231,13 @@ public final class EtcdMember {
   /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
   /// a lock of a transaction across groups, it is proposed again after that transaction.
   void propose(Bytes command, Callback<Outcome> call) {
-    propose(command, node.now(), call);
-  }
 
-  private void propose(Bytes command, long since, Callback<Outcome> call) {
     var replica = group().replica();
     if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
-    group()
-        .propose(
-            command,
-            new Callback<>() {
-              @Override
-              public void onResult(Outcome outcome) {
-                if (outcome instanceof Outcome.Locked(var by)) {
-                  locks.await(
-                      by,
-                      since,
-                      () -> propose(command, since, call),
-                      () -> call.onResult(new Outcome.Failed(Failure.LOCKED)));
-                } else {
-                  call.onResult(outcome);
-                }
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                call.onFailure(why);
-              }
-            });
+    locks.propose(command, call);
   }
 
   /// Answers a call with the result of its command.

@@ -18,6 +18,7 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.RpcMethods;
 import io.quorate.node.StreamRpc;
+import io.quorate.node.contention.LockWaits;
 import io.quorate.node.lease.Lessor;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.KvStore;
@@ -74,10 +75,11 @@ public final class EtcdServices {
       Group<Outcome> group,
       KvStore store,
       WatchHub hub,
+      LockWaits locks,
       Lessor lessor,
       ReadLatencies times,
       Settings settings) {
-    var member = new EtcdMember(node, name, group, store, settings.maxRequestBytes());
+    var member = new EtcdMember(node, name, group, store, locks, settings.maxRequestBytes());
     var reads = new ConsistentReads(member);
     var quota = new Quota(member, settings.quotaBytes());
     var leaderless = new LeaderlessStreams(node, group);

@@ -2,6 +2,7 @@ package io.quorate.node.etcd;
 
 import io.quorate.node.Group;
 import io.quorate.node.RpcMethods;
+import io.quorate.node.contention.Notices;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
 
@@ -48,6 +49,10 @@ public final class GroupServices {
 
   KvStore store() {
     return member.store();
+  }
+
+  Notices notices() {
+    return member.locks().notices();
   }
 
   Quota quota() {

@@ -138,7 +138,7 @@ final class KeyValueService {
     if (keys.isEmpty() || Consistency.isEventual(chosen, serializable)) {
       read.accept(answer);
     } else {
-      member.locks().read(keys, new Outcome.Failed(Failure.LOCKED), read, answer);
+      member.locks().read(keys, read, answer);
     }
   }
 

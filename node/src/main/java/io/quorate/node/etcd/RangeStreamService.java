@@ -102,24 +102,24 @@ final class RangeStreamService {
     private void begin(Request.Range asked) {
       // Only a range in key order can be read in parts (etcd-54).
       if (asked.countOnly() || asked.target() != SortTarget.KEY) {
-        this.<Outcome>read(
-            asked,
-            new Outcome.Failed(Failure.LOCKED),
-            then -> member.store().range(asked, then),
-            this::sendWhole);
+        readWhole(asked);
       } else {
         readNext(asked);
       }
     }
 
-    /// Reads the newest state. Only eventual reads may see a part of a transaction across groups.
-    private <T> void read(
-        Request.Range asked, T locked, Consumer<Consumer<T>> read, Consumer<T> then) {
-      if (asked.revision() > 0
-          || Consistency.isEventual(metadata.consistency(), asked.serializable())) {
-        read.accept(then);
+    /// Only eventual reads of the newest state may see a part of a transaction across groups.
+    private boolean ignoresLocks(Request.Range asked) {
+      return asked.revision() > 0
+          || Consistency.isEventual(metadata.consistency(), asked.serializable());
+    }
+
+    private void readWhole(Request.Range asked) {
+      Consumer<Consumer<Outcome>> read = then -> member.store().range(asked, then);
+      if (ignoresLocks(asked)) {
+        read.accept(this::sendWhole);
       } else {
-        member.locks().read(List.of(asked.keys()), locked, read, then);
+        member.locks().read(List.of(asked.keys()), read, this::sendWhole);
       }
     }
 
@@ -140,12 +140,13 @@ final class RangeStreamService {
         return;
       }
       var size = new RangePart.Size(keys, partBytes);
-      if (place == null) {
-        this.<PartOutcome>read(
-            asked,
-            new PartOutcome.Failed(Failure.LOCKED),
-            then -> member.store().rangePart(asked, null, size, then),
-            part -> read(asked, part));
+      if (place == null && !ignoresLocks(asked)) {
+        member
+            .locks()
+            .readPart(
+                asked.keys(),
+                then -> member.store().rangePart(asked, null, size, then),
+                part -> read(asked, part));
       } else {
         // Further parts have the revision of the first one.
         member.store().rangePart(asked, place, size, part -> read(asked, part));

@@ -1,7 +1,5 @@
 package io.quorate.node.etcd;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.etcd.TransactionCommit.Result;
@@ -31,7 +29,7 @@ final class ReadConfirmation {
 
   static void begin(List<Share> shares, Result result) {
     var confirmation = new ReadConfirmation(result);
-    Countdown.forAll(shares, confirmation::begin, () -> confirmation.commit(shares));
+    Countdown.forAll(shares, confirmation::begin, () -> result.onCommitted(confirmation.revisions));
   }
 
   private void begin(Share share, Runnable confirmed) {
@@ -52,11 +50,6 @@ final class ReadConfirmation {
         .group()
         .barrier(
             Callback.of(index -> confirm(share, then), why -> fail(() -> result.onFailure(why))));
-  }
-
-  private void commit(List<Share> shares) {
-    result.onCommitted(
-        shares.stream().map(each -> requireNonNull(revisions.get(each.group().number()))).toList());
   }
 
   private void fail(Runnable answer) {

@@ -1,21 +1,28 @@
 package io.quorate.node.etcd;
 
-import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
 import io.quorate.node.SessionId;
+import io.quorate.node.contention.Hold;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
+import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.commit.TransactionRecord.Participant;
+import io.quorate.store.commit.TransactionRecord.Reserved;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Commits one transaction across groups: prepares it in all participants, has the coordinator
@@ -29,8 +36,8 @@ final class TransactionCommit {
 
   /// Takes the end of the transaction. One of its methods is called, once.
   interface Result {
-    /// @param revisions by share: that of the coordinator first
-    void onCommitted(List<Long> revisions);
+    /// @param revisions by the number of the group
+    void onCommitted(Map<Integer, Long> revisions);
 
     /// The transaction never takes effect, because it conflicts with others.
     void onConflict();
@@ -44,14 +51,13 @@ final class TransactionCommit {
 
   private final SessionId.Sequence sequence;
   private final TransactionId id;
+  private final List<Share> shares;
   private final Share coordinator;
   private final List<Share> participants;
   private final Result result;
 
-  /// The prepares, or the revisions of the writes, by participant.
-  private final long[] numbers;
-
-  private int missing;
+  /// The positions of the prepares, by the number of the group.
+  private final Map<Integer, Long> positions = new TreeMap<>();
 
   /// Why the transaction cannot be committed; null if it can so far.
   private @Nullable Outcome obstacle;
@@ -63,7 +69,7 @@ final class TransactionCommit {
     this.sequence = sequence;
     this.coordinator = shares.getFirst();
     this.participants = shares.subList(1, shares.size());
-    this.numbers = new long[participants.size()];
+    this.shares = shares;
     this.id =
         new TransactionId(
             coordinator.group.number(), sequence.session().number(), sequence.number());
@@ -71,38 +77,65 @@ final class TransactionCommit {
   }
 
   void begin() {
-    if (participants.isEmpty()) {
-      decide();
+    if (shares.stream().anyMatch(this::hasLocks)) {
+      // Claims may be waiting for these locks.
+      prepare(shares.stream().allMatch(this::isReserved));
       return;
     }
-    missing = participants.size();
-    for (int i = 0; i < participants.size(); i++) {
-      int place = i;
-      var share = participants.get(i);
-      var request = Prepare.CODEC.encode(new Prepare(id, sequence.acknowledged(), share.part));
-      share
-          .group
-          .group()
-          .propose(
-              Command.of(Command.Type.TXN_PREPARE, request).encode(),
-              new Callback<>() {
-                @Override
-                public void onResult(Outcome outcome) {
-                  if (outcome instanceof Outcome.Done(_, Bytes position)) {
-                    numbers[place] = numberIn(position);
-                  } else if (obstacle == null) {
-                    obstacle = outcome;
-                  }
-                  onPrepared();
-                }
-
-                @Override
-                public void onFailure(CallFailure why) {
-                  lost = why;
-                  onPrepared();
-                }
-              });
+    var earlier = new ArrayList<Hold>();
+    for (var share : participants) {
+      earlier.addAll(share.group.notices().claimsOn(() -> Footprint.of(share.part)));
     }
+    Hold.afterAll(earlier, () -> prepare(false));
+  }
+
+  private boolean hasLocks(Share share) {
+    return share.group.store().transactions().holding(id) != null;
+  }
+
+  private boolean isReserved(Share share) {
+    return share.group.store().transactions().holding(id) instanceof Reserved held
+        && Footprint.of(share.part).isCoveredBy(new KeySet(held.ranges()));
+  }
+
+  /// A transaction that has reserved all its keys waits for their readers instead of being aborted.
+  /// It cannot deadlock, because reservations exclude each other. It is also prepared in its
+  /// coordinator, because a decision cannot wait.
+  private void prepare(boolean waits) {
+    Countdown.forAll(
+        waits ? shares : participants,
+        (share, done) -> prepare(share, waits, done),
+        this::onPrepared);
+  }
+
+  private void prepare(Share share, boolean waits, Runnable done) {
+    var request = Prepare.CODEC.encode(new Prepare(id, sequence.acknowledged(), share.part));
+    var command = Command.of(Command.Type.TXN_PREPARE, request).encode();
+    var call =
+        step(
+            outcome -> {
+              if (outcome instanceof Outcome.Done prepared) {
+                positions.put(share.group.number(), prepared.position());
+              } else if (obstacle == null) {
+                obstacle = outcome;
+              }
+            },
+            done);
+    if (waits) {
+      share.group.member().locks().propose(command, () -> hasLocks(share), call);
+    } else {
+      share.group.group().propose(command, call);
+    }
+  }
+
+  /// The callback for one of several parallel commands.
+  private Callback<Outcome> step(Consumer<Outcome> then, Runnable done) {
+    return Callback.of(
+        then.andThen(outcome -> done.run()),
+        why -> {
+          lost = why;
+          done.run();
+        });
   }
 
   /// Aborts the transaction, unless an earlier attempt has committed it.
@@ -111,19 +144,7 @@ final class TransactionCommit {
     abort();
   }
 
-  private static long numberIn(Bytes position) {
-    try {
-      return new WireReader(position).u64();
-    } catch (MalformedException e) {
-      throw new IllegalStateException("the store returned an invalid position: " + position, e);
-    }
-  }
-
   private void onPrepared() {
-    missing--;
-    if (missing > 0) {
-      return;
-    }
     if (obstacle == null && lost == null) {
       decide();
     } else {
@@ -133,8 +154,9 @@ final class TransactionCommit {
 
   private void decide() {
     var prepares = new ArrayList<Participant>();
-    for (int i = 0; i < participants.size(); i++) {
-      prepares.add(new Participant(participants.get(i).group.number(), numbers[i]));
+    for (var share : participants) {
+      int group = share.group.number();
+      prepares.add(new Participant(group, requireNonNull(positions.get(group))));
     }
     var request = Decide.CODEC.encode(new Decide(id.coordinator(), coordinator.part, prepares));
     coordinator
@@ -187,13 +209,16 @@ final class TransactionCommit {
   private void onDecided(Outcome outcome) {
     if (TransactionEnd.isOpen(outcome)) {
       result.onRefused(outcome);
-    } else if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
+      return;
+    }
+    if (hasLocks(coordinator)) {
+      TransactionEnd.finish(coordinator.group, id, 0, TransactionEnd.UNOBSERVED);
+    }
+    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
       commit(revision);
     } else {
       participants.forEach(each -> follow(each, TransactionEnd.UNOBSERVED));
-      if (coordinator.group.store().transactions().holding(id) != null) {
-        TransactionEnd.finish(coordinator.group, id, 0, TransactionEnd.UNOBSERVED);
-      }
+
       answerAborted(outcome);
     }
   }
@@ -204,51 +229,30 @@ final class TransactionCommit {
     TransactionEnd.finish(participant.group, id, position, call);
   }
 
+  /// The client must not hear "committed" before all groups show the writes.
   private void commit(long revision) {
-    if (participants.isEmpty()) {
-      result.onCommitted(List.of(revision));
-      return;
-    }
-    missing = participants.size();
     lost = null;
-    for (int i = 0; i < participants.size(); i++) {
-      int place = i;
-      follow(
-          participants.get(i),
-          new Callback<>() {
-            @Override
-            public void onResult(Outcome outcome) {
-              if (outcome instanceof Outcome.Done(long written, _)) {
-                numbers[place] = written;
-              }
-              onFollowed(revision);
-            }
-
-            @Override
-            public void onFailure(CallFailure why) {
-              lost = why;
-              onFollowed(revision);
-            }
-          });
-    }
+    var revisions = new TreeMap<>(Map.of(id.coordinator(), revision));
+    Countdown.forAll(
+        participants, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions));
   }
 
-  /// The client must not hear "committed" before all groups show the writes.
-  private void onFollowed(long revision) {
-    missing--;
-    if (missing > 0) {
-      return;
-    }
-    if (lost != null) {
+  private void commit(Share share, Map<Integer, Long> revisions, Runnable done) {
+    Consumer<Outcome> then =
+        outcome -> {
+          if (outcome instanceof Outcome.Done(long written, _)) {
+            revisions.put(share.group.number(), written);
+          }
+        };
+    follow(share, step(then, done));
+  }
+
+  private void onFollowed(Map<Integer, Long> revisions) {
+    if (lost == null) {
+      result.onCommitted(revisions);
+    } else {
       result.onFailure(lost);
-      return;
     }
-    var revisions = new ArrayList<Long>();
-    revisions.add(revision);
-    for (long each : numbers) {
-      revisions.add(each);
-    }
-    result.onCommitted(revisions);
   }
 
   private void answerAborted(Outcome decision) {
@@ -261,7 +265,7 @@ final class TransactionCommit {
         recorded == Failure.GIVEN_UP && obstacle instanceof Outcome.Failed(var first)
             ? first
             : recorded;
-    if (why == Failure.TRANSACTION_CONFLICT || why == Failure.GIVEN_UP) {
+    if (why == Failure.TRANSACTION_CONFLICT || why == Failure.GIVEN_UP || why == Failure.LOCKED) {
       result.onConflict();
     } else {
       result.onRefused(new Outcome.Settled(new Outcome.Failed(why), false));

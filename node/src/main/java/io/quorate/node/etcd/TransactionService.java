@@ -12,9 +12,11 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Rpc;
 import io.quorate.node.SessionId;
+import io.quorate.node.contention.Hold;
 import io.quorate.node.etcd.TransactionCommit.Share;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Reserve;
+import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.request.Code;
@@ -281,15 +283,15 @@ final class TransactionService {
     }
 
     @Override
-    public void onCommitted(List<Long> revisions) {
+    public void onCommitted(Map<Integer, Long> revisions) {
       latencies.onEnd(true, member.node().now() - start);
       var byGroup = new TreeMap<String, Long>();
-      for (int i = 0; i < shares.size(); i++) {
-        byGroup.put(shares.get(i).group().name(), revisions.get(i));
+      for (var share : shares) {
+        byGroup.put(share.group().name(), revisions.getOrDefault(share.group().number(), 0L));
       }
       var response =
           CommitResponse.newBuilder()
-              .setHeader(coordinator().header(revisions.getFirst()))
+              .setHeader(coordinator().header(byGroup.firstEntry().getValue()))
               .setCommitted(true);
       request
           .getPartsList()
@@ -354,8 +356,21 @@ final class TransactionService {
                           all.getFirst().group.number(),
                           sequence.session().number(),
                           sequence.number());
-                  reserve(id, sequence.acknowledged(), all, reply);
+                  Hold.afterAll(
+                      earlierThan(id, all), () -> reserve(id, sequence.acknowledged(), all, reply));
                 }));
+  }
+
+  /// What a reservation has to wait for. A repeated call does not wait, because claims may be
+  /// waiting for its locks.
+  private static List<Hold> earlierThan(TransactionId id, List<Reservation> all) {
+    var earlier = new ArrayList<Hold>();
+    if (all.getFirst().group.store().transactions().holding(id) == null) {
+      for (var each : all) {
+        earlier.addAll(each.group.notices().claimsOn(() -> Footprint.writing(each.ranges)));
+      }
+    }
+    return earlier;
   }
 
   /// Reserves in the order of the groups' names, so that transactions cannot deadlock.

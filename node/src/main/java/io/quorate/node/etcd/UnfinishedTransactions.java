@@ -212,6 +212,7 @@ final class UnfinishedTransactions {
         coordinator == null
             ? 0
             : coordinator.store().transactions().decidedPosition(id, next.number());
+    boolean isCommitted = isCommitted(id);
     TransactionEnd.finish(
         next,
         id,
@@ -222,7 +223,7 @@ final class UnfinishedTransactions {
               if (holding.size() > 1) {
                 finish(id, coordinator, holding.subList(1, holding.size()), reply);
               } else {
-                answer(position != 0, reply);
+                answer(isCommitted, reply);
               }
             }));
   }

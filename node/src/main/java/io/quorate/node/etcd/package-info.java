@@ -22,7 +22,8 @@
 /// **Transactions across groups**
 ///
 /// [TransactionCommit] drives a commit, on the node that the client calls. [TransactionResolver]
-/// ends what such a node has left behind. Requests that meet a lock wait in [LockWaits].
+/// ends what such a node has left behind. Requests that meet a lock wait in
+/// [io.quorate.node.contention.LockWaits].
 ///
 /// **Streamed ranges**
 ///

@@ -6,6 +6,7 @@ import io.quorate.journal.DamageException;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.RpcMethods;
+import io.quorate.node.contention.LockWaits;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupKeeper;
 import io.quorate.node.etcd.GroupServices;
@@ -82,10 +83,11 @@ public final class ServedGroups {
         event -> reports.info().accept(GroupEntry.logLine(name, event.describe(this::nameOf))));
     startUpkeep(name, group, store);
     var hub = new WatchHub(store);
-    var lessor = new Lessor(node, group, store);
+    var locks = new LockWaits(node, group, store);
+    var lessor = new Lessor(node, group, store, locks);
     var services =
         EtcdServices.of(
-            node, name, group, store, hub, lessor, reports.reads(), settings.services());
+            node, name, group, store, hub, locks, lessor, reports.reads(), settings.services());
     QueueServices.addTo(services, hub);
     return new Parts(store, hub, lessor, services);
   }

@@ -6,6 +6,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Node;
+import io.quorate.node.contention.LockWaits;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
@@ -28,10 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ActiveLessor {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  /// Maximum number of leases in one expiry command.
-  private static final int MAX_LEASES_PER_EXPIRY = 500;
-
-  private static final int MAX_EXPIRIES_IN_FLIGHT = 4;
+  private static final int MAX_EXPIRIES_IN_FLIGHT = 2_000;
 
   /// Maximum interval between two checks. Every TTL is longer, so one timer is enough for all
   /// leases.
@@ -77,6 +75,7 @@ final class ActiveLessor {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
   private final KvStore store;
+  private final LockWaits locks;
   private final Lessorship lessorship;
   private final LeaseCounters counters;
   private final TreeMap<Long, Lease> leases = new TreeMap<>();
@@ -95,11 +94,13 @@ final class ActiveLessor {
       Node<Outcome> node,
       Group<Outcome> group,
       KvStore store,
+      LockWaits locks,
       Lessorship lessorship,
       LeaseCounters counters) {
     this.node = node;
     this.group = group;
     this.store = store;
+    this.locks = locks;
     this.lessorship = lessorship;
     this.counters = counters;
     store.leases().forEach(this::onGranted);
@@ -276,70 +277,46 @@ final class ActiveLessor {
   }
 
   private void expire() {
-    while (isCurrent() && expiriesInFlight < MAX_EXPIRIES_IN_FLIGHT) {
-      var due = takeDue();
-      if (due.isEmpty()) {
-        return;
-      }
-      propose(due);
-    }
-  }
-
-  private List<Lease> takeDue() {
-    var due = new ArrayList<Lease>();
-    while (isDue() && due.size() < MAX_LEASES_PER_EXPIRY) {
+    while (isCurrent() && isDue() && expiriesInFlight < MAX_EXPIRIES_IN_FLIGHT) {
       var lease = byDue.first();
       if (lease.renewals > 0) {
         schedule(lease, node.now() + RETRY_NANOS);
       } else {
         byDue.remove(lease);
         lease.isExpiring = true;
-        due.add(lease);
+        propose(lease);
       }
     }
-    return due;
   }
 
-  private void propose(List<Lease> due) {
+  /// Each lease gets a command of its own. If a transaction had locked one of several leases, the
+  /// effect on the others would depend on what each replica has in memory.
+  private void propose(Lease lease) {
     expiriesInFlight++;
-    var ids = due.stream().map(lease -> lease.id).toList();
-    var expiry = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessorship.number(), ids));
-    group.propose(
+    var expiry = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessorship.number(), List.of(lease.id)));
+    locks.propose(
         Command.of(Command.Type.LEASE_EXPIRE, expiry).encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            expiriesInFlight--;
-            // An alarm refuses the command until it is disarmed. A lease stays while a transaction
-            // across groups has locked one of its keys.
-            if (outcome instanceof Outcome.Failed || due.stream().anyMatch(this::isPresent)) {
-              again(REFUSED_RETRY_NANOS);
-            } else {
-              expireDue();
-            }
-          }
+        () -> isCurrent() && isPresent(lease),
+        Callback.of(
+            outcome -> onExpiryEnd(lease, REFUSED_RETRY_NANOS),
+            why -> onExpiryEnd(lease, RETRY_NANOS)));
+  }
 
-          private boolean isPresent(Lease lease) {
-            return leases.get(lease.id) == lease;
-          }
+  private boolean isPresent(Lease lease) {
+    return leases.get(lease.id) == lease;
+  }
 
-          // The command may still take effect, so the leases are not renewed and their expiry is
-          // proposed again.
-          @Override
-          public void onFailure(CallFailure why) {
-            expiriesInFlight--;
-            again(RETRY_NANOS);
-          }
-
-          private void again(long pause) {
-            for (var lease : due) {
-              if (isPresent(lease)) {
-                schedule(lease, node.now() + pause);
-                answer(lease, null);
-              }
-            }
-            expireDueAfter(pause);
-          }
-        });
+  /// The lease is still present if an alarm or a lock has stopped the command, or if its outcome is
+  /// unknown. The command may still take effect, so the lease is not renewed, and its expiry is
+  /// proposed again.
+  private void onExpiryEnd(Lease lease, long pause) {
+    expiriesInFlight--;
+    if (isPresent(lease)) {
+      schedule(lease, node.now() + pause);
+      answer(lease, null);
+      expireDueAfter(pause);
+    } else {
+      expireDue();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Node;
+import io.quorate.node.contention.LockWaits;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Lessorship;
@@ -28,6 +29,7 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   private final Node<Outcome> node;
   private final Group<Outcome> group;
   private final KvStore store;
+  private final LockWaits locks;
   private final LeaseCounters counters = new LeaseCounters();
 
   /// This node's leadership; null if it does not lead.
@@ -42,10 +44,11 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   private boolean isAcquiring;
   private long attempts;
 
-  public Lessor(Node<Outcome> node, Group<Outcome> group, KvStore store) {
+  public Lessor(Node<Outcome> node, Group<Outcome> group, KvStore store, LockWaits locks) {
     this.node = node;
     this.group = group;
     this.store = store;
+    this.locks = locks;
     store.observeLeases(this);
     group.handleLeases(this);
     group.onLeadership(this::onLeadership);
@@ -107,7 +110,7 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
     proposed = null;
     isAcquiring = false;
     attempts++;
-    active = new ActiveLessor(node, group, store, present, counters);
+    active = new ActiveLessor(node, group, store, locks, present, counters);
   }
 
   /// Runs a barrier first, because the next number depends on all earlier entries.

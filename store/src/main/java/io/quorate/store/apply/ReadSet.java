@@ -117,7 +117,8 @@ public final class ReadSet {
           TXN_FINISH,
           TXN_FORGET,
           TXN_CLOSE,
-          TXN_RESERVE -> {}
+          TXN_RESERVE,
+          NOTICE -> {}
     }
   }
 

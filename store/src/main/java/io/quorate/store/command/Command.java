@@ -52,7 +52,9 @@ public record Command(
     TXN_FINISH(23),
     TXN_FORGET(24),
     TXN_CLOSE(25),
-    TXN_RESERVE(26);
+    TXN_RESERVE(26),
+    /// The request is a [Notice].
+    NOTICE(27);
 
     private final int number;
 
@@ -85,6 +87,7 @@ public record Command(
         case 24 -> TXN_FORGET;
         case 25 -> TXN_CLOSE;
         case 26 -> TXN_RESERVE;
+        case 27 -> NOTICE;
         default -> throw new MalformedException("unknown command type " + number);
       };
     }

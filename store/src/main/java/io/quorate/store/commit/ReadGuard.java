@@ -5,8 +5,9 @@ import io.quorate.store.request.TransactionId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Shows whether a transaction has locked keys of a read before the read was over. The result of
-/// the read is then not valid: it may lack writes of a transaction that other groups already show.
+/// Shows whether a transaction has locked keys of a read before the read took its snapshot. The
+/// result of the read is then not valid: it may lack writes of a transaction that other groups
+/// already show.
 public final class ReadGuard implements AutoCloseable {
   final List<KeyRange> keys;
   private final List<ReadGuard> open;
@@ -14,7 +15,10 @@ public final class ReadGuard implements AutoCloseable {
   /// The index in `open`; -1 if it is not listed.
   private int index = -1;
 
-  @Nullable TransactionId lockedBy;
+  private @Nullable TransactionId lockedBy;
+
+  /// The newest revision at which no key was locked yet; 0 if one was locked from the start.
+  private long freeUpTo;
 
   /// @param open all guards of reads that are not over
   ReadGuard(List<KeyRange> keys, @Nullable TransactionId lockedBy, List<ReadGuard> open) {
@@ -25,6 +29,18 @@ public final class ReadGuard implements AutoCloseable {
       index = open.size();
       open.add(this);
     }
+  }
+
+  void onLock(TransactionId by, long revision) {
+    if (lockedBy == null) {
+      lockedBy = by;
+      freeUpTo = revision;
+    }
+  }
+
+  /// The transaction that invalidates a result of this revision; null if the result is valid.
+  public @Nullable TransactionId lockedAt(long revision) {
+    return revision <= freeUpTo ? null : lockedBy;
   }
 
   /// The transaction that has locked a key; null if there is none.

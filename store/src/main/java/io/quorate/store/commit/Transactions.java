@@ -202,16 +202,14 @@ public final class Transactions {
     for (var read : reads) {
       if (KeyLocks.writtenKeys(part).stream()
           .anyMatch(key -> read.keys.stream().anyMatch(range -> range.contains(key)))) {
-        read.lockedBy = now.id();
+        read.onLock(now.id(), ports.revision.getAsLong());
       }
     }
     return position(now);
   }
 
   private Outcome position(Prepared held) {
-    var response = new WireWriter(Long.BYTES);
-    response.u64(held.position());
-    return new Outcome.Done(ports.revision.getAsLong(), response.toBytes());
+    return Outcome.Done.ofPosition(ports.revision.getAsLong(), held.position());
   }
 
   private @Nullable Failure refusal(TransactionPart part) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
   private static final Bytes ZERO = Bytes.of(new byte[1]);
 
+  public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null, false);
+
   /// Encodes ranges as the two fields of a request.
   public static final Codec<List<KeyRange>> LIST_CODEC =
       new Codec<>() {

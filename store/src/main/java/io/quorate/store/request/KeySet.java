@@ -40,4 +40,16 @@ public final class KeySet {
     var last = range.to() == null ? ranges.lastEntry() : ranges.lowerEntry(range.to());
     return last != null && last.getValue().overlaps(range);
   }
+
+  public boolean overlaps(KeySet other) {
+    return ranges.size() > other.ranges.size()
+        ? other.overlaps(this)
+        : ranges.values().stream().anyMatch(other::overlaps);
+  }
+
+  /// Whether one of its disjoint ranges contains all keys of a range.
+  public boolean covers(KeyRange range) {
+    var last = ranges.floorEntry(range.from());
+    return range.isEmpty() || (last != null && !endsBefore(last.getValue(), range));
+  }
 }

@@ -17,6 +17,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.Notice;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Finish;
@@ -232,6 +233,8 @@ class TransactionsTest {
     assertThat(prepare(ONE, part(List.of(), put("b")))).isInstanceOf(Outcome.Done.class);
     finish(ONE, 0);
     assertThat(guard.lockedBy()).isEqualTo(ONE);
+    assertThat(guard.lockedAt(store.store.revision())).as("the state before the lock").isNull();
+    assertThat(guard.lockedAt(store.put("a", "1").revision())).isEqualTo(ONE);
     assertThat(over.lockedBy()).isNull();
     assertThat(other.lockedBy()).isNull();
     guard.close();
@@ -270,6 +273,17 @@ class TransactionsTest {
         .isEqualTo(new Outcome.Failed(Failure.NO_SPACE));
     finish(ONE, position);
     assertThat(get("a")).isEqualTo("new");
+  }
+
+  /// Version 0.2.0 rejects the command, and has to reach the same state.
+  @Test
+  void noticeChangesNoState() throws Exception {
+    long digest = store.store.digest();
+    var claim = new Notice.Claim(Footprint.writing(List.of(KeyRange.ALL)));
+    assertThat(apply(Command.of(Command.Type.NOTICE, Notice.CODEC.encode(claim)).encode()))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(store.store.digest()).isEqualTo(digest);
+    prepared(ONE, part(List.of(), put("a")));
   }
 
   // The coordinator

@@ -1,0 +1,84 @@
+package io.quorate.store.commit;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.TransactionCommands.Prepare;
+import io.quorate.store.command.TransactionCommands.Reserve;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
+import io.quorate.store.request.Request;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The keys that a request reads at the newest revision, and those that it may write.
+public record Footprint(KeySet read, KeySet written) {
+  public static Footprint reading(List<KeyRange> keys) {
+    return of(keys, List.of());
+  }
+
+  public static Footprint writing(List<KeyRange> keys) {
+    return of(List.of(), keys);
+  }
+
+  public static Footprint of(List<KeyRange> read, List<KeyRange> written) {
+    return new Footprint(new KeySet(read), new KeySet(written));
+  }
+
+  public static Footprint of(TransactionPart part) {
+    return new Footprint(new KeySet(SeenRange.keysOf(part.reads())), of(part.writes()).written);
+  }
+
+  private static Footprint of(Request.Op op) {
+    var read = new ArrayList<KeyRange>();
+    var written = new ArrayList<KeyRange>();
+    collect(op, read, written);
+    return of(read, written);
+  }
+
+  /// For a command that has met a lock. The end of a lease counts as a write of all keys, because
+  /// only the storage engine knows the keys of the lease.
+  public static Footprint ofCommand(Bytes encoded) {
+    try {
+      var command = Command.decode(encoded);
+      var request = command.request();
+      return switch (command.type()) {
+        case PUT -> of(Request.Put.read(request));
+        case DELETE_RANGE -> of(Request.DeleteRange.read(request));
+        case TXN -> of(Request.Txn.read(request));
+        case TXN_PREPARE -> of(Prepare.CODEC.decode(request).part());
+        case TXN_RESERVE -> writing(Reserve.CODEC.decode(request).ranges());
+        case LEASE_REVOKE, LEASE_EXPIRE -> writing(List.of(KeyRange.ALL));
+        default -> throw new IllegalArgumentException("no lock stops " + command.type());
+      };
+    } catch (MalformedException e) {
+      throw new IllegalArgumentException("no lock stops a malformed command", e);
+    }
+  }
+
+  private static void collect(Request.Op op, List<KeyRange> read, List<KeyRange> written) {
+    switch (op) {
+      case Request.Put put -> written.add(KeyRange.of(put.key(), Bytes.EMPTY));
+      case Request.DeleteRange delete -> written.add(delete.keys());
+      case Request.Range range when range.revision() <= 0 -> read.add(range.keys());
+      case Request.Txn txn -> {
+        txn.compares().forEach(each -> read.add(each.keys()));
+        txn.success().forEach(each -> collect(each, read, written));
+        txn.failure().forEach(each -> collect(each, read, written));
+      }
+      case Request.Range _, Request.Nothing _ -> {}
+    }
+  }
+
+  /// Whether one of the two writes a key that the other one reads or writes.
+  public boolean conflictsWith(Footprint other) {
+    return written.overlaps(other.written)
+        || written.overlaps(other.read)
+        || read.overlaps(other.written);
+  }
+
+  public boolean isCoveredBy(KeySet keys) {
+    return read.ranges().stream().allMatch(keys::covers)
+        && written.ranges().stream().allMatch(keys::covers);
+  }
+}
