@@ -6,21 +6,13 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Snapshot;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.OwnerOnly;
 import io.quorate.server.restore.ClusterSnapshot;
-import io.quorate.server.restore.SnapshotFile;
 import io.quorate.store.command.GroupEntry;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.LinkedHashMap;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +23,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Saves the state of a node to a file. Name the node with --endpoints.",
       "The snapshot contains one group. With --all-groups, FILE is a new directory that gets a"
-          + " snapshot of each group.",
+          + " snapshot of each group. They all show the same moment; writes pause briefly for it.",
+      "A node without a leader saves what it has, with a warning.",
       "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified"
           + " and it is durable."
     },
@@ -39,7 +32,6 @@ import picocli.CommandLine.Parameters;
     exitCodeListHeading = "Exit codes:%n",
     mixinStandardHelpOptions = true)
 final class SnapshotSaveCommand implements Callable<Integer> {
-  private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin Output output = new Output();
@@ -50,10 +42,11 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Option(names = "--all-groups", description = "Save the snapshots of all groups to a directory.")
   boolean allGroups;
 
-  private long shown = System.nanoTime();
-
   @Override
   public Integer call() throws IOException {
+    if (file.toString().equals("-")) {
+      throw new UsageException("a snapshot cannot be written to stdout: give the name of a file");
+    }
     try (var client = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
       if (client.addresses().size() != 1) {
         throw new UsageException(
@@ -68,7 +61,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         saveAll(client);
         return 0;
       }
-      print(file, save(client, file));
+      saveOne(client);
       if (others > 0 && cluster.coversAll()) {
         output.note(
             "This snapshot contains only the group default, and not the other %d. To save all, use --all-groups."
@@ -94,103 +87,99 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   // All groups
 
   private void saveAll(QuorateClient client) throws IOException {
-    try {
-      ClusterSnapshot.prepare(file);
-    } catch (IOException e) {
-      throw new UsageException("cannot use %s: %s".formatted(file, FileErrors.reason(file, e)));
+    try (var backup = new BackupDownload(file, output)) {
+      boolean isConsistent = saveOneMoment(client, backup);
+      if (!isConsistent) {
+        saveInTurn(client, backup);
+      }
+      printAll(backup.complete(), isConsistent);
     }
-    var saved = new JsonArray();
-    var table = new Table("GROUP", "FILE", "SIZE", "SHA-256");
-    var sums = new LinkedHashMap<String, String>();
-    var first = ClusterSnapshot.file(file, GroupEntry.DEFAULT);
-    sums.put(GroupEntry.DEFAULT, add(GroupEntry.DEFAULT, save(client, first), saved, table));
-    for (var group : new SnapshotFile(first).check().summary().groups().groups()) {
-      var name = group.name();
+  }
+
+  /// @return false if the node cannot do that. Its data may be all that is left of the cluster, so
+  ///   they are still worth saving
+  private boolean saveOneMoment(QuorateClient client, BackupDownload backup) throws IOException {
+    try {
+      client.maintenance().backup(backup);
+      return true;
+    } catch (QuorateException e) {
+      var why =
+          switch (e.code()) {
+            case "UNIMPLEMENTED" -> "the node runs a version before 0.3.0";
+            case "FAILED_PRECONDITION" -> e.getMessage();
+            default -> throw e;
+          };
+      output.note(
+          "Warning: each group is saved at another moment. The backup may lack recent writes, and"
+              + " may contain parts of transactions. Cause: "
+              + why);
+      return false;
+    }
+  }
+
+  private void saveInTurn(QuorateClient client, BackupDownload backup) throws IOException {
+    save(client, GroupEntry.DEFAULT, backup);
+    for (var group : backup.otherGroups()) {
       try {
-        var snapshot = save(client.inGroup(name), ClusterSnapshot.file(file, name));
-        sums.put(name, add(name, snapshot, saved, table));
+        save(client, group.name(), backup);
       } catch (QuorateException e) {
         if (!e.code().equals("NOT_FOUND")) {
           throw e;
         }
-        output.note("The group %s is not saved, because it was deleted meanwhile.".formatted(name));
+        output.note(
+            "The group %s is not saved, because it was deleted meanwhile.".formatted(group.name()));
       }
     }
-    ClusterSnapshot.complete(file, sums);
+  }
+
+  private static void save(QuorateClient client, String group, BackupDownload backup)
+      throws IOException {
+    backup.end(group, client.inGroup(group).maintenance().snapshot(backup.begin(group)));
+  }
+
+  private void printAll(Map<String, BackupDownload.Saved> saved, boolean isConsistent) {
+    var groups = new JsonArray();
+    var table = new Table("GROUP", "FILE", "SIZE", "SHA-256");
+    saved.forEach((group, each) -> {
+      var object = new JsonObject();
+      object.addProperty("group", group);
+      describe(each.file(), each.snapshot(), object);
+      groups.add(object);
+      table.row(group, each.file(), Table.bytes(each.snapshot().bytes()), each.snapshot().sha256());
+    });
     if (output.isJson()) {
       var object = new JsonObject();
-      object.add("groups", saved);
+      object.add("groups", groups);
+      object.addProperty("consistent", isConsistent);
       output.json(object);
     } else {
       output.table(table);
     }
   }
 
-  /// @return the SHA-256 of the snapshot
-  private String add(String group, Snapshot snapshot, JsonArray saved, Table table) {
-    var path = ClusterSnapshot.file(file, group);
-    var object = new JsonObject();
-    object.addProperty("group", group);
-    describe(path, snapshot, object);
-    saved.add(object);
-    table.row(group, path, Table.bytes(snapshot.bytes()), snapshot.sha256());
-    return snapshot.sha256();
-  }
-
   // One group
 
-  private Snapshot save(QuorateClient client, Path to) throws IOException {
-    var part = to.resolveSibling(to.getFileName() + ".part");
-    try {
-      Snapshot snapshot;
-      try (var channel = open(part)) {
-        snapshot =
-            client
-                .maintenance()
-                .snapshot((piece, remaining) -> {
-                  write(channel, part, ByteBuffer.wrap(piece));
-                  progress(to, channel.position(), remaining);
-                });
-        channel.force(true);
+  private void saveOne(QuorateClient client) throws IOException {
+    try (var download = new SnapshotDownload(file, output)) {
+      boolean isCurrent = catchUp(client);
+      var snapshot = client.maintenance().snapshot(download);
+      ClusterSnapshot.forceEntry(download.complete());
+      print(file, snapshot);
+      if (!isCurrent) {
+        output.note(
+            "Warning: the snapshot may lack recent writes, because the node did not reach a leader."
+                + " See quorate status.");
       }
-      Files.move(part, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      return snapshot;
-    } finally {
-      Files.deleteIfExists(part);
     }
   }
 
-  private static FileChannel open(Path part) throws IOException {
+  /// After a linearizable read of any key, the node has all writes that were acknowledged before.
+  private static boolean catchUp(QuorateClient client) {
     try {
-      return FileChannel.open(
-          part,
-          Set.of(
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE),
-          OwnerOnly.FILE);
-    } catch (IOException e) {
-      throw new UsageException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)));
-    }
-  }
-
-  private static void write(FileChannel channel, Path part, ByteBuffer bytes) throws IOException {
-    try {
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-    } catch (IOException e) {
-      throw new IOException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)), e);
-    }
-  }
-
-  private void progress(Path to, long done, long remaining) {
-    if (Terminal.isInteractive() && System.nanoTime() - shown > REFRESH_NANOS) {
-      shown = System.nanoTime();
-      output.note(
-          "%s: %s of %s"
-              .formatted(
-                  to.getFileName(), Table.bytes(done), Table.bytes(done + Math.max(0, remaining))));
+      client.get("\0");
+      return true;
+    } catch (QuorateException e) {
+      return false;
     }
   }
 

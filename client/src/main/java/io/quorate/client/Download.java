@@ -41,17 +41,27 @@ final class Download<A> implements AutoCloseable {
       isAtStart = false;
       return opened.first;
     }
-    return calls
-        .run(task -> opened.exchange.next(task).recover(why -> Promise.failed(described(why))))
+    return next(calls);
+  }
+
+  private @Nullable A next(Calls timed) {
+    return timed
+        .run(task ->
+            opened.exchange.next(task).recover(why -> Promise.failed(described(why, timed))))
         .orElse(null);
   }
 
-  private CallError described(CallError why) {
+  /// Like [#next()], for the first piece of a further snapshot.
+  @Nullable A nextSnapshot() {
+    return next(calls.with(calls.view().within(FIRST_PIECE_TIMEOUT.toNanos())));
+  }
+
+  private static CallError described(CallError why, Calls timed) {
     return why.is(Status.Code.DEADLINE_EXCEEDED)
         ? CallError.refused(
             why.status(),
             "no part of the snapshot arrived for %s ms"
-                .formatted(calls.view().timeout() / Loop.MILLISECOND))
+                .formatted(timed.view().timeout() / Loop.MILLISECOND))
         : why;
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import io.grpc.Status;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmType;
 import io.quorate.api.ClusterGrpc;
@@ -12,6 +11,8 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MemberListRequest;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.SnapshotRequest;
+import io.quorate.api.quorate.BackupsGrpc;
+import io.quorate.api.quorate.SaveBackupRequest;
 import java.io.IOException;
 import java.util.List;
 
@@ -106,24 +107,41 @@ public final class Maintenance {
   ///
   /// @throws IOException if the sink throws it
   public Snapshot snapshot(SnapshotSink sink) throws IOException {
-
-    var sum = new TrailingDigest();
-    var version = "";
+    var receiver = new SnapshotReceiver(sink);
     try (var pieces =
         new Download<>(
             calls, MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance())) {
       for (var piece = pieces.next(); piece != null; piece = pieces.next()) {
-        version = piece.getVersion();
-        var bytes = piece.getBlob().toByteArray();
-        sum.add(bytes);
-        sink.take(bytes, piece.getRemainingBytes());
+        receiver.take(piece);
       }
     }
-    if (!sum.matches()) {
-      throw new QuorateException.Refused(
-          Status.DATA_LOSS.withDescription(
-              "the snapshot is incomplete or damaged: its checksum is wrong. Take it again"));
+    return receiver.finish();
+  }
+
+  /// Receives a snapshot of each group from one node, beginning with `default`. All show the same
+  /// moment. Writes of all clients pause briefly for it.
+  ///
+  /// Fails with `FAILED_PRECONDITION` if the node finds no such moment, for example without a
+  /// leader. Fails with `UNIMPLEMENTED` before version 0.3.0.
+  ///
+  /// @throws IOException if the sink throws it
+  public void backup(BackupSink sink) throws IOException {
+    try (var pieces =
+        new Download<>(
+            calls, BackupsGrpc.getSaveMethod(), SaveBackupRequest.getDefaultInstance())) {
+      SnapshotReceiver receiver = null;
+      var next = pieces.next();
+      while (next != null) {
+        if (receiver == null) {
+          receiver = new SnapshotReceiver(sink.begin(next.getGroup()));
+        }
+        receiver.take(next.getPiece());
+        if (next.getLast()) {
+          sink.end(next.getGroup(), receiver.finish());
+          receiver = null;
+        }
+        next = next.getLast() ? pieces.nextSnapshot() : pieces.next();
+      }
     }
-    return new Snapshot(sum.length(), sum.hex(), version);
   }
 }

@@ -19,6 +19,8 @@ import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
+import io.quorate.api.quorate.DeleteGroupRequest;
+import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.ListTransactionsRequest;
 import io.quorate.api.quorate.ListTransactionsResponse;
@@ -95,6 +97,15 @@ abstract class TransactionScenario {
             Rpc.Metadata.NONE,
             request,
             CreateGroupResponse.parser()));
+  }
+
+  PendingCall<DeleteGroupResponse> delete(String name) {
+    return call(
+        1,
+        "quorate.v1.Groups/Delete",
+        Rpc.Metadata.NONE,
+        DeleteGroupRequest.newBuilder().setName(name).build(),
+        DeleteGroupResponse.parser());
   }
 
   long grant(String group, long ttlSeconds) {

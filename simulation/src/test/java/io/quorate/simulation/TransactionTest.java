@@ -11,8 +11,6 @@ import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.RequestOp;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
-import io.quorate.api.quorate.DeleteGroupRequest;
-import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.ResolveTransactionResponse;
@@ -212,15 +210,6 @@ class TransactionTest extends TransactionScenario {
     assertThat(transactions(1)).as("without a leader, it can only tell what it knows").hasSize(1);
     scenario.reconnect(world.host(1));
     assertThat(transactions(1)).isEmpty();
-  }
-
-  private PendingCall<DeleteGroupResponse> delete(String name) {
-    return call(
-        1,
-        "quorate.v1.Groups/Delete",
-        Rpc.Metadata.NONE,
-        DeleteGroupRequest.newBuilder().setName(name).build(),
-        DeleteGroupResponse.parser());
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
 import io.quorate.store.commit.Footprint;
 import io.quorate.store.mvcc.Keys;
@@ -31,6 +32,9 @@ public final class LockWaits {
   /// Requests of this node that may have a claim. Further ones get theirs at a later lock.
   private static final int MAX_CLAIMS = 64;
 
+  /// Size of the commands that wait for a backup; further ones fail.
+  private static final long MAX_PAUSED_BYTES = 32 << 20;
+
   private static final Outcome LOCKED = new Outcome.Failed(Failure.LOCKED);
 
   private record Waiting(TransactionId by, Waiter<?> waiter) {}
@@ -44,6 +48,7 @@ public final class LockWaits {
   private final List<Waiting> waiting = new ArrayList<>();
 
   private int claims;
+  private long pausedBytes;
   private boolean isTimerSet;
 
   public LockWaits(Node<Outcome> node, Group<Outcome> group, KvStore store) {
@@ -84,7 +89,28 @@ public final class LockWaits {
   /// @param isWanted is asked before each attempt. If not, the command fails like one whose keys
   ///   stay locked
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
-    new Proposal(command, isWanted, call).attempt();
+    var proposal = new Proposal(command, isWanted, call);
+    var pauses = notices.pauses();
+    if (pauses.isEmpty() || Command.typeOf(command).filter(LockWaits::changesKeys).isEmpty()) {
+      proposal.attempt();
+    } else if (pausedBytes >= MAX_PAUSED_BYTES) {
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+    } else {
+      pausedBytes += command.length();
+      Hold.afterAll(
+          pauses,
+          () -> {
+            pausedBytes -= command.length();
+            proposal.attempt();
+          });
+    }
+  }
+
+  private static boolean changesKeys(Command.Type type) {
+    return switch (type) {
+      case PUT, DELETE_RANGE, TXN, LEASE_REVOKE, LEASE_EXPIRE -> true;
+      default -> false;
+    };
   }
 
   /// A request through all its attempts.

@@ -8,6 +8,7 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
 import io.quorate.store.commit.Footprint;
 import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ public final class Notices {
   private final Map<Long, Hold> holds = new TreeMap<>();
 
   private final Map<Hold, Footprint> claims = new LinkedHashMap<>();
+  private final List<Hold> pauses = new ArrayList<>();
+  private Consumer<Hold> pauseListener = pause -> {};
 
   Notices(Node<Outcome> node, Group<Outcome> group, KvStore store) {
     this.node = node;
@@ -57,6 +60,7 @@ public final class Notices {
   private void onNotice(long position, Notice notice) {
     switch (notice) {
       case Notice.Claim(var keys) -> claims.put(begin(position, CLAIM_NANOS), keys);
+      case Notice.Pause(long nanos) -> pauseListener.accept(begin(position, nanos));
       case Notice.Release(long released) -> endAfter(0, released);
     }
   }
@@ -92,5 +96,21 @@ public final class Notices {
         .filter(claim -> claim.getValue().conflictsWith(wanted))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /// Sets who passes the pauses in this group's log on to all groups.
+  public void onPause(Consumer<Hold> listener) {
+    pauseListener = listener;
+  }
+
+  /// Delays the new writes of this group.
+  public void add(Hold pause) {
+    pauses.add(pause);
+    pause.after(() -> pauses.remove(pause));
+  }
+
+  /// The pauses that a new write has to wait for.
+  public List<Hold> pauses() {
+    return pauses.isEmpty() ? List.of() : List.copyOf(pauses);
   }
 }

@@ -8,6 +8,7 @@
 ///   and miss the transaction.
 /// - A transaction waits only for the claims that its node knows when it arrives, so it does not
 ///   starve either. It has no locks yet, so there is no deadlock.
+/// - A *pause* is a notice that holds back all new writes, for a backup.
 ///
 /// Claims are not part of the replicated state. They expire by each node's own clock. A lost claim
 /// can delay a request, but never changes a result.

@@ -9,6 +9,7 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.QueuesGrpc;
@@ -59,6 +60,7 @@ public final class EtcdServices {
           SessionsGrpc.getServiceDescriptor(),
           QueuesGrpc.getServiceDescriptor(),
           GroupsGrpc.getServiceDescriptor(),
+          BackupsGrpc.getServiceDescriptor(),
           TransactionsGrpc.getServiceDescriptor());
 
   private EtcdServices() {}
@@ -118,7 +120,9 @@ public final class EtcdServices {
     new GroupService(ofDefault.member(), groups).addTo(rpcs.unary());
     new TransactionService(ofDefault.member(), groups, latencies, settings).addTo(rpcs.unary());
     new UnfinishedTransactions(ofDefault.member(), groups).addTo(rpcs.unary());
-    return GroupRouting.of(rpcs, groups);
+    var all = GroupRouting.of(rpcs, groups);
+    new BackupService(ofDefault, groups).addTo(all.streams());
+    return all;
   }
 
   /// The same methods on a node that is out of service. Each fails with the reason.

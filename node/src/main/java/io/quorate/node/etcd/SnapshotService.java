@@ -1,6 +1,5 @@
 package io.quorate.node.etcd;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.SnapshotResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
@@ -51,11 +50,10 @@ final class SnapshotService {
 
   private final class Stream implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
-    private @Nullable StoreSnapshot snapshot;
+    private @Nullable SnapshotSender sender;
     private long taken;
     private boolean asked;
-    private boolean measured;
-    private boolean reading;
+
     private boolean over;
 
     Stream(StreamRpc.Responses responses) {
@@ -74,38 +72,16 @@ final class SnapshotService {
       if (over) {
         of.close();
       } else {
-        snapshot = of;
         taken = member.node().now();
-        of.measure(() -> {
-          measured = true;
-          sendNext();
-        });
+        sender = new SnapshotSender(of, responses, this::send);
       }
     }
 
-    private void sendNext() {
-      if (snapshot != null && measured && !reading && !over && responses.isReady()) {
-        reading = true;
-        snapshot.next(this::send);
-      }
-    }
-
-    private void send(StoreSnapshot.Chunk part) {
-      reading = false;
-      var bytes = part.bytes();
-      var response =
-          SnapshotResponse.newBuilder()
-              .setRemainingBytes(part.remaining())
-              .setVersion(EtcdServices.API_VERSION)
-              .setBlob(
-                  UnsafeByteOperations.unsafeWrap(bytes.array(), bytes.offset(), bytes.length()))
-              .build();
-      responses.send(Bytes.of(response.toByteArray()));
-      if (part.last()) {
+    private void send(SnapshotResponse piece, boolean isLast) {
+      responses.send(Bytes.of(piece.toByteArray()));
+      if (isLast) {
         close();
         responses.complete();
-      } else {
-        sendNext();
       }
     }
 
@@ -113,16 +89,18 @@ final class SnapshotService {
       over = true;
       streams.remove(this);
       leaderless.remove(responses);
-      if (snapshot != null) {
-        snapshot.close();
-        snapshot = null;
+      if (sender != null) {
+        sender.close();
+        sender = null;
         times.onSnapshotClosed(member.node().now() - taken);
       }
     }
 
     @Override
     public void onReady() {
-      sendNext();
+      if (sender != null) {
+        sender.onReady();
+      }
     }
 
     /// The only request has arrived.

@@ -82,7 +82,7 @@ final class TransactionCommit {
       prepare(shares.stream().allMatch(this::isReserved));
       return;
     }
-    var earlier = new ArrayList<Hold>();
+    var earlier = new ArrayList<>(coordinator.group.notices().pauses());
     for (var share : participants) {
       earlier.addAll(share.group.notices().claimsOn(() -> Footprint.of(share.part)));
     }

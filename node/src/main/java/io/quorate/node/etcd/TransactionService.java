@@ -366,6 +366,7 @@ final class TransactionService {
   private static List<Hold> earlierThan(TransactionId id, List<Reservation> all) {
     var earlier = new ArrayList<Hold>();
     if (all.getFirst().group.store().transactions().holding(id) == null) {
+      earlier.addAll(all.getFirst().group.notices().pauses());
       for (var each : all) {
         earlier.addAll(each.group.notices().claimsOn(() -> Footprint.writing(each.ranges)));
       }

@@ -25,6 +25,10 @@
 /// ends what such a node has left behind. Requests that meet a lock wait in
 /// [io.quorate.node.contention.LockWaits].
 ///
+/// **Backups**
+///
+/// [ConsistentCut] takes snapshots of all groups at one moment, and [BackupService] streams them.
+///
 /// **Streamed ranges**
 ///
 /// [RangeStreamService] reads each part when the client has taken the previous one. All parts have

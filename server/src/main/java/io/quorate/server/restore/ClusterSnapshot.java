@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 
 /// The data with which a cluster begins: one snapshot file for its group `default`, or a directory
 /// with the snapshot `NAME.db` of each group.
@@ -30,9 +31,30 @@ public record ClusterSnapshot(Path path) {
 
   private static final String SNAPSHOT = ".db";
 
-  /// The file of a group in a directory of snapshots.
-  public static Path file(Path directory, String group) {
+  /// Chooses the file for the next group that is saved to a directory. If its name differs only in
+  /// case from that of an earlier group, the file gets a suffix, because many file systems ignore
+  /// case.
+  public static Path newFile(Path directory, String group, Set<String> earlier) throws IOException {
+    var suffixed = suffixedFile(directory, group);
+    if (earlier.stream().anyMatch(group::equalsIgnoreCase)) {
+      return suffixed;
+    }
+    Files.deleteIfExists(suffixed); // An unfinished save may have left it.
     return directory.resolve(group + SNAPSHOT);
+  }
+
+  /// The suffix has a bit for each capital letter. No group has a tilde in its name.
+  private static Path suffixedFile(Path directory, String group) {
+    long capitals = 0;
+    for (int i = 0; i < group.length(); i++) {
+      capitals |= Character.isUpperCase(group.charAt(i)) ? 1L << i : 0;
+    }
+    return directory.resolve(group + "~" + Long.toHexString(capitals) + SNAPSHOT);
+  }
+
+  private static Path file(Path directory, String group) {
+    var suffixed = suffixedFile(directory, group);
+    return Files.exists(suffixed) ? suffixed : directory.resolve(group + SNAPSHOT);
   }
 
   /// Creates a directory for snapshots. It may exist if it is empty, or if an earlier save did not
@@ -42,6 +64,7 @@ public record ClusterSnapshot(Path path) {
   public static void prepare(Path directory) throws IOException {
     if (Files.notExists(directory)) {
       Files.createDirectory(directory, OwnerOnly.DIRECTORY);
+      forceEntry(directory);
     }
     var marker = directory.resolve(UNFINISHED);
     if (Files.exists(marker)) {
@@ -70,8 +93,15 @@ public record ClusterSnapshot(Path path) {
       }
       channel.force(true);
     }
-    Files.move(marker, directory.resolve(LIST), StandardCopyOption.ATOMIC_MOVE);
-    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    // The list must not become durable before the names of the snapshots.
+    forceEntry(marker);
+    forceEntry(Files.move(marker, directory.resolve(LIST), StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  /// Makes the name of a file durable, and all others in its directory.
+  public static void forceEntry(Path file) throws IOException {
+    try (var channel =
+        FileChannel.open(file.toRealPath().resolveSibling("."), StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

@@ -16,6 +16,9 @@ public sealed interface Notice {
   /// A request keeps meeting locks on these keys. New transactions wait before they lock them.
   record Claim(Footprint keys) implements Notice {}
 
+  /// A backup needs a moment without writes. New writes wait in all groups, at most for this time.
+  record Pause(long nanos) implements Notice {}
+
   /// Ends the notice at this position.
   record Release(long position) implements Notice {}
 
@@ -28,6 +31,7 @@ public sealed interface Notice {
       new Codec<>() {
         private static final int CLAIM = 1;
         private static final int RELEASE = 2;
+        private static final int PAUSE = 3;
 
         @Override
         public void write(Notice notice, WireWriter out) {
@@ -36,6 +40,10 @@ public sealed interface Notice {
               out.u8(CLAIM);
               KeyRange.LIST_CODEC.write(keys.read().ranges(), out);
               KeyRange.LIST_CODEC.write(keys.written().ranges(), out);
+            }
+            case Pause(long nanos) -> {
+              out.u8(PAUSE);
+              out.varint(nanos);
             }
             case Release(long position) -> {
               out.u8(RELEASE);
@@ -50,6 +58,7 @@ public sealed interface Notice {
           return switch (kind) {
             case CLAIM ->
                 new Claim(Footprint.of(KeyRange.LIST_CODEC.read(in), KeyRange.LIST_CODEC.read(in)));
+            case PAUSE -> new Pause(in.count());
             case RELEASE -> new Release(in.u64());
             default -> throw new MalformedException("unknown kind of notice: " + kind);
           };

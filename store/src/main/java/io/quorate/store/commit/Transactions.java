@@ -142,6 +142,11 @@ public final class Transactions {
     return decision == null ? 0 : decision.positionIn(group);
   }
 
+  /// Whether a prepared transaction will write a key if it is committed.
+  public boolean hasPreparedWrites() {
+    return locks.againstRead(KeyRange.ALL, null) != null;
+  }
+
   /// Begins a read of the newest state of some keys.
   public ReadGuard guard(List<KeyRange> keys) {
     TransactionId by = null;

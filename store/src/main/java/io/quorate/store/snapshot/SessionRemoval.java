@@ -15,7 +15,7 @@ import java.util.TreeSet;
 
 /// Removes the sessions from restored data, together with their leases and the keys attached to
 /// those. Each lease gets a revision of its own, as if it had been revoked. Also removes
-/// transactions across groups, because the other groups are not restored to the same moment.
+/// transactions across groups, which had not taken effect here at the moment of the snapshot.
 ///
 /// No node uses the engine yet, so the changes need not be atomic. They are written in small
 /// batches, because `quorate snapshot restore` has a small heap.

@@ -5,6 +5,7 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.Worker;
+import io.quorate.store.command.GroupDirectory;
 import java.security.MessageDigest;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,16 @@ public final class StoreSnapshot {
     this.beginning = SnapshotFormat.beginning(head);
     this.reader = reader;
     this.size = beginning.length();
+  }
+
+  /// The newest revision in the snapshot.
+  public long revision() {
+    return image.head().revisions().newest();
+  }
+
+  /// The directory of groups in the snapshot.
+  public GroupDirectory groups() {
+    return image.head().groups();
   }
 
   /// Measures the size of the file. Has to be called first. The callback is omitted if the snapshot

@@ -261,6 +261,56 @@ class MaintenanceIT {
     }
   }
 
+  @Test
+  void groupsThatDifferOnlyInCaseGetDifferentFiles() throws Exception {
+    var directory = Path.of("target", "it", "similar-groups").toAbsolutePath();
+    Trees.delete(directory);
+    try (var node = Cluster.of(1, "similar").startAll();
+        var quorate = QuorateClient.connect(node.endpoint(1))) {
+      for (var name : List.of("Orders", "orders", "Default")) {
+        quorate.groups().create(name, "raft");
+        quorate.inGroup(name).put("name", name);
+      }
+      assertThat(
+              out(
+                  run(
+                      node,
+                      "snapshot",
+                      "save",
+                      directory.toString(),
+                      "--all-groups",
+                      "-o",
+                      "json")))
+          .contains(
+              "/default.db", "/Default~1.db", "/Orders.db", "/orders~0.db", "\"consistent\":true");
+      assertThat(status(directory)).isEmpty();
+      assertThat(run(node, "snapshot", "save", "-").err()).contains("cannot be written to stdout");
+    }
+  }
+
+  @Test
+  void nodeWithoutALeaderSavesWithAWarning() throws Exception {
+    var directory = Path.of("target", "it", "leaderless-backup").toAbsolutePath();
+    Trees.delete(directory);
+    try (var pair = Cluster.of(2, "leaderless").startAll();
+        var quorate = QuorateClient.connect(pair.endpoint(1))) {
+      quorate.groups().create("orders", "raft");
+      quorate.inGroup("orders").put("k", "1");
+      pair.kill(2);
+      var from = "--endpoints=" + pair.endpoint(1);
+      var all =
+          Cluster.run(
+              Cluster.quorate(
+                  "snapshot", "save", directory.toString(), "--all-groups", "-o", "json", from));
+      assertThat(out(all)).contains("orders.db", "\"consistent\":false");
+      assertThat(all.err()).contains("Warning", "did not reach a leader");
+      assertThat(status(directory)).isEmpty();
+      var one = Cluster.run(Cluster.quorate("snapshot", "save", directory + ".db", from));
+      assertThat(out(one)).contains("saved");
+      assertThat(one.err()).contains("may lack recent writes");
+    }
+  }
+
   private static String status(Path snapshot) throws Exception {
     return Cluster.run(Cluster.quorate("snapshot", "status", snapshot.toString())).err();
   }

@@ -1,0 +1,12 @@
+package io.quorate.client;
+
+import java.io.IOException;
+
+/// Receives the snapshots of all groups in sequence.
+public interface BackupSink {
+  /// Returns the receiver of a group's snapshot.
+  SnapshotSink begin(String group) throws IOException;
+
+  /// The snapshot of the group is complete, and its checksum is verified.
+  void end(String group, Snapshot snapshot) throws IOException;
+}
