@@ -1,29 +1,43 @@
 package io.quorate.cli;
 
 import com.google.gson.JsonObject;
+import io.quorate.cli.process.Supervisor;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Election;
 import io.quorate.client.Election.Leader;
 import io.quorate.client.ElectionListener;
 import io.quorate.client.HeldLock;
+import io.quorate.server.config.UsageException;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
     name = "elect",
     description = {
       "Stands for election until interrupted, and prints when this process leads.",
-      "If it loses the leadership, it stands again."
+      "If it loses the leadership, it stands again.",
+      "With COMMAND, it runs COMMAND once as the leader instead, as quorate lock does."
     },
-    exitCodeList = {"0:interrupted, or the reader of stdout has gone", "1:failed", "2:wrong usage"},
+    exitCodeList = {
+      "0:interrupted, or the reader of stdout has gone",
+      "1:failed, or COMMAND lost the leadership",
+      "2:wrong usage",
+      "otherwise:that of COMMAND"
+    },
     exitCodeListHeading = "Exit codes:%n",
     mixinStandardHelpOptions = true)
 final class ElectCommand implements Callable<Integer> {
+  @Spec CommandSpec spec = CommandSpec.create();
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin Output output = new Output();
   @Mixin LockLease lease = new LockLease();
@@ -40,6 +54,9 @@ final class ElectCommand implements Callable<Integer> {
               + " and process).")
   @Nullable String value;
 
+  @Parameters(index = "2..*", paramLabel = "COMMAND", description = "Put VALUE and -- before it.")
+  List<String> command = List.of();
+
   @Option(
       names = {"-l", "--listen"},
       description = "Do not stand for election, but print each leader.")
@@ -52,22 +69,56 @@ final class ElectCommand implements Callable<Integer> {
     if (value != null) {
       TypedText.requireValid("VALUE", value);
     }
+    checkCommand();
     try (var client = cluster.connect()) {
       var election = client.election(name, duration);
       var latch = new StopLatch();
+      var current = election.leader(); // fails if no node answers, or the group does not exist
       if (listen) {
         try (var observer = election.observe(leader -> print(leader, latch))) {
           return latch.await(observer::close);
         }
       }
-      return stand(election, latch);
+      current.ifPresent(
+          leader -> output.note("waiting for the end of %s".formatted(described(leader))));
+      return value == null || command.isEmpty() ? stand(election, latch) : run(election, value);
+    }
+  }
+
+  /// Without VALUE, the first word of the command would be taken for it, and the second one run.
+  private void checkCommand() {
+    var typed = spec.commandLine().getParseResult().originalArgs();
+    int afterDashes = typed.size() - typed.indexOf("--") - 1;
+    if (!command.isEmpty() && (listen || afterDashes != command.size())) {
+      throw new UsageException(
+          "to run a command, use quorate elect NAME VALUE -- COMMAND, without --listen");
+    } else if (command.isEmpty() && afterDashes == 1 && value != null && !value.startsWith("-")) {
+      output.note(
+          "quorate: warning: %s is read as VALUE. To run it, put VALUE before --."
+              .formatted(value));
+    }
+    command.forEach(word -> TypedText.requireValid("each argument of COMMAND", word));
+  }
+
+  private int run(Election election, String candidate) throws IOException, InterruptedException {
+    var supervisor =
+        new Supervisor("the leadership of \"%s\"".formatted(name), lease.duration(), output::note);
+    var elected = new LinkedBlockingQueue<HeldLock>();
+    ElectionListener listener =
+        leadership -> {
+          elected.add(leadership);
+          try {
+            Thread.sleep(Long.MAX_VALUE); // interrupted when the leadership ends
+          } finally {
+            supervisor.onLost();
+          }
+        };
+    try (var candidacy = election.stand(candidate, listener)) {
+      return supervisor.run(command, name, elected.take().token(), candidacy::close);
     }
   }
 
   private int stand(Election election, StopLatch latch) throws InterruptedException {
-    election
-        .leader()
-        .ifPresent(leader -> output.note("waiting for the end of %s".formatted(described(leader))));
     var printer = new Printer(latch);
     var candidacy = value == null ? election.stand(printer) : election.stand(value, printer);
     try (candidacy) {

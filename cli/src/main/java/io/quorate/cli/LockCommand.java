@@ -1,16 +1,15 @@
 package io.quorate.cli;
 
 import com.google.gson.JsonObject;
+import io.quorate.cli.process.Supervisor;
 import io.quorate.client.HeldLock;
 import io.quorate.client.LockListener;
 import io.quorate.client.QuorateClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Waits for a lock, and holds it while COMMAND runs, or until interrupted.",
       "COMMAND finds the name and the fencing token in QUORATE_LOCK and QUORATE_LOCK_TOKEN. It is"
-          + " terminated if the lock is lost."
+          + " stopped with all its descendants if the lock is lost."
     },
     exitCodeList = {
       "0:interrupted, if there is no COMMAND",
@@ -33,15 +32,13 @@ import picocli.CommandLine.Parameters;
     exitCodeListHeading = "Exit codes:%n",
     mixinStandardHelpOptions = true)
 final class LockCommand implements java.util.concurrent.Callable<Integer> {
-  private static final int STOP_SECONDS = 10;
-
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin Output output = new Output();
 
   @Parameters(index = "0", paramLabel = "NAME")
   String name = "";
 
-  @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Put -- before its options.")
+  @Parameters(index = "1..*", paramLabel = "COMMAND", description = "Put -- before it.")
   List<String> command = List.of();
 
   @Option(
@@ -52,57 +49,6 @@ final class LockCommand implements java.util.concurrent.Callable<Integer> {
 
   @Mixin LockLease lease = new LockLease();
 
-  /// Ends the command before the lock is released, or once it is lost.
-  static final class Child implements LockListener {
-    private final CountDownLatch lost = new CountDownLatch(1);
-
-    interface Start {
-      Process run() throws IOException;
-    }
-
-    private @Nullable Process process;
-    private boolean isOver;
-
-    /// Starts the command, unless it has to end already. Meanwhile a signal waits, because the lock
-    /// must not be released while the command runs.
-    ///
-    /// @return null if it was not started
-    synchronized @Nullable Process start(Start start) throws IOException {
-      process = isOver ? null : start.run();
-      return process;
-    }
-
-    @Override
-    public void onLost() {
-      lost.countDown();
-      terminate();
-    }
-
-    @Override
-    public void onExit() {
-      var running = terminate();
-      try {
-        if (running != null && !running.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-          running.destroyForcibly();
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
-
-    private synchronized @Nullable Process terminate() {
-      isOver = true;
-      if (process != null) {
-        process.destroy();
-      }
-      return process;
-    }
-
-    boolean isLost() {
-      return lost.getCount() == 0;
-    }
-  }
-
   @Override
   public Integer call() throws Exception {
     var duration = lease.duration();
@@ -111,15 +57,37 @@ final class LockCommand implements java.util.concurrent.Callable<Integer> {
     }
     TypedText.requireValid("NAME", name);
     command.forEach(word -> TypedText.requireValid("each argument of COMMAND", word));
-    var child = new Child();
+    if (command.isEmpty()) {
+      var lost = new CountDownLatch(1);
+      var listener =
+          new LockListener() {
+            @Override
+            public void onLost() {
+              lost.countDown();
+            }
+          };
+      return withLock(duration, listener, lock -> hold(lock, lost));
+    }
+    var supervisor = new Supervisor(subject(), duration, output::note);
+    return withLock(
+        duration, supervisor, lock -> supervisor.run(command, name, lock.token(), lock::close));
+  }
+
+  private interface Work {
+    /// Returns the exit code.
+    int run(HeldLock lock) throws IOException, InterruptedException;
+  }
+
+  private int withLock(Duration duration, LockListener listener, Work work)
+      throws IOException, InterruptedException {
     try (var client = cluster.connect()) {
-      var held = acquire(client, duration, child);
+      var held = acquire(client, duration, listener);
       if (held.isEmpty()) {
-        output.note("quorate: lock \"%s\" was not free within --wait".formatted(name));
+        output.note("quorate: %s was not free within --wait".formatted(subject()));
         return 1;
       }
       try (var lock = held.get()) {
-        return command.isEmpty() ? hold(lock, child) : run(lock, child);
+        return work.run(lock);
       }
     }
   }
@@ -132,7 +100,7 @@ final class LockCommand implements java.util.concurrent.Callable<Integer> {
         : lock.tryAcquire(Duration.ofMillis((long) (wait * 1000)));
   }
 
-  private int hold(HeldLock lock, Child child) throws InterruptedException {
+  private int hold(HeldLock lock, CountDownLatch lost) throws InterruptedException {
     if (output.isJson()) {
       var object = new JsonObject();
       object.addProperty("name", name);
@@ -142,35 +110,13 @@ final class LockCommand implements java.util.concurrent.Callable<Integer> {
       output.line("holding lock %s with token %d".formatted(name, lock.token()));
     }
     var hook = ShutdownHook.install(lock::close);
-    child.lost.await();
+    lost.await();
     hook.remove();
-    return lost();
-  }
-
-  private int lost() {
-    output.note("quorate: lock \"%s\" was lost".formatted(name));
+    output.note(Supervisor.lost(subject()));
     return 1;
   }
 
-  private int run(HeldLock lock, Child child) throws IOException, InterruptedException {
-    var builder = new ProcessBuilder(command).inheritIO();
-    var environment = builder.environment();
-    restore(environment);
-    environment.put("QUORATE_LOCK", name);
-    environment.put("QUORATE_LOCK_TOKEN", Long.toString(lock.token()));
-    var process = child.start(builder::start);
-    int exit = process == null ? 1 : process.waitFor();
-    return child.isLost() ? lost() : exit;
-  }
-
-  /// Restores the variables that the start script has changed for this process.
-  private static void restore(Map<String, String> environment) {
-    var locale = environment.remove("QUORATE_CALLER_LC_ALL");
-    if (locale != null && locale.isEmpty()) {
-      environment.remove("LC_ALL");
-    } else if (locale != null) {
-      environment.put("LC_ALL", locale);
-    }
-    environment.remove("ROCKSDB_MUSL_LIBC");
+  private String subject() {
+    return "lock \"%s\"".formatted(name);
   }
 }

@@ -1,10 +1,10 @@
 package io.quorate.system.commands;
 
-import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
 import java.io.BufferedReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +31,7 @@ class ElectCommandIT {
 
   private static List<String> elect(String... arguments) {
     var all = new ArrayList<>(List.of("elect", "--endpoints=" + cluster.addresses().getFirst()));
+    all.add("--timeout=30"); // several JVMs start at once
     all.addAll(List.of(arguments));
     return Cluster.quorate(all.toArray(String[]::new));
   }
@@ -74,6 +75,9 @@ class ElectCommandIT {
   @Test
   void badArgumentsAreRefused() throws Exception {
     assertThat(Cluster.run(elect("job", "--ttl=0")).exit()).isEqualTo(2);
+    assertThat(Cluster.run(elect("job", "--", "echo", "true")).err())
+        .contains("NAME VALUE -- COMMAND");
+    assertThat(Cluster.run(elect("job", "--listen", "--group=missing")).err()).contains("missing");
     assertThat(Cluster.run(elect("")).err()).contains("an election needs a name");
   }
 }

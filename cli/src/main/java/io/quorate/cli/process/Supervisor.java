@@ -1,0 +1,154 @@
+package io.quorate.cli.process;
+
+import io.quorate.client.LockListener;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a command only while a lock or leadership is held.
+///
+/// A client that is cut off reports the loss when a tenth of the lease is left. The command gets
+/// half of that time between SIGTERM and SIGKILL. Messages follow the signals, because stderr may
+/// block.
+public final class Supervisor implements LockListener {
+  private static final Duration MAX_GRACE = Duration.ofSeconds(10);
+  private static final int GRACES_PER_LEASE = 20;
+
+  /// Ctrl-C can end the command before the shutdown hook runs. This is the time allowed for that.
+  private static final int SIGNAL_MILLIS = 500;
+
+  private final String subject;
+  private final Duration graceAfterLoss;
+  private final Consumer<String> messages;
+  private final Subreaper subreaper = new Subreaper();
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /// Null before the command starts, and after it has ended by itself.
+  private @Nullable ProcessTree tree;
+
+  private volatile boolean isLost;
+
+  /// @param subject names the lock or leadership in messages
+  public Supervisor(String subject, Duration lease, Consumer<String> messages) {
+    this.subject = subject;
+    this.messages = messages;
+    var share = lease.dividedBy(GRACES_PER_LEASE);
+    graceAfterLoss = share.compareTo(MAX_GRACE) < 0 ? share : MAX_GRACE;
+  }
+
+  /// The message about a loss.
+  public static String lost(String subject) {
+    return "quorate: %s was lost: it was taken away, or no node renewed its lease in time"
+        .formatted(subject);
+  }
+
+  /// Runs the command, unless the lock is already lost or the JVM is ending.
+  ///
+  /// @param release releases the lock if a signal ends the JVM; runs after the command has ended
+  /// @return the exit code of the command, or 1 if it was stopped
+  public int run(List<String> command, String name, long token, Runnable release)
+      throws IOException, InterruptedException {
+    var builder = new ProcessBuilder(command).inheritIO();
+    var environment = builder.environment();
+    restore(environment);
+    environment.put("QUORATE_LOCK", name);
+    environment.put("QUORATE_LOCK_TOKEN", Long.toString(token));
+    stopAtExit(release);
+    var started = start(builder);
+    if (started != null) {
+      int exit = started.awaitRoot();
+      boolean isSignalled =
+          !started.running().isEmpty() && stopping.await(SIGNAL_MILLIS, TimeUnit.MILLISECONDS);
+      if (!isSignalled && detach()) {
+        return exit;
+      }
+    }
+    stopped.await();
+    if (isLost) {
+      messages.accept(lost(subject));
+    }
+    return 1;
+  }
+
+  private void stopAtExit(Runnable release) {
+    Runnable hook =
+        () -> {
+          onExit();
+          release.run();
+        };
+    try {
+      Runtime.getRuntime().addShutdownHook(new Thread(hook, "quorate-stop-command"));
+    } catch (IllegalStateException e) {
+      onExit(); // the signal has already arrived
+    }
+  }
+
+  private boolean isStopping() {
+    return stopping.getCount() == 0;
+  }
+
+  private synchronized @Nullable ProcessTree start(ProcessBuilder builder) throws IOException {
+    tree = isStopping() ? null : new ProcessTree(builder, subreaper);
+    return tree;
+  }
+
+  /// Lets the background processes of a finished command continue, unless a stop has begun.
+  private synchronized boolean detach() {
+    if (!isStopping()) {
+      tree = null;
+    }
+    return tree == null;
+  }
+
+  @Override
+  public void onLost() {
+    isLost = true;
+    stop(graceAfterLoss);
+  }
+
+  @Override
+  public void onExit() {
+    stop(MAX_GRACE);
+  }
+
+  /// Several threads may call this at once. The earliest deadline applies.
+  private void stop(Duration grace) {
+    long deadline = System.nanoTime() + grace.toNanos();
+    var terminated = terminateOnce();
+    if (terminated != null && !terminated.awaitEnd(deadline)) {
+      var survivors = terminated.kill();
+      messages.accept(
+          survivors.isEmpty()
+              ? "quorate: killed the command, because it still ran %s ms after SIGTERM"
+                  .formatted(grace.toMillis())
+              : "quorate: cannot kill the processes %s of the command: stop them yourself"
+                  .formatted(survivors));
+    }
+    stopped.countDown();
+  }
+
+  private synchronized @Nullable ProcessTree terminateOnce() {
+    if (tree != null && !isStopping()) {
+      tree.terminate();
+    }
+    stopping.countDown();
+    return tree;
+  }
+
+  /// Restores the variables that the start script has changed for this process.
+  private static void restore(Map<String, String> environment) {
+    var locale = environment.remove("QUORATE_CALLER_LC_ALL");
+    if (locale != null && locale.isEmpty()) {
+      environment.remove("LC_ALL");
+    } else if (locale != null) {
+      environment.put("LC_ALL", locale);
+    }
+    environment.remove("ROCKSDB_MUSL_LIBC");
+  }
+}

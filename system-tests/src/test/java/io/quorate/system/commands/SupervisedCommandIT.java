@@ -1,0 +1,99 @@
+package io.quorate.system.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.ByteSequence;
+import io.quorate.client.Delete;
+import io.quorate.client.KeyRange;
+import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
+import io.quorate.system.Follow;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests how `lock` and `elect` stop the command that they run.
+@Timeout(120)
+@ParameterizedClass
+@ValueSource(strings = {"lock job", "elect job me"})
+class SupervisedCommandIT {
+  /// Starts a child and a daemon that ignore SIGTERM. The script itself ends on SIGTERM.
+  private static final String STUBBORN =
+      """
+      (trap '' TERM; setsid env -i sleep 100 & echo pid $!)
+      sh -c 'trap "" TERM; echo pid $$; echo started; exec sleep 100'
+      echo next step
+      """;
+
+  private final EmbeddedCluster cluster = EmbeddedCluster.start();
+  private final QuorateClient client = cluster.connect();
+  private final String endpoint = cluster.addresses().getFirst();
+  private final List<ProcessHandle> processes = new ArrayList<>();
+  private final String holder;
+
+  SupervisedCommandIT(String holder) {
+    this.holder = holder;
+  }
+
+  @AfterEach
+  void stop() {
+    processes.forEach(ProcessHandle::destroyForcibly);
+    client.close();
+    cluster.close();
+  }
+
+  /// Waits until the script prints `started`, and notes the processes that it has named.
+  private Follow start(String address, int ttl, String script) throws IOException {
+    var words = Cluster.quorate(holder.split(" "));
+    words.addAll(List.of("--endpoints=" + address, "--ttl=" + ttl, "--", "sh", "-c", script));
+    var command = new Follow(words);
+    command.await("started");
+    for (var line : command.lines()) {
+      if (line.startsWith("pid ")) {
+        processes.add(ProcessHandle.of(Long.parseLong(line.substring(4))).orElseThrow());
+      }
+    }
+    return command;
+  }
+
+  private boolean isFree() {
+    return client.locks().isEmpty() && client.election("job").leader().isEmpty();
+  }
+
+  @Test
+  void lossEndsAllDescendants() throws Exception {
+    try (var command = start(endpoint, 10, STUBBORN)) {
+      client.delete(Delete.of(KeyRange.prefix(ByteSequence.EMPTY)));
+      assertThat(command.exit()).isEqualTo(1);
+      assertThat(processes).hasSize(2).noneMatch(ProcessHandle::isAlive);
+      assertThat(String.join("\n", command.lines()))
+          .contains("\"job\" was lost", "killed the command")
+          .doesNotContain("next step");
+    }
+  }
+
+  @Test
+  void finishedCommandKeepsItsExitCodeAndItsDaemon() throws Exception {
+    try (var command = start(endpoint, 30, "sleep 100 & echo pid $!; echo started; exit 7")) {
+      assertThat(command.exit()).isEqualTo(7);
+      assertThat(isFree()).isTrue();
+      assertThat(processes).hasSize(1).allMatch(ProcessHandle::isAlive);
+    }
+  }
+
+  @Test
+  void endedOrphanLeavesNoZombie() throws Exception {
+    try (var command = start(endpoint, 30, "(sleep 100 & echo pid $!); echo started; sleep 100")) {
+      processes.getFirst().destroy();
+      Awaitility.await().until(() -> !processes.getFirst().isAlive());
+      command.terminate();
+    }
+  }
+}
