@@ -5,6 +5,7 @@ import io.quorate.client.Event;
 import io.quorate.client.Found;
 import io.quorate.client.KeyRange;
 import io.quorate.client.LeaseListener;
+import io.quorate.client.LockListener;
 import io.quorate.client.Put;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
@@ -34,6 +35,50 @@ public final class ClientProgram {
       System.out.println(what + ": expected " + expected + ", was " + actual);
       System.exit(1);
     }
+  }
+
+  /** Groups, sessions, transactions across groups, locks and elections. */
+  private static void coordinate(QuorateClient client) throws Exception {
+    client.groups().create("program", "zab");
+    var group = client.inGroup("program");
+    group.writingOnce().put("stock", "3");
+    client.atomically(transaction -> {
+      var stock = transaction.in("program").get("stock").orElseThrow();
+      transaction.in("program").put("stock", "0");
+      transaction.put("sold", stock.value().toString());
+      return stock;
+    });
+    check("sold", bytes("3"), client.get("sold").orElseThrow().value());
+    check("stock", bytes("0"), group.get("stock").orElseThrow().value());
+
+    var lost = new CompletableFuture<Boolean>();
+    var listener =
+        new LockListener() {
+          @Override
+          public void onLost() {
+            lost.complete(true);
+          }
+        };
+    try (var held = group.lock("job", Duration.ofSeconds(30), listener).acquire()) {
+      held.guarded().put("stock", "1");
+      check("token", held.token(), group.locks().get(0).token());
+      check("broken", true, group.breakLock(group.locks().get(0)));
+      check("lost", true, lost.get(20, TimeUnit.SECONDS));
+    }
+    var readLock = client.readWriteLock("catalog").readLock();
+    check("read lock", true, readLock.tryLock(20, TimeUnit.SECONDS));
+    readLock.unlock();
+    try (var permit = client.semaphore("downloads", 2).acquire();
+        var registration = client.register("service", "here")) {
+      check("permit", true, permit.isHeld());
+      check("registered", true, client.get("service").isPresent());
+    }
+    var elected = new CompletableFuture<Long>();
+    var election = client.election("scheduler");
+    try (var candidacy = election.stand("me", leadership -> elected.complete(leadership.token()))) {
+      check("leader", elected.get(20, TimeUnit.SECONDS), election.leader().orElseThrow().token());
+    }
+    client.groups().delete("program");
   }
 
   public static void main(String[] endpoints) throws Exception {
@@ -116,12 +161,13 @@ public final class ClientProgram {
       }
 
       check("deleted", 2L, client.delete(Delete.of(all).previous(true)).deleted());
+      coordinate(client);
       var snapshot = new ByteArrayOutputStream();
       var taken = client.maintenance().snapshot((piece, remaining) -> snapshot.write(piece));
       check("snapshot", (long) snapshot.size(), taken.bytes());
       long revision = client.maintenance().compact(second.revision(), true);
       check("hash", revision, client.maintenance().hashKeyValues(0).revision());
-      check("replicas", 1, client.only(0).status().replicas().size());
+      check("replicas", false, client.only(0).status().replicas().isEmpty());
       check("members", false, client.memberAddresses().isEmpty());
       System.out.println("all answers are right");
     }

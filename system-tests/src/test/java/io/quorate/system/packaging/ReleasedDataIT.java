@@ -1,12 +1,14 @@
 package io.quorate.system.packaging;
 
-import io.quorate.server.disk.Trees;
-import io.quorate.system.Built;
-import io.quorate.system.Node;
-import io.quorate.system.EtcdTools;
-import io.quorate.system.Cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.QuorateClient;
+import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.EtcdTools;
+import io.quorate.system.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// client. `compat/released/write` created the files.
 @Tag("parallel")
 class ReleasedDataIT {
-  private static final Path RELEASED =
-      Path.of("src/test/resources/released").toAbsolutePath();
+  private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
+  private static final String JAVA =
+      Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final Path SCRIPTS = Path.of("../compat/released").toAbsolutePath();
 
   private static List<Path> files(String ending) throws IOException {
@@ -38,7 +42,7 @@ class ReleasedDataIT {
   }
 
   static Stream<Path> dataDirectories() throws IOException {
-    return files(".tar.gz").stream();
+    return Stream.concat(files("-TERM.tar.gz").stream(), files("-KILL.tar.gz").stream());
   }
 
   static Stream<Path> snapshots() throws IOException {
@@ -68,23 +72,32 @@ class ReleasedDataIT {
     return directory;
   }
 
-  /// The script that wrote the data defines the addresses.
-  private static List<String> flags(int net, int size, int node) {
-    var members = new ArrayList<String>();
-    for (int i = 1; i <= size; i++) {
-      members.add("n%d=http://127.86.%d.%d:2380".formatted(i, net, i));
+  /// Starts nodes on recorded data, with the addresses of the script that wrote them.
+  ///
+  /// @return their endpoints
+  private static List<String> start(Cluster cluster, Path directory) throws IOException {
+    var net = Files.readString(directory.resolve("net")).strip();
+    var members =
+        IntStream.rangeClosed(1, cluster.size())
+            .mapToObj(node -> new LocalMember("n" + node, "127.86." + net + "." + node, 2379, 2380))
+            .toList();
+    for (int node = 1; node <= cluster.size(); node++) {
+      var flags =
+          members.get(node - 1).flags(members, "released-" + net, directory.resolve("n" + node));
+      flags.add("--warm-up=0s");
+      cluster.startWith(node, flags.toArray(String[]::new));
     }
-    var client = "http://127.86.%d.%d:2379".formatted(net, node);
-    var peer = "http://127.86.%d.%d:2380".formatted(net, node);
-    return List.of(
-        "--name=n" + node,
-        "--listen-client-urls=" + client,
-        "--advertise-client-urls=" + client,
-        "--listen-peer-urls=" + peer,
-        "--initial-advertise-peer-urls=" + peer,
-        "--initial-cluster=" + String.join(",", members),
-        "--initial-cluster-token=released-" + net,
-        "--warm-up=0s");
+    IntStream.rangeClosed(1, cluster.size()).forEach(cluster::awaitReady);
+    return members.stream().map(LocalMember::endpoint).toList();
+  }
+
+  private static void restore(Cluster cluster, Path snapshot) throws Exception {
+    var restore = Cluster.quorate("snapshot", "restore", snapshot.toString());
+    cluster.flags(1).stream()
+        .filter(flag -> flag.matches("--(name|data-dir|initial-.*)=.*"))
+        .forEach(restore::add);
+    run(restore.toArray(String[]::new));
+    cluster.startAll();
   }
 
   @ParameterizedTest
@@ -92,29 +105,45 @@ class ReleasedDataIT {
   void dataDirectoryOpensCompletely(Path archive) throws Exception {
     var directory = unpack(archive);
     var expected = Files.readAllLines(directory.resolve("expected"));
-    int net = Integer.parseInt(Files.readString(directory.resolve("net")).strip());
     int size = archive.getFileName().toString().contains("-3-") ? 3 : 1;
     try (var cluster = Cluster.of(size, "released/nodes")) {
-      for (int node = 1; node <= size; node++) {
-        var flags = new ArrayList<>(flags(net, size, node));
-        flags.add("--data-dir=" + directory.resolve("n" + node));
-        cluster.startWith(node, flags.toArray(String[]::new));
-      }
-      for (int node = 1; node <= size; node++) {
-        cluster.awaitReady(node);
-      }
-      for (int node = 1; node <= size; node++) {
-        var endpoint = "127.86.%d.%d:2379".formatted(net, node);
+      var endpoints = start(cluster, directory);
+      for (var endpoint : endpoints) {
         assertThat(describe(endpoint).lines().toList()).isEqualTo(strip(expected));
       }
-      try (var node = Node.at("127.86.%d.1:2379".formatted(net))) {
+      try (var node = Node.at(endpoints.getFirst())) {
         long revision = node.status().getHeader().getRevision();
         run(
             EtcdTools.etcdctl().toString(),
-            "--endpoints=127.86.%d.1:2379".formatted(net),
+            "--endpoints=" + endpoints.getFirst(),
             "alarm",
             "disarm");
         assertThat(node.put("after", "x")).isEqualTo(revision + 1);
+      }
+    }
+  }
+
+  @Test
+  void groupsKeepLocksAndSessionsAndFinishTheirTransactions() throws Exception {
+    for (var archive : files("groups-1-prepared.tar.gz")) {
+      try (var cluster = Cluster.of(1, "released/groups");
+          var client =
+              QuorateClient.connect(start(cluster, unpack(archive))).within(Cluster.PATIENCE)) {
+        RecordedGroups.checkTransactions(client);
+        RecordedGroups.checkGroupsAndLocks(client);
+        RecordedGroups.checkSessions(client);
+      }
+    }
+  }
+
+  @Test
+  void backupOfAllGroupsIsRestored() throws Exception {
+    for (var archive : files("groups-backup.tar.gz")) {
+      try (var cluster = Cluster.of(1, "released/restored-groups")) {
+        restore(cluster, unpack(archive));
+        try (var client = QuorateClient.connect(cluster.endpoint(1))) {
+          RecordedGroups.checkGroupsAndLocks(client);
+        }
       }
     }
   }
@@ -135,13 +164,7 @@ class ReleasedDataIT {
       Files.copy(in, file);
     }
     try (var cluster = Cluster.of(1, "released/restored", "--protocol=" + protocol)) {
-      var restore = Cluster.quorate("snapshot", "restore", file.toString());
-      cluster.flags(1).stream()
-          .filter(flag -> flag.matches("--(name|data-dir|initial-.*)=.*"))
-          .forEach(restore::add);
-      run(restore.toArray(String[]::new));
-      cluster.start(1);
-      cluster.awaitReady(1);
+      restore(cluster, file);
       assertThat(describe(cluster.endpoint(1)).lines().toList()).isEqualTo(strip(expected));
     }
   }
@@ -149,11 +172,10 @@ class ReleasedDataIT {
   /// With the libraries of the package, and with the jar for applications alone.
   @Test
   void programCompiledAgainstTheReleasedClientRuns() throws Exception {
-    var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     try (var cluster = Cluster.of(1, "released/program").startAll()) {
       for (var program : files("client-program.jar")) {
         for (var client : List.of(Built.LIB + "/*", Built.CLIENT_JAR.toString())) {
-          assertThat(run(java, "-cp", program + ":" + client, "ClientProgram", cluster.endpoint(1)))
+          assertThat(run(JAVA, "-cp", program + ":" + client, "ClientProgram", cluster.endpoint(1)))
               .contains("all answers are right");
         }
       }
@@ -171,11 +193,21 @@ class ReleasedDataIT {
   }
 
   @Test
-  void clientKeepsItsPublicTypes() throws Exception {
-    var types = run(SCRIPTS.resolve("client-types").toString(), Built.jar("client/target", "client-core").toString());
-    var today = types.lines().toList();
-    for (var released : files("client-types.txt")) {
-      assertThat(today).containsAll(Files.readAllLines(released));
+  void artifactsKeepTheirPublicApi() throws Exception {
+    var today =
+        run(
+            JAVA,
+            "-cp",
+            System.getProperty("java.class.path"),
+            SCRIPTS.resolve("PublicApi.java").toString(),
+            Built.jar("client/target", "client-core").toString(),
+            Built.jar("embedded/target", "embedded").toString(),
+            Built.jar("junit/target", "junit").toString());
+    for (var released : files("public-api.txt")) {
+      var missing = new ArrayList<>(Files.readAllLines(released));
+      assertThat(missing).isNotEmpty();
+      missing.removeAll(today.lines().toList());
+      assertThat(missing).as("removed or changed since %s", released).isEmpty();
     }
   }
 }
