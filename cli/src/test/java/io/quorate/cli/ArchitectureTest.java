@@ -90,7 +90,13 @@ class ArchitectureTest {
       List.of(
           "java.util.concurrent", "java.io.File", "java.nio.file", "java.nio.channels", "java.net");
 
+  private static final Map<String, JavaClasses> IMPORTED = new TreeMap<>();
+
   private static JavaClasses classesOf(String module) {
+    return IMPORTED.computeIfAbsent(module, ArchitectureTest::importClasses);
+  }
+
+  private static JavaClasses importClasses(String module) {
     var classes = new ClassFileImporter().importPath(Path.of("..", module, "target", "classes"));
     assertThat(classes).as("classes of module %s", module).isNotEmpty();
     return classes;
