@@ -1,10 +1,13 @@
 package io.quorate.node;
 
+import io.quorate.store.request.WriteLimits;
+
 /// The id of a session as clients know it: three hexadecimal numbers, separated by hyphens.
 ///
 /// @param cluster the cluster id, so that a restore into a new cluster does not bring sessions back
 /// @param group the number of the group
 /// @param number the session's id in the group's store
+
 public record SessionId(long cluster, long group, long number) {
   /// Parses an id.
   ///
@@ -50,6 +53,10 @@ public record SessionId(long cluster, long group, long number) {
     /// second.
     public static final String KEY = "quorate-session";
 
+    /// Replicas of version 0.2.0 hang if the open numbers of a session can reach [Long#MAX_VALUE].
+    private static final long MAX_ACKNOWLEDGED =
+        Long.MAX_VALUE - WriteLimits.MAX_UNACKNOWLEDGED - 1;
+
     /// Parses the request metadata.
     ///
     /// @throws IllegalArgumentException with a message for the client if the value is not valid
@@ -67,10 +74,10 @@ public record SessionId(long cluster, long group, long number) {
 
     /// @throws IllegalArgumentException with a message for the client if the numbers are not valid
     public static Sequence of(SessionId session, long number, long acknowledged) {
-      if (acknowledged < 0 || acknowledged == Long.MAX_VALUE) {
+      if (acknowledged < 0 || acknowledged > MAX_ACKNOWLEDGED) {
         throw new IllegalArgumentException(
             "an acknowledged number must be from 0 to %s, not %s"
-                .formatted(Long.MAX_VALUE - 1, acknowledged));
+                .formatted(MAX_ACKNOWLEDGED, acknowledged));
       } else if (number <= acknowledged) {
         throw new IllegalArgumentException(
             "the number of a request must be greater than the acknowledged one, but %s is not greater than %s"

@@ -40,12 +40,12 @@ class SessionIdTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {-1, Long.MAX_VALUE})
+  @ValueSource(longs = {-1, Long.MAX_VALUE - 128, Long.MAX_VALUE})
   void acknowledgedNumberHasARange(long acknowledged) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Sequence.of(new SessionId(1, 1, 1), acknowledged + 1, acknowledged))
         .withMessage(
-            "an acknowledged number must be from 0 to 9223372036854775806, not " + acknowledged);
+            "an acknowledged number must be from 0 to 9223372036854775678, not " + acknowledged);
   }
 
   @Test

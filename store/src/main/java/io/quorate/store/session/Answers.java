@@ -61,7 +61,8 @@ final class Answers {
     var flushed = isFlushed;
     ring = new Settled[2 * smaller.length];
     isFlushed = new boolean[ring.length];
-    for (long number = acknowledged + 1; number <= acknowledged + smaller.length; number++) {
+    for (int ahead = 1; ahead <= smaller.length; ahead++) {
+      long number = acknowledged + ahead;
       int before = (int) number & (smaller.length - 1);
       ring[place(number)] = smaller[before];
       isFlushed[place(number)] = flushed[before];
@@ -90,8 +91,8 @@ final class Answers {
   /// @param removed receives them
   void acknowledge(long upTo, Sink removed) {
     pass(upTo, removed);
-    for (long number = acknowledged + 1; number <= last(upTo); number++) {
-      ring[place(number)] = null;
+    for (int ahead = 1; ahead <= placesUpTo(upTo); ahead++) {
+      ring[place(acknowledged + ahead)] = null;
     }
     acknowledged = upTo;
   }
@@ -101,7 +102,8 @@ final class Answers {
   }
 
   private void pass(long upTo, Sink sink) {
-    for (long number = acknowledged + 1; number <= last(upTo); number++) {
+    for (int ahead = 1; ahead <= placesUpTo(upTo); ahead++) {
+      long number = acknowledged + ahead;
       var answer = ring[place(number)];
       if (answer != null) {
         sink.answer(number, answer);
@@ -109,7 +111,8 @@ final class Answers {
     }
   }
 
-  private long last(long upTo) {
-    return Math.min(upTo, acknowledged + ring.length);
+  /// Loops count places instead of numbers, because a number may be [Long#MAX_VALUE].
+  private int placesUpTo(long number) {
+    return Math.clamp(number - acknowledged, 0, ring.length);
   }
 }

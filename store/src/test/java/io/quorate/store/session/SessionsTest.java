@@ -37,6 +37,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionsTest {
   private static final long LEASE = 7;
@@ -399,5 +402,23 @@ class SessionsTest {
     acknowledge(number);
     assertThat(apply(command(Command.Type.PUT, ++number, 0, request))).isInstanceOf(Settled.class);
     assertReplicasAreEqual();
+  }
+
+  /// Nodes refuse these numbers, but a log of version 0.2.0 may contain them.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 7, 8, 9, 16, 100, 128})
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void largestNumbersAreApplied(long distance) {
+    acknowledge(Long.MAX_VALUE - distance);
+    var first = put(Long.MAX_VALUE, 0, "a");
+    store.store.makeDurable(() -> {});
+    store.settle();
+    store.crash("1");
+
+    assertThat(put(Long.MAX_VALUE, 0, "a")).isInstanceOf(Settled.class).isEqualTo(first);
+    assertReplicasAreEqual();
+    var revoke = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
+    apply(StoreHarness.command(Command.Type.LEASE_REVOKE, revoke));
+    assertThat(put(Long.MAX_VALUE, 0, "a")).isEqualTo(new Failed(Failure.SESSION_ENDED));
   }
 }
