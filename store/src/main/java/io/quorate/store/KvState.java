@@ -64,7 +64,7 @@ final class KvState {
   private final KvStore.Ports ports;
   private final KvStore.Limits limits;
   private final SharedEngine engine;
-  private final Memtables memtables = new Memtables();
+  private final Memtables memtables;
   private final LiveKeyCache cache;
   private final LayeredKeys keys;
   private final MemtableFlusher flusher;
@@ -100,6 +100,8 @@ final class KvState {
     this.limits = limits;
     this.engine = engine;
     this.counts = counts;
+    var shared = ports.shared();
+    this.memtables = shared == null ? new Memtables() : new Memtables(shared.memtables());
     var stored = engine.engine();
     Meta.claim(stored);
     this.revisions = Meta.revisions(stored);
@@ -111,7 +113,11 @@ final class KvState {
     this.sessions = new Sessions(stored, memtables::active);
     this.alarms = new Alarms(Meta.alarms(stored));
     this.origin = Meta.origin(stored);
-    this.cache = new LiveKeyCache(limits.versionCacheBytes(), limits.valueCacheBytes());
+    this.cache =
+        new LiveKeyCache(
+            limits.versionCacheBytes(),
+            limits.valueCacheBytes(),
+            shared == null ? null : shared.caches());
     this.keys = new LayeredKeys(memtables, cache, new EngineKeys(stored));
     this.flusher =
         new MemtableFlusher(

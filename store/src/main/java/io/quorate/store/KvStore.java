@@ -48,7 +48,14 @@ public final class KvStore implements StateMachine<Outcome> {
   ///
   /// @param storage writes to engines
   /// @param reader does slow reads from engines
-  public record Ports(Engines engines, Worker storage, Worker reader) {}
+  /// @param shared the memory that the store shares with others, if any
+  public record Ports(
+      Engines engines, Worker storage, Worker reader, @Nullable SharedMemory shared) {
+    /// The ports of a store that shares no memory.
+    public Ports(Engines engines, Worker storage, Worker reader) {
+      this(engines, storage, reader, null);
+    }
+  }
 
   /// Every limit of the store.
   ///

@@ -2,6 +2,7 @@ package io.quorate.node.groups;
 
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
+import io.quorate.store.SharedMemory;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.request.Outcome;
 import java.util.Map;
@@ -13,6 +14,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   private final KvStore.Ports ports;
   private final GroupEngines ofOthers;
   private final KvStore.Limits limits;
+  private final SharedMemory shared;
   private final BiConsumer<Integer, KvStore> onOpened;
 
   /// The stores of groups that are not served yet, by number.
@@ -20,7 +22,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
 
   /// @param ports the ports of the group `default`
   /// @param ofOthers the storage of all other groups
-  /// @param limits the limits of the group `default`
+  /// @param limits the limits of the group `default`. All other groups together get as much memory
   /// @param onOpened takes each store with the number of its group, before it applies a command
   public KvStores(
       KvStore.Ports ports,
@@ -30,6 +32,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
     this.ports = ports;
     this.ofOthers = ofOthers;
     this.limits = limits;
+    this.shared = SharedMemory.of(limits);
     this.onOpened = onOpened;
   }
 
@@ -39,7 +42,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
         group == Node.DEFAULT_GROUP
             ? KvStore.open(ports, limits, directory)
             : KvStore.open(
-                new KvStore.Ports(ofOthers.of(group), ports.storage(), ports.reader()),
+                new KvStore.Ports(ofOthers.of(group), ports.storage(), ports.reader(), shared),
                 limits.ofOneGroup(),
                 directory);
     unserved.put(group, store);

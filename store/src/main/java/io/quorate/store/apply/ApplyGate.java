@@ -185,7 +185,7 @@ public final class ApplyGate {
 
   private boolean hasRoom(Runnable ready) {
     layers.flusher().flushIfDue();
-    if (layers.memtables().bytes() < maxMemtableBytes) {
+    if (layers.memtables().hasRoom(maxMemtableBytes)) {
       return true;
     }
     layers.flusher().whenMemoryFreed(ready);

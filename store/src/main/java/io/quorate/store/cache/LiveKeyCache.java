@@ -35,14 +35,22 @@ public final class LiveKeyCache {
 
   private final VersionCache versions;
   private final ValueCache values;
+  private final @Nullable CacheBudget budget;
   private Extent extent = Extent.UNKNOWN;
 
   /// Keys that are being read from the engine and were not flushed since.
   private final Set<Bytes> fetching = new LinkedHashSet<>();
 
+  /// A cache that shares no limit with others.
+  public LiveKeyCache(long versionBytes, long valueBytes) {
+    this(versionBytes, valueBytes, null);
+  }
+
   /// @param versionBytes capacity for live versions
   /// @param valueBytes capacity for values
-  public LiveKeyCache(long versionBytes, long valueBytes) {
+  /// @param budget the limit that it shares with the caches of other groups, if any
+  public LiveKeyCache(long versionBytes, long valueBytes, @Nullable CacheBudget budget) {
+    this.budget = budget;
     this.versions = new VersionCache(versionBytes);
     this.values = new ValueCache(valueBytes);
   }
@@ -69,6 +77,7 @@ public final class LiveKeyCache {
     if (!values.onRead(key) && overlaid != null && !overlaid.version().isDelete()) {
       values.put(overlaid.version(), overlaid.keyValue());
     }
+    onUse();
   }
 
   /// A memtable was flushed.
@@ -90,6 +99,7 @@ public final class LiveKeyCache {
       }
       values.onChange(key, change.version(), change.keyValue());
     });
+    onUse();
   }
 
   /// A read of this key from the engine starts.
@@ -109,12 +119,34 @@ public final class LiveKeyCache {
     if (version != null && keyValue != null) {
       values.put(version, keyValue);
     }
+    onUse();
   }
 
   private void put(Bytes key, Version version) {
     if (!versions.put(key, version) && extent != Extent.UNKNOWN) {
       extent = Extent.SOME;
     }
+  }
+
+  // The limit of all groups
+
+  /// Reports the size to the shared limit.
+  void onUse() {
+    if (budget != null) {
+      budget.onUse(this);
+    }
+  }
+
+  /// The estimated heap use.
+  long bytes() {
+    return versions.bytes() + values.bytes();
+  }
+
+  /// Frees all memory. The keys are not loaded again, because that would empty the next cache.
+  void evictAll() {
+    versions.clear();
+    values.clear();
+    extent = Extent.SOME;
   }
 
   // Loading all live versions

@@ -58,8 +58,8 @@ final class ValueCache {
     }
   }
 
-  private final Segment recent;
-  private final Segment frequent;
+  private Segment recent;
+  private Segment frequent;
 
   ValueCache(long capacityBytes) {
     long recentCapacity = capacityBytes / RECENT_PART;
@@ -102,5 +102,16 @@ final class ValueCache {
     if (frequent.entries.containsKey(key) || recent.entries.containsKey(key)) {
       put(version, keyValue);
     }
+  }
+
+  /// The estimated heap use.
+  long bytes() {
+    return recent.bytes + frequent.bytes;
+  }
+
+  /// Replaces the segments, because an emptied map would keep its table.
+  void clear() {
+    recent = new Segment(recent.capacityBytes, false);
+    frequent = new Segment(frequent.capacityBytes, true);
   }
 }

@@ -190,6 +190,11 @@ final class VersionCache {
     INT.set(page, 0, end - (to - from));
   }
 
+  /// The estimated heap use.
+  long bytes() {
+    return taken == 0 ? 0 : taken + (long) Integer.BYTES * pages.length;
+  }
+
   /// Removes all keys.
   void clear() {
     pages = new byte[][] {EMPTY};

@@ -80,6 +80,7 @@ public final class VersionCacheLoader {
     for (var each : step.live) {
       cache.onLoaded(each.key(), each.version());
     }
+    cache.onUse();
     if (step.next != null && cache.isLoading() && !stopped) {
       loadFrom(step.next);
       return;

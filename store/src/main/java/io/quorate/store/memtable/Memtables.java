@@ -3,6 +3,7 @@ package io.quorate.store.memtable;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
+import io.quorate.replica.SharedBudget;
 import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.KeyRange;
@@ -17,6 +18,24 @@ import org.jspecify.annotations.Nullable;
 public final class Memtables {
   private Memtable active = new Memtable();
   private @Nullable Memtable flushing;
+  private final SharedBudget.Part room;
+
+  /// Memtables that share no limit with others.
+  public Memtables() {
+    this(new SharedBudget(Long.MAX_VALUE));
+  }
+
+  /// @param budget the limit for the memtables of all groups
+  public Memtables(SharedBudget budget) {
+    this.room = budget.part();
+  }
+
+  /// Whether they are below a size and within their share of the budget. Empty memtables always
+  /// are.
+  public boolean hasRoom(long maxBytes) {
+    room.set(bytes());
+    return bytes() < maxBytes && room.fits(0);
+  }
 
   public Memtable active() {
     return active;
@@ -53,6 +72,7 @@ public final class Memtables {
     var sealed = active;
     flushing = sealed;
     active = new Memtable();
+    room.set(bytes());
     return sealed;
   }
 
@@ -63,6 +83,7 @@ public final class Memtables {
       throw new IllegalStateException("no memtable is being flushed");
     }
     flushing = null;
+    room.set(bytes());
     return dropped;
   }
 
