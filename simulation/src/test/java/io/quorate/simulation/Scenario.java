@@ -40,10 +40,15 @@ final class Scenario {
       };
 
   final World<Outcome> world;
-  private final KvMachines machines = new KvMachines();
+  private final KvMachines machines;
   private final Map<Node<Outcome>, RpcMethods> services = new HashMap<>();
 
   Scenario(long seed, World.Settings settings, Watch watch) {
+    this(seed, settings, new KvMachines(), watch);
+  }
+
+  Scenario(long seed, World.Settings settings, KvMachines machines, Watch watch) {
+    this.machines = machines;
     world = new World<>(seed, settings, machines, watch, Trace.NONE);
   }
 
@@ -162,7 +167,7 @@ final class Scenario {
         world, new Caller((host, node) -> services(host)), new Draw(endpoints.size()), endpoints);
   }
 
-  private RpcMethods services(SimulatedHost<Outcome> host) {
+  RpcMethods services(SimulatedHost<Outcome> host) {
     return services.computeIfAbsent(nodeOf(host), node -> machines.services(host, node));
   }
 
