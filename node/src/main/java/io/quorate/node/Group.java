@@ -259,9 +259,13 @@ public final class Group<R> {
   /// See [Node#keepLeaders].
   void keepLeaders(long nanos) {
     onKeepLeaders(nanos);
+    sendToOthers(new GroupMessage.KeepLeaders(nanos));
+  }
+
+  void sendToOthers(GroupMessage message) {
     for (var member : replica.era().members()) {
       if (!member.equals(self)) {
-        sender.send(member, new GroupMessage.KeepLeaders(nanos));
+        sender.send(member, message);
       }
     }
   }
@@ -284,7 +288,7 @@ public final class Group<R> {
     }
     var best =
         replica.status().peers().stream()
-            .filter(peer -> replica.voters().contains(peer.id()))
+            .filter(peer -> replica.voters().contains(peer.id()) && !replica.isDown(peer.id()))
             .max(
                 Comparator.comparingLong(Status.Peer::matched)
                     .thenComparing(Status.Peer::silenceNanos, Comparator.reverseOrder()));
@@ -393,6 +397,7 @@ public final class Group<R> {
       case GroupMessage.AskHash(long revision) -> hashHandler.onRequest(from, revision);
       case GroupMessage.HashAnswer(var hash) -> hashHandler.onAnswer(from, hash);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
+      case GroupMessage.Ping _ -> replica.wake();
     }
   }
 
@@ -510,6 +515,11 @@ public final class Group<R> {
     @Override
     public void onSleepChange() {
       sender.onSleepChange();
+    }
+
+    @Override
+    public void onLeaderNeeded(ReplicaId sleeping) {
+      sender.send(sleeping, new GroupMessage.Ping());
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.quorate.consensus.Refusal;
 sealed interface GroupMessage {
   /// The highest kind of message that this version supports. A node gets no higher kind than it
   /// named in its [Hello]: it would drop the link.
-  int KINDS = 11;
+  int KINDS = 12;
 
   /// The highest kind that version 0.1.0 supports. Its [Hello] names none.
   int KINDS_OF_0_1_0 = 8;
@@ -54,6 +54,10 @@ sealed interface GroupMessage {
   /// `default`, for all groups.
   record KeepLeaders(long nanos) implements GroupMessage {}
 
+  /// Wakes the receiver's replica. In the group `default`, it is the heartbeat of a node: see
+  /// [FailureDetector].
+  record Ping() implements GroupMessage {}
+
   /// The number of the message's type on the wire.
   default int kind() {
     return switch (this) {
@@ -68,6 +72,7 @@ sealed interface GroupMessage {
       case AskHash _ -> 9;
       case HashAnswer _ -> 10;
       case KeepLeaders _ -> 11;
+      case Ping _ -> 12;
     };
   }
 
@@ -105,6 +110,7 @@ sealed interface GroupMessage {
             case AskHash(long revision) -> out.u64(revision);
             case HashAnswer(var hash) -> StateHash.CODEC.write(hash, out);
             case KeepLeaders(long nanos) -> out.varint(nanos);
+            case Ping _ -> {}
           }
         }
 
@@ -123,6 +129,7 @@ sealed interface GroupMessage {
             case 9 -> new AskHash(in.u64());
             case 10 -> new HashAnswer(StateHash.CODEC.read(in));
             case 11 -> new KeepLeaders(in.count());
+            case 12 -> new Ping();
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

@@ -39,8 +39,6 @@ final class LeaderSpread<R> {
   /// When a link last broke or was opened.
   private long changedAt;
 
-  private boolean hasBegun;
-
   /// The group that was handed over last.
   private @Nullable Group<R> handedOver;
 
@@ -50,13 +48,10 @@ final class LeaderSpread<R> {
     this.node = node;
   }
 
-  /// The node has a group beside `default`.
+  /// The node has opened its first group beside `default`.
   void begin() {
-    if (!hasBegun) {
-      hasBegun = true;
-      changedAt = node.now();
-      waitForNext();
-    }
+    changedAt = node.now();
+    waitForNext();
   }
 
   /// A hand-over lasts an election timeout at most. The random part lets nodes take turns, so that
@@ -71,6 +66,11 @@ final class LeaderSpread<R> {
     if (suspicion == Suspicion.WITHDRAWN ? broken.remove(peer) : broken.add(peer)) {
       changedAt = node.now();
     }
+  }
+
+  /// A node has fallen silent, or is heard again.
+  void onLivenessChange() {
+    changedAt = node.now();
   }
 
   private void turn() {
@@ -137,6 +137,7 @@ final class LeaderSpread<R> {
   private boolean canLead(Group<R> group, ReplicaId to) {
     var status = group.replica().status();
     return group.replica().voters().contains(to)
+        && !group.replica().isDown(to)
         && status.peers().stream()
             .anyMatch(peer ->
                 peer.id().equals(to)

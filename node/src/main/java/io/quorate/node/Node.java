@@ -114,6 +114,7 @@ public final class Node<R> {
   private final StateMachines<R> stateMachines;
   private final PeerDisks peerDisks;
   private final PeerTransport transport;
+  private final FailureDetector detector;
   private final SharedBudget requests = new SharedBudget(REQUEST_BYTES);
   private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
   private final SharedBudget undecided;
@@ -142,6 +143,7 @@ public final class Node<R> {
   private @Nullable Group<R> group;
   private boolean isAwaitingAdmission;
   private boolean isWithheld;
+  private boolean sendsHeartbeats;
 
   /// The place of the group that applies its entries first in the next round.
   private int firstToApply;
@@ -171,6 +173,12 @@ public final class Node<R> {
     this.transport =
         new PeerTransport(
             settings.self(), ports.network(), peerDisks, new FromPeers(), ports.log());
+    this.detector =
+        new FailureDetector(
+            settings.members().others(settings.self()).stream().map(Members.Member::id).toList(),
+            settings.timing(),
+            node -> peerDisks.understands(node, new GroupMessage.Ping()),
+            this::onLiveness);
   }
 
   /// Opens the data directory, replays the journal and begins a new life. Links to other nodes may
@@ -329,10 +337,31 @@ public final class Node<R> {
     byNumber.put(number, made);
     groups = List.copyOf(byNumber.values());
     isAwakeCurrent = false;
-    if (number != DEFAULT_GROUP) {
+    if (number != DEFAULT_GROUP && !sendsHeartbeats) {
+      sendsHeartbeats = true;
+      after(0, this::heartbeat);
       leaderSpread.begin();
     }
     return made;
+  }
+
+  private void heartbeat() {
+    after(detector.intervalNanos(), this::heartbeat);
+    if (!isWithheld) {
+      group().sendToOthers(new GroupMessage.Ping());
+    }
+    detector.tick();
+  }
+
+  private void onLiveness(long node, boolean isDown) {
+    leaderSpread.onLivenessChange();
+    for (var each : groups) {
+      if (isDown) {
+        each.replica().onNodeDown(node);
+      } else {
+        each.replica().onNodeUp(node);
+      }
+    }
   }
 
   private Replica<R> openReplica(
@@ -353,6 +382,7 @@ public final class Node<R> {
             ports.storage(),
             ports.reader(),
             ports.clock(),
+            detector,
             new Replica.Memory(undecided.part(), unapplied.part(), this::windowBytes)),
         history,
         firstEra.withOrigin(stateMachine.origin()),
@@ -406,6 +436,7 @@ public final class Node<R> {
     @Override
     public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException {
+      detector.onHeard(from.node());
       var receiver = byNumber.get(number);
       if (receiver == null || !to.equals(receiver.replica().id())) {
         return; // the group may not have begun here yet, or is deleted
@@ -425,6 +456,7 @@ public final class Node<R> {
         // Late, because a flush would delay the votes for the next leader.
         after(4 * settings.timing().electionNanos(), peerDisks::saveDurable);
       }
+      detector.onSuspicion(node, suspicion);
       leaderSpread.onSuspicion(node, suspicion);
       groups.forEach(each -> each.onSuspicion(node, suspicion));
     }

@@ -10,6 +10,7 @@
 /// | [Group] | a node's part in one group |
 /// | [Proposals], [Barriers], [LessorRequests] | send writes, reads and lease requests to the leader |
 /// | [PeerTransport] | exchanges frames with other nodes |
+/// | [FailureDetector] | finds the nodes that are down, for the groups that sleep |
 /// | [PeerDisks], [Admission] | which data directory belongs to which node, and whether this node may take part |
 ///
 /// After a restart, a node takes no part before all other voters have answered, are unreachable, or

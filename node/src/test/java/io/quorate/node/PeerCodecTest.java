@@ -45,7 +45,8 @@ class PeerCodecTest {
                   new GroupMessage.NoLessor(5),
                   new GroupMessage.AskHash(-1),
                   new GroupMessage.HashAnswer(new StateHash(300, -1, -7)),
-                  new GroupMessage.KeepLeaders(600_000_000_000L)),
+                  new GroupMessage.KeepLeaders(600_000_000_000L),
+                  new GroupMessage.Ping()),
               Arrays.stream(Refusal.values())
                   .map(why -> new GroupMessage.ForwardRefused(BATCH, why)))
           .toList();
@@ -123,7 +124,7 @@ class PeerCodecTest {
   @Test
   void unknownKindIsNamed() {
     refused(Hello.Answer.CODEC, Bytes.of(new byte[] {4}), "unknown kind of answer to a hello: 4");
-    refused(GroupMessage.CODEC, Bytes.of(new byte[] {12}), "unknown kind of group message: 12");
+    refused(GroupMessage.CODEC, Bytes.of(new byte[] {99}), "unknown kind of group message: 99");
     var refusal =
         GroupMessage.CODEC
             .encode(new GroupMessage.ForwardRefused(BATCH, Refusal.NOT_LEADER))

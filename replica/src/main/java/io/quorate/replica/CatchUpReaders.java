@@ -105,6 +105,11 @@ final class CatchUpReaders {
     return releases;
   }
 
+  /// Whether the journal keeps nothing for any replica.
+  boolean isIdle() {
+    return readers.isEmpty() && !isKeeping;
+  }
+
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;
     for (var reader : readers.values()) {

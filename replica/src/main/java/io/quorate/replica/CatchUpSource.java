@@ -222,6 +222,11 @@ final class CatchUpSource {
     closeIf(open -> now - open.lastRequest > IMAGE_TIMEOUT_NANOS);
   }
 
+  /// Whether no image is open or being taken.
+  boolean isIdle() {
+    return images.isEmpty() && pendingOffers.isEmpty();
+  }
+
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;
     for (var open : images.values()) {

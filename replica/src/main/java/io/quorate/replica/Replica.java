@@ -60,6 +60,7 @@ public final class Replica<R> {
       Worker storage,
       Worker reader,
       LongSupplier clock,
+      Liveness liveness,
       Memory memory) {}
 
   /// The memory of a replica for entries, in bytes.
@@ -133,7 +134,7 @@ public final class Replica<R> {
     var self = settings.self();
     var restored = history.era();
     this.hasBegun = restored != null;
-    this.sleeper = new Sleeper(self, ports.clock());
+    this.sleeper = new Sleeper(self, ports.clock(), ports.liveness());
     this.machine =
         new EraMachine(restored == null ? firstEra : restored, settings.protocols(), self);
     this.reader =
@@ -283,8 +284,13 @@ public final class Replica<R> {
     }
     for (var member : era().members()) {
       if (member.node() == node) {
-        wake();
-        machine.add(new Input.Suspect(member, suspicion));
+        // The network reports each failed attempt to reach a node that is down.
+        if (!isDown(member) || leadership.isLedBy(member)) {
+          wake();
+        }
+        if (!sleeper.isAsleep()) {
+          machine.add(new Input.Suspect(member, suspicion));
+        }
         if (suspicion == Input.Suspicion.REFUSED) {
           catchUp.onUnreachable(member);
         }
@@ -342,10 +348,48 @@ public final class Replica<R> {
   /// The group has work, or may have.
   public void wake() {
     if (sleeper.isAsleep()) {
-      machine.onSlept(sleeper.wake());
-      listener.onSleepChange();
+      wakeUp(0);
     } else {
       sleeper.onInput();
+    }
+  }
+
+  /// @param countedNanos how much of the sleep counts for the timers of the consensus machine
+  private void wakeUp(long countedNanos) {
+    machine.onSlept(Math.max(0, sleeper.wake() - countedNanos));
+    listener.onSleepChange();
+    wakeLeader();
+  }
+
+  private void wakeLeader() {
+    var leader = leadership.leader();
+    if (leader != null && !leader.equals(id())) {
+      listener.onLeaderNeeded(leader);
+    }
+  }
+
+  /// See [Liveness#isDown]. Unlike [#status], this is also current while the replica sleeps.
+  public boolean isDown(ReplicaId member) {
+    return ports.liveness().isDown(member.node());
+  }
+
+  /// A node has been silent for an election timeout.
+  public void onNodeDown(long node) {
+    var leader = leadership.leader();
+    if (!sleeper.isAsleep() || leader == null) {
+      return;
+    }
+    if (leader.node() == node) {
+      wakeUp(settings.self().timing().electionNanos());
+    } else if (leader.equals(id()) && !sleeper.hasQuorum(era())) {
+      wake();
+    }
+  }
+
+  /// A node that was down is heard again.
+  public void onNodeUp(long node) {
+    if (sleeper.isAsleep() && leadership.isLedBy(id()) && !sleeper.isCurrent(node, status())) {
+      wake();
     }
   }
 
@@ -359,6 +403,9 @@ public final class Replica<R> {
         && stateMachine.isFlushed()
         && flushAt == Long.MAX_VALUE
         && applier.decided().index() == applied()
+        && catchUpSource.isIdle()
+        && readers.isIdle()
+        && !catchUp.isInstalling()
         && listener.isIdle();
   }
 
@@ -367,7 +414,7 @@ public final class Replica<R> {
         || sleeper.isPatient(now)
         || !leadership.isLedBy(id())
         || !maySleep()
-        || !sleeper.isComplete(status(), applied(), era().members().size() - 1)) {
+        || !sleeper.isComplete(status(), applied(), era())) {
       return;
     }
     for (var member : era().members()) {
@@ -379,17 +426,19 @@ public final class Replica<R> {
   }
 
   private void onSleep(ReplicaId from, ReplicaMessage.Sleep sleep) {
-    if (!sleeper.isAsleep()
-        && sleep.era() == era().number()
-        && maySleep()
-        && Sleeper.matches(sleep, from, leadership, applied())) {
+    if (sleeper.isAsleep() || sleep.era() != era().number()) {
+      return;
+    }
+    if (maySleep() && Sleeper.matches(sleep, from, leadership, applied())) {
       sleep();
+    } else {
+      wakeLeader();
     }
   }
 
   private void sleep() {
     sleeper.sleep();
-    machine.limitWindow(0); // no replica lags
+    machine.limitWindow(0); // a replica that is down will catch up from the journal
     listener.onSleepChange();
   }
 

@@ -5,6 +5,7 @@ import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
+import io.quorate.consensus.ReplicaId;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,10 @@ public interface ReplicaListener<R> {
 
   /// The replica has fallen asleep or woken up.
   void onSleepChange();
+
+  /// This follower is awake, but its leader may sleep. The owner wakes the leader, because the
+  /// follower would start an election without heartbeats.
+  void onLeaderNeeded(ReplicaId leader);
 
   /// The applied index has risen.
   void onProgress();

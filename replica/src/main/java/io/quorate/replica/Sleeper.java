@@ -1,6 +1,8 @@
 package io.quorate.replica;
 
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
@@ -9,14 +11,18 @@ import java.util.function.LongSupplier;
 /// Puts a replica to sleep when its group has nothing to do. While it sleeps, it takes no step and
 /// sends nothing.
 ///
-/// The leader falls asleep when every other member holds all entries, and tells them so. The clock
-/// of a consensus machine stands still during its sleep. So a woken leader still leads, and woken
-/// followers have just heard it. If the leader is gone, they notice that an election timeout after
-/// they have woken up.
+/// The leader falls asleep when every other member holds all entries or is down, and tells them so.
+/// The clock of a consensus machine stands still during its sleep. So a woken leader still leads,
+/// and woken followers have just heard it.
 ///
-/// Every input wakes a replica, also the suspicion that another node is gone. A sleep message may
-/// be lost, or overtaken by an earlier message. Then a follower stays awake, and its election
-/// timeout wakes the others.
+/// Requests, messages and changes of links wake a replica. [Liveness] stands in for the heartbeats:
+///
+/// - A follower wakes up when its leader is down.
+/// - A leader wakes up when it has lost its quorum, or when a member returns that it has left
+///   behind.
+///
+/// A follower that wakes up or cannot sleep wakes its leader. If a message about sleep is lost, the
+/// election timeout of a follower wakes the others.
 ///
 /// A group with leader leases never sleeps, because they need real time.
 final class Sleeper {
@@ -27,13 +33,15 @@ final class Sleeper {
 
   private final Self self;
   private final LongSupplier clock;
+  private final Liveness liveness;
 
   private long asleepSince = AWAKE;
   private long lastInput;
 
-  Sleeper(Self self, LongSupplier clock) {
+  Sleeper(Self self, LongSupplier clock, Liveness liveness) {
     this.self = self;
     this.clock = clock;
+    this.liveness = liveness;
     this.lastInput = clock.getAsLong();
   }
 
@@ -51,15 +59,32 @@ final class Sleeper {
     return now - lastInput < PATIENCE_TIMEOUTS * self.timing().electionNanos();
   }
 
-  /// Whether all members hold all entries, as the leader knows them.
-  boolean isComplete(Status status, long applied, int others) {
-    long last = status.last();
-    return status.decided() == last
-        && applied == last
-        && status.peers().size() == others
-        && status.peers().stream()
-            .allMatch(peer ->
-                peer.matched() == last && peer.silenceNanos() < self.timing().electionNanos());
+  /// Whether all members that are up hold all entries, as the leader knows them.
+  boolean isComplete(Status status, long applied, Era era) {
+    var up =
+        era.members().stream()
+            .filter(member -> !member.equals(self.id()) && !liveness.isDown(member.node()))
+            .map(ReplicaId::node)
+            .toList();
+    boolean areAllUp = up.size() == era.members().size() - 1;
+    return status.decided() == status.last()
+        && applied == status.last()
+        && up.stream().allMatch(node -> isCurrent(node, status))
+        && (areAllUp || (hasQuorum(era) && up.stream().allMatch(liveness::sleepsThroughOutages)));
+  }
+
+  /// Whether the replica on a node follows this leader and holds all its entries.
+  boolean isCurrent(long node, Status status) {
+    return status.peers().stream()
+        .anyMatch(peer ->
+            peer.id().node() == node
+                && peer.matched() == status.last()
+                && peer.silenceNanos() < self.timing().electionNanos());
+  }
+
+  /// Whether the voters that are up can decide entries.
+  boolean hasQuorum(Era era) {
+    return Quorum.of(era).decides(voter -> !liveness.isDown(voter.node()));
   }
 
   /// Whether a follower holds the same as its sleeping leader.

@@ -190,6 +190,9 @@ class ApplierTest {
     public void onSleepChange() {}
 
     @Override
+    public void onLeaderNeeded(ReplicaId leader) {}
+
+    @Override
     public void onApplied(BatchId id, List<@Nullable String> results) {}
 
     @Override

@@ -4,23 +4,13 @@ import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import io.quorate.api.AlarmMember;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmResponse;
 import io.quorate.api.AlarmType;
-import io.quorate.api.PutRequest;
-import io.quorate.api.PutResponse;
-import io.quorate.api.RangeRequest;
-import io.quorate.api.RangeResponse;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.quorate.AwaitRequest;
-import io.quorate.api.quorate.CreateGroupRequest;
-import io.quorate.api.quorate.CreateGroupResponse;
-import io.quorate.api.quorate.DeleteGroupRequest;
-import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
@@ -37,77 +27,12 @@ import io.quorate.replica.Replica;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests groups beside `default` with complete nodes.
-class GroupTest {
-  private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
-
-  @BeforeEach
-  void begin() {
-    scenario.begin();
-    scenario.serve();
-    world.run(SECOND); // until all nodes support groups
-  }
-
-  private <T> PendingCall<T> call(
-      int node, String group, String method, MessageLite request, Parser<T> parser) {
-    var metadata = new Rpc.Metadata(false, null, null, group);
-    return PendingCall.of(scenario, world.host(node), method, metadata, request, parser);
-  }
-
-  private <T> T done(PendingCall<T> call) {
-    scenario.until(call::isAnswered, 20 * SECOND);
-    return call.response();
-  }
-
-  private void create(int node, String name, String protocol) {
-    var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol).build();
-    done(call(node, "default", "quorate.v1.Groups/Create", request, CreateGroupResponse.parser()));
-  }
-
-  private void delete(int node, String name) {
-    var request = DeleteGroupRequest.newBuilder().setName(name).build();
-    done(call(node, "default", "quorate.v1.Groups/Delete", request, DeleteGroupResponse.parser()));
-  }
-
-  private List<GroupStatus> list(int node) {
-    return done(call(
-            node,
-            "default",
-            "quorate.v1.Groups/List",
-            ListGroupsRequest.getDefaultInstance(),
-            ListGroupsResponse.parser()))
-        .getGroupsList();
-  }
-
-  private void put(int node, String group, String value) {
-    var request =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("key"))
-            .setValue(ByteString.copyFromUtf8(value))
-            .build();
-    done(call(node, group, "etcdserverpb.KV/Put", request, PutResponse.parser()));
-  }
-
-  private PendingCall<RangeResponse> read(int node, String group) {
-    var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
-    return call(node, group, "etcdserverpb.KV/Range", request, RangeResponse.parser());
-  }
-
-  private String get(int node, String group) {
-    var found = done(read(node, group));
-    return found.getCount() == 0 ? "" : found.getKvs(0).getValue().toStringUtf8();
-  }
-
-  private void restartAll() {
-    world.hosts().forEach(host -> host.crash(SimulatedDisk.Loss.EVERYTHING));
-    scenario.begin();
-    scenario.serve();
+class GroupTest extends GroupFixture {
+  GroupTest() {
+    super(Scenario.ofThree(Raft.PROTOCOL));
   }
 
   @Test
@@ -294,39 +219,6 @@ class GroupTest {
             failures.add(why);
           }
         });
-  }
-
-  private boolean isAsleep(int node) {
-    return Scenario.nodeOf(world.host(node)).groups().getLast().replica().isAsleep();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"paxos", "zab"})
-  void groupWithoutRequestsSleepsUntilTheNextOne(String protocol) {
-    create(0, "orders", protocol);
-    put(0, "orders", "a");
-    world.run(20 * SECOND);
-    assertThat(List.of(isAsleep(0), isAsleep(1), isAsleep(2))).containsOnly(true);
-    long leader = list(0).getLast().getLeaderNodeId();
-    long start = world.timeline().now();
-    put(1, "orders", "b");
-    assertThat(get(2, "orders")).isEqualTo("b");
-    assertThat(world.timeline().now() - start).as("without an election").isLessThan(SECOND / 5);
-    assertThat(list(0).getLast().getLeaderNodeId()).isEqualTo(leader);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"paxos", "zab"})
-  void sleepingGroupReplacesALostLeader(String protocol) {
-    create(0, "orders", protocol);
-    put(0, "orders", "a");
-    world.run(20 * SECOND);
-    long leader = list(0).getLast().getLeaderNodeId();
-    var lost = world.hosts().stream().filter(host -> host.id() == leader).findFirst().orElseThrow();
-    lost.crash(SimulatedDisk.Loss.EVERYTHING);
-    int other = lost == world.host(0) ? 1 : 0;
-    put(other, "orders", "b");
-    assertThat(get(other, "orders")).isEqualTo("b");
   }
 
   /// A client keeps its calls open, and makes more requests on them.

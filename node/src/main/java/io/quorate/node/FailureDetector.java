@@ -1,0 +1,91 @@
+package io.quorate.node;
+
+import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.Self;
+import io.quorate.replica.Liveness;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+
+/// Finds the nodes that are down, for the groups that sleep. Nodes with such groups send heartbeats
+/// to each other, and any other message counts as well.
+///
+/// Silence is counted in ticks instead of time. So a node that was paused does not blame the
+/// others.
+///
+/// Version 0.2.0 sends no heartbeats. Its silence counts only after its link has broken.
+final class FailureDetector implements Liveness {
+  /// Takes the changes.
+  interface Listener {
+    void onChange(long node, boolean isDown);
+  }
+
+  private static final class Peer {
+    boolean isLinked;
+    boolean isDown;
+    long silentTicks;
+  }
+
+  private final Map<Long, Peer> peers = new TreeMap<>();
+  private final Self.Timing timing;
+  private final LongPredicate sendsHeartbeats;
+  private final Listener listener;
+
+  /// @param sendsHeartbeats whether the version of a node sends heartbeats
+  FailureDetector(
+      List<Long> others, Self.Timing timing, LongPredicate sendsHeartbeats, Listener listener) {
+    others.forEach(node -> peers.put(node, new Peer()));
+    this.timing = timing;
+    this.sendsHeartbeats = sendsHeartbeats;
+    this.listener = listener;
+  }
+
+  /// The time between two heartbeats of a node, and between two calls of [#tick].
+  long intervalNanos() {
+    return Math.min(3 * timing.heartbeatNanos(), timing.electionNanos() / 4);
+  }
+
+  void tick() {
+    peers.forEach((node, peer) -> {
+      boolean isSilent = peer.silentTicks++ * intervalNanos() >= timing.electionNanos();
+      if (isSilent && !peer.isDown && (!peer.isLinked || sendsHeartbeats.test(node))) {
+        peer.isDown = true;
+        listener.onChange(node, true);
+      }
+    });
+  }
+
+  void onHeard(long node) {
+    var peer = peers.get(node);
+    if (peer == null) {
+      return;
+    }
+    peer.isLinked = true;
+    peer.silentTicks = 0;
+    if (peer.isDown) {
+      peer.isDown = false;
+      listener.onChange(node, false);
+    }
+  }
+
+  void onSuspicion(long node, Suspicion suspicion) {
+    var peer = peers.get(node);
+    if (suspicion == Suspicion.WITHDRAWN) {
+      onHeard(node);
+    } else if (peer != null) {
+      peer.isLinked = false;
+    }
+  }
+
+  @Override
+  public boolean isDown(long node) {
+    var peer = peers.get(node);
+    return peer != null && peer.isDown;
+  }
+
+  @Override
+  public boolean sleepsThroughOutages(long node) {
+    return sendsHeartbeats.test(node);
+  }
+}

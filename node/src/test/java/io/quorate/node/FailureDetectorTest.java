@@ -1,0 +1,54 @@
+package io.quorate.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.Self;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FailureDetectorTest {
+  private static final long CURRENT = 1;
+  private static final long EARLIER_VERSION = 2;
+
+  private final List<String> changes = new ArrayList<>();
+  private final FailureDetector detector =
+      new FailureDetector(
+          List.of(CURRENT, EARLIER_VERSION),
+          Self.Timing.DEFAULT,
+          node -> node == CURRENT,
+          (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
+
+  @BeforeEach
+  void link() {
+    detector.onSuspicion(CURRENT, Suspicion.WITHDRAWN);
+    detector.onSuspicion(EARLIER_VERSION, Suspicion.WITHDRAWN);
+  }
+
+  private void tick(int times) {
+    for (int i = 0; i < times; i++) {
+      detector.tick();
+    }
+  }
+
+  @Test
+  void silenceOfAnElectionTimeoutIsReportedOnce() {
+    tick(4);
+    assertThat(changes).isEmpty();
+    tick(20);
+    detector.onHeard(CURRENT);
+    detector.onHeard(CURRENT);
+    assertThat(changes).containsExactly("1 down", "1 up");
+  }
+
+  @Test
+  void nodeWithoutHeartbeatsIsDownOnlyAfterItsLinkBroke() {
+    tick(20);
+    assertThat(detector.isDown(EARLIER_VERSION)).isFalse();
+    detector.onSuspicion(EARLIER_VERSION, Suspicion.BROKEN);
+    tick(1);
+    assertThat(detector.isDown(EARLIER_VERSION)).isTrue();
+  }
+}

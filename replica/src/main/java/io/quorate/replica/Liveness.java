@@ -1,0 +1,12 @@
+package io.quorate.replica;
+
+/// What a node knows about the other nodes, for all its groups. A sleeping replica relies on it,
+/// because it gets no heartbeats of its own group.
+public interface Liveness {
+  /// Whether a node has been silent for an election timeout. It may have ended, hang or be cut off.
+  boolean isDown(long node);
+
+  /// Whether the replicas on a node stay asleep while another node is down. Those of version 0.2.0
+  /// wake up, and would miss the heartbeats of a sleeping leader.
+  boolean sleepsThroughOutages(long node);
+}
