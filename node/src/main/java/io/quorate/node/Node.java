@@ -25,6 +25,7 @@ import io.quorate.replica.Worker;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -105,8 +106,9 @@ public final class Node<R> {
     /// Opens the state in a directory of a group, or an empty one if there is none.
     StateMachine<R> open(int group, String directory);
 
-    /// Deletes what a crash has left of a deleted group. Called by the storage worker.
-    void delete(int group);
+    /// Deletes what a crash has left of the groups with numbers from `from` to `to`, which is
+    /// exclusive. Called by the storage worker.
+    void deleteRemains(int from, int to);
   }
 
   private final Settings settings;
@@ -230,8 +232,6 @@ public final class Node<R> {
       var era = each.getValue().era();
       if (era != null) {
         openGroup(opened, each.getValue(), number, era);
-      } else if (each.getValue().isDeleted()) {
-        ports.storage().run(() -> stateMachines.delete(number), () -> {});
       }
     }
     histories.clear();
@@ -274,6 +274,21 @@ public final class Node<R> {
     var closed = retired.get(number);
     if (closed != null) {
       closed.replica().delete(() -> retired.remove(number));
+    }
+  }
+
+  /// Deletes the data of all groups up to a number that are neither open nor retired. A crash may
+  /// have undone their removal after the journal had forgotten them. All groups of the durable
+  /// directory must be open.
+  public void deleteRemains(int lastNumber) {
+    var kept = new TreeSet<>(byNumber.keySet());
+    kept.addAll(retired.keySet());
+    kept.add(lastNumber + 1);
+    for (int number : kept.headSet(lastNumber + 1)) {
+      int next = kept.tailSet(number + 1).first();
+      if (number + 1 < next) {
+        ports.storage().run(() -> stateMachines.deleteRemains(number + 1, next), () -> {});
+      }
     }
   }
 

@@ -63,6 +63,8 @@ final class CatchUp {
   private long nextPiece;
   private boolean isStoring;
 
+  private boolean isStopped;
+
   /// @param others the other members; may be empty
   /// @param timeoutNanos an unanswered request counts as lost after this time
   CatchUp(
@@ -299,6 +301,10 @@ final class CatchUp {
   }
 
   private void onStored(StateMachine.Installation filled, StoredPiece result) {
+    if (isStopped) {
+      dropInstallation();
+      return;
+    }
     if (result.state != null && result.state.applied().index() > replica.decided()) {
       installation = null;
       replica.onInstalled(filled, result.state);
@@ -319,6 +325,14 @@ final class CatchUp {
   void onSwitched() {
     isStoring = false;
     pull();
+  }
+
+  /// The group is deleted. Drops an unfinished installation as soon as no worker fills it.
+  void stop() {
+    isStopped = true;
+    if (!isStoring) {
+      dropInstallation();
+    }
   }
 
   private void dropInstallation() {

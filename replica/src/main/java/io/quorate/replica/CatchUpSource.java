@@ -81,6 +81,7 @@ final class CatchUpSource {
   private final Map<ReplicaId, Long> pendingOffers = new TreeMap<>();
 
   private long nextImage;
+  private boolean isStopped;
 
   /// @param incarnation of the node, so that image numbers of an earlier life are not used again
   CatchUpSource(
@@ -167,6 +168,10 @@ final class CatchUpSource {
       return;
     }
     stateMachine.image(image -> {
+      if (isStopped) {
+        image.close();
+        return;
+      }
       long request = requireNonNull(pendingOffers.remove(to));
       long id = nextImage++;
       var offer = new ReplicaMessage.Offer(request, id, era, image.at().applied());
@@ -233,6 +238,12 @@ final class CatchUpSource {
       deadline = Math.min(deadline, open.lastRequest + IMAGE_TIMEOUT_NANOS + 1);
     }
     return deadline;
+  }
+
+  /// The group is deleted. Closes each image as soon as no worker uses it.
+  void stop() {
+    isStopped = true;
+    closeIf(open -> true);
   }
 
   void close() {

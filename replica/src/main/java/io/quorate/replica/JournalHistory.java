@@ -24,7 +24,6 @@ public final class JournalHistory {
   private final ArrayList<JournalRecord> records = new ArrayList<>();
 
   private @Nullable Era era;
-  private boolean isDeleted;
   private long decided;
   private long checkpointFrame = Long.MAX_VALUE;
   private String directory = FIRST_DIRECTORY;
@@ -76,7 +75,6 @@ public final class JournalHistory {
         raiseDecided(checkpoint.decided().index());
       }
       case JournalItems.DELETED -> {
-        isDeleted = true;
         era = null;
         records.clear();
       }
@@ -119,10 +117,6 @@ public final class JournalHistory {
   /// The era in which the group was last; null if it has not begun, or is deleted.
   public @Nullable Era era() {
     return era;
-  }
-
-  public boolean isDeleted() {
-    return isDeleted;
   }
 
   long decided() {

@@ -806,11 +806,12 @@ public final class Replica<R> {
   /// Deletes the replica's data, after the journal has recorded the deletion. No step may follow.
   public void delete(Runnable then) {
     isCheckpointDue = false; // it would undo the deletion
+    catchUp.stop();
     gate.runAfter(
         log.writeDeleted(),
         () -> {
           journal.forget(settings.group());
-          catchUpSource.close();
+          catchUpSource.stop();
           ports.memory().undecided().releaseAll();
           ports.memory().unapplied().releaseAll();
           stateMachine.delete();

@@ -319,4 +319,32 @@ class GroupTest extends GroupFixture {
     restartAll();
     assertThat(list(1)).hasSize(1);
   }
+
+  /// The engine has no log of its own, so a crash undoes a removal that it has not flushed.
+  @Test
+  void dataOfADeletedGroupDoNotReturnAfterACrash() {
+    for (var name : List.of("before", "deleted", "after")) {
+      create(0, name, "paxos");
+      put(0, name, name);
+    }
+    fillSegments();
+    delete(0, "deleted");
+    fillSegments();
+    restartAll();
+    put(0, "before", "new");
+    fillSegments(); // makes the engine durable
+
+    assertThat(List.of(get(1, "before"), get(1, "after"))).containsExactly("new", "after");
+    for (var host : world.hosts()) {
+      host.crash(SimulatedDisk.Loss.EVERYTHING);
+      assertThat(scenario.storage(host, KvMachines.TESTED_GROUP + 1).list()).isEmpty();
+    }
+  }
+
+  private void fillSegments() {
+    for (int i = 0; i < 150; i++) {
+      put(0, "default", "x".repeat(3_000));
+      world.run(SECOND / 500);
+    }
+  }
 }

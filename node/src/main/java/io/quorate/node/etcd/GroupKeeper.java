@@ -52,6 +52,7 @@ public final class GroupKeeper {
     // The groups of a restored cluster begin after `default`, which waits for the node's admission.
     if (node.group().replica().hasBegun()) {
       update();
+      node.deleteRemains(directory.lastNumber());
     }
     node.group().onProgress(this::check);
   }

@@ -51,8 +51,8 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   }
 
   @Override
-  public void delete(int group) {
-    ofOthers.delete(group);
+  public void deleteRemains(int from, int to) {
+    ofOthers.deleteRemains(from, to);
   }
 
   /// Hands the store of a group over to its services.

@@ -8,7 +8,9 @@ import io.quorate.store.engine.EngineView;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,8 +76,12 @@ final class RocksEngine implements Engine {
   private final AtomicBoolean released = new AtomicBoolean();
   private @Nullable Thread defragmenting;
 
-  /// Callbacks that wait for the end of the next defragmentation.
-  private final List<Consumer<Optional<String>>> waiting = new ArrayList<>();
+  /// The keys whose files are rewritten. Null stands for an open end.
+  private record Span(@Nullable Bytes from, @Nullable Bytes to) {}
+
+  /// The spans that wait for their defragmentation, each with its callbacks.
+  private final LinkedHashMap<Span, List<Consumer<Optional<String>>>> waiting =
+      new LinkedHashMap<>();
 
   RocksEngine(Path path, RocksSettings settings, StorageTimes times) throws RocksDBException {
     this.times = times;
@@ -197,8 +203,18 @@ final class RocksEngine implements Engine {
   @Override
   public void defragment(Consumer<Optional<String>> done) {
     sync();
+    rewriteSoon(new Span(null, null), done);
+  }
+
+  /// RocksDB first flushes the removal, in all families at once.
+  @Override
+  public void reclaim(Bytes from, Bytes to) {
+    rewriteSoon(new Span(from, to), failure -> {});
+  }
+
+  private void rewriteSoon(Span span, Consumer<Optional<String>> done) {
     synchronized (waiting) {
-      waiting.add(done);
+      waiting.computeIfAbsent(span, _ -> new ArrayList<>()).add(done);
       if (defragmenting == null) {
         times.onDefragmentStart();
         defragmenting =
@@ -211,21 +227,19 @@ final class RocksEngine implements Engine {
   /// rewritten may contain data removed since.
   private void rewrite() {
     long start = System.nanoTime();
-    for (var round = nextRound(); !round.isEmpty(); round = nextRound()) {
-      var failure = compactAll();
+    for (var round = nextRound(); round != null; round = nextRound()) {
+      var failure = compact(round.getKey());
       if (!compaction.canceled()) {
-        round.forEach(done -> done.accept(failure));
+        round.getValue().forEach(done -> done.accept(failure));
       }
     }
     times.onDefragmentEnd(System.nanoTime() - start);
   }
 
-  private List<Consumer<Optional<String>>> nextRound() {
+  private Map.@Nullable Entry<Span, List<Consumer<Optional<String>>>> nextRound() {
     synchronized (waiting) {
-      var round =
-          compaction.canceled() ? List.<Consumer<Optional<String>>>of() : List.copyOf(waiting);
-      waiting.clear();
-      if (round.isEmpty()) {
+      var round = compaction.canceled() ? null : waiting.pollFirstEntry();
+      if (round == null) {
         defragmenting = null;
       }
       return round;
@@ -236,11 +250,13 @@ final class RocksEngine implements Engine {
   /// continue.
   ///
   /// @return the error message, if there was a failure
-  private Optional<String> compactAll() {
+  private Optional<String> compact(Span span) {
+    var from = span.from == null ? null : span.from.toArray();
+    var to = span.to == null ? null : span.to.toArray();
     Optional<String> failure = Optional.empty();
     for (var handle : handles) {
       try {
-        database.compactRange(handle, null, null, compaction);
+        database.compactRange(handle, from, to, compaction);
       } catch (RocksDBException e) {
         if (compaction.canceled()) {
           return failure;

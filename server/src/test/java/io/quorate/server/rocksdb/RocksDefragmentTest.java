@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.engine.GroupEngines;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RocksDefragmentTest {
   private static final Bytes KEY = Bytes.utf8("key");
@@ -95,5 +98,32 @@ class RocksDefragmentTest {
     engine.write(batch);
     engine.defragment(failure -> {});
     engine.defragment(failure -> {});
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletedGroupFreesItsSpace(boolean isAfterACrash, @TempDir Path root) throws Exception {
+    try (var engines = new RocksEngines(root)) {
+      var groups = new GroupEngines(engines);
+      try (var deleted = groups.of(256).open("1")) {
+        var value = new byte[5_000_000];
+        new Random(1).nextBytes(value);
+        var batch = new Batch();
+        batch.put(Family.REV, KEY, Bytes.of(value));
+        deleted.write(batch);
+        deleted.sync();
+      }
+      if (isAfterACrash) {
+        groups.deleteRemains(255, 257);
+      } else {
+        groups.of(256).delete("1");
+      }
+      for (int i = 0; i < 3_000 && engines.times().defragmenting() > 0; i++) {
+        Thread.sleep(10);
+      }
+    }
+    try (var engines = new RocksEngines(root)) {
+      assertThat(engines.open("1").bytesOnDisk()).isLessThan(1_000_000);
+    }
   }
 }

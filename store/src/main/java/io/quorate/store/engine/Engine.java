@@ -57,6 +57,10 @@ public interface Engine extends EngineView, AutoCloseable {
   ///   not called if the engine is closed before
   void defragment(Consumer<Optional<String>> done);
 
+  /// Starts to reclaim the space of the deleted keys from `from` to `to` in all families. An engine
+  /// that frees space at once has nothing to do.
+  default void reclaim(Bytes from, Bytes to) {}
+
   /// Disk space in use, in bytes.
   long bytesOnDisk();
 

@@ -21,17 +21,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe as far as an [Engine] is.
 public final class GroupEngines {
+  /// Less space is left to the engine's own compactions, because reclaiming it also rewrites data
+  /// of other groups.
+  private static final long MIN_RECLAIMED_BYTES = 64 << 10;
+
   private static final String SHARED = "1";
   private static final Bytes MARKERS = Bytes.of(new byte[Integer.BYTES]);
 
   private final Engines engines;
   private @Nullable Engine engine;
-  private int users;
 
   /// Whether something was written since the last sync.
   private volatile boolean isDirty;
 
-  /// @param engines creates the shared engine when the first group opens its own
+  /// @param engines creates the shared engine at its first use. The engine stays open until their
+  ///   owner closes it, so it can reclaim the space of the last group
   public GroupEngines(Engines engines) {
     this.engines = engines;
   }
@@ -41,28 +45,39 @@ public final class GroupEngines {
     return new OfGroup(group);
   }
 
-  /// Deletes all directories of a group.
-  public void delete(int group) {
-    var all = of(group);
-    all.list().forEach(all::delete);
+  /// Deletes what is left of the groups with numbers from `from` to `to`, which is exclusive.
+  public void deleteRemains(int from, int to) {
+    var start = markers(from).from(MARKERS.length());
+    var end = markers(to).from(MARKERS.length());
+    boolean hasDirectories;
+    try (var cursor = shared().cursor(Engine.Family.META, markers(from), markers(to))) {
+      hasDirectories = cursor.isValid();
+    }
+    if (hasDirectories || shared().bytesOnDisk(start, end) >= MIN_RECLAIMED_BYTES) {
+      remove(start, end);
+    }
   }
 
-  private synchronized Engine enter() {
+  /// Removes the directories in a range of prefixes. Their markers go last, so that a start after a
+  /// crash finds the rest.
+  private void remove(Bytes from, Bytes to) {
+    var shared = shared();
+    long bytes = shared.bytesOnDisk(from, to);
+    for (var family : Engine.Family.values()) {
+      shared.removeRange(family, from, to);
+    }
+    shared.removeRange(Engine.Family.META, joined(MARKERS, from), joined(MARKERS, to));
+    isDirty = true;
+    if (bytes >= MIN_RECLAIMED_BYTES) {
+      shared.reclaim(from, to);
+    }
+  }
+
+  private synchronized Engine shared() {
     if (engine == null) {
       engine = engines.open(SHARED);
     }
-    users++;
     return engine;
-  }
-
-  private synchronized void leave() {
-    require(users > 0, "the engine of the groups is closed twice");
-    users--;
-    if (users == 0 && engine != null) {
-      var last = engine;
-      engine = null;
-      last.close();
-    }
   }
 
   private static Bytes markers(int group) {
@@ -111,7 +126,7 @@ public final class GroupEngines {
 
     @Override
     public Engine open(String directory) {
-      var shared = enter();
+      var shared = shared();
       var marker = marker(directory);
       if (shared.get(Engine.Family.META, marker) == null) {
         var batch = new Batch();
@@ -124,34 +139,21 @@ public final class GroupEngines {
 
     @Override
     public void delete(String directory) {
-      var shared = enter();
-      try {
-        var prefix = prefix(directory);
-        for (var family : Engine.Family.values()) {
-          shared.removeRange(family, prefix, after(prefix));
-        }
-        var batch = new Batch();
-        batch.remove(Engine.Family.META, marker(directory));
-        shared.write(batch);
-        isDirty = true;
-      } finally {
-        leave();
-      }
+      var prefix = prefix(directory);
+      remove(prefix, after(prefix));
     }
 
     @Override
     public List<String> list() {
       var all = new ArrayList<String>();
       var from = markers(group);
-      var shared = enter();
+      var shared = shared();
       try (var cursor = shared.cursor(Engine.Family.META, from, after(from))) {
         for (; cursor.isValid(); cursor.next()) {
           all.add(new WireReader(cursor.key().from(from.length())).string());
         }
       } catch (MalformedException e) {
         throw new EngineException("the store of the groups has an invalid key", e);
-      } finally {
-        leave();
       }
       return all;
     }
@@ -290,8 +292,6 @@ public final class GroupEngines {
     }
 
     @Override
-    public void close() {
-      leave();
-    }
+    public void close() {}
   }
 }

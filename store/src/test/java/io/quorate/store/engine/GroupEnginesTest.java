@@ -48,7 +48,7 @@ class GroupEnginesTest extends EngineSuite {
     assertThat(one.list()).containsExactly("17-3");
     assertThat(one.open("1").get(Family.IDX, Bytes.utf8("a"))).isNull();
     assertThat(one.open("17-3").get(Family.IDX, Bytes.utf8("b"))).isNotNull();
-    groups.delete(2);
+    groups.deleteRemains(2, 3);
     assertThat(one.list()).isEmpty();
     assertThat(groups.of(3).open("1").get(Family.REV, Bytes.utf8("c"))).isNotNull();
   }
