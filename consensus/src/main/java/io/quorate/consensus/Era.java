@@ -98,7 +98,8 @@ public record Era(
   /// | 1 | the feature level of a state, and sessions |
   /// | 2 | groups beside `default` |
   /// | 3 | transactions across groups |
-  public static final int UNDERSTOOD = 3;
+  /// | 4 | deletions of groups that finish after a crash |
+  public static final int UNDERSTOOD = 4;
 
   private static final int MAX_MEMBERS = 1_000;
 

@@ -16,7 +16,9 @@ import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
+import io.quorate.store.command.Command;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,5 +94,16 @@ abstract class GroupFixture {
     world.hosts().forEach(host -> host.crash(SimulatedDisk.Loss.EVERYTHING));
     scenario.begin();
     scenario.serve();
+  }
+
+  /// Proposes a command that no client can send, and leaves time to apply it.
+  ///
+  /// @param place the place of the group in the list of groups
+  void decide(int place, Command.Type type, Bytes request) {
+    var group = Scenario.nodeOf(world.host(0)).groups().get(place);
+    world
+        .host(0)
+        .onLoop(() -> group.propose(Command.of(type, request).encode(), Scenario.NOBODY_WAITS));
+    world.run(SECOND / 2);
   }
 }

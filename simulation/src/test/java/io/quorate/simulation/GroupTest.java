@@ -24,6 +24,8 @@ import io.quorate.node.Group;
 import io.quorate.node.Rpc;
 import io.quorate.node.StreamRpc;
 import io.quorate.replica.Replica;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -346,5 +348,27 @@ class GroupTest extends GroupFixture {
       put(0, "default", "x".repeat(3_000));
       world.run(SECOND / 500);
     }
+  }
+
+  @Test
+  void deletionFinishesAfterACrashBetweenItsSteps() {
+    create(0, "orders", "paxos");
+    world.run(3 * SECOND);
+    decide(1, Command.Type.TXN_CLOSE, Bytes.EMPTY);
+    assertThat(list(0)).hasSize(2);
+    restartAll();
+    world.run(5 * SECOND);
+    assertThat(list(0)).hasSize(1);
+  }
+
+  @Test
+  void lateDeletionSparesANewGroupWithTheSameName() {
+    create(0, "orders", "paxos");
+    delete(0, "orders");
+    create(0, "orders", "paxos");
+    put(0, "orders", "new");
+    var late = GroupDeletion.CODEC.encode(new GroupDeletion("orders", KvMachines.TESTED_GROUP));
+    decide(0, Command.Type.DELETE_GROUP, late);
+    assertThat(get(1, "orders")).isEqualTo("new");
   }
 }

@@ -30,7 +30,7 @@ final class Scenario {
   static final long MILLISECOND = 1_000_000;
   static final long SECOND = 1_000 * MILLISECOND;
 
-  private static final Callback<Outcome> NOBODY_WAITS =
+  static final Callback<Outcome> NOBODY_WAITS =
       new Callback<>() {
         @Override
         public void onResult(Outcome result) {}

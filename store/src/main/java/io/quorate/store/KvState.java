@@ -15,6 +15,7 @@ import io.quorate.store.apply.Layers;
 import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.cache.VersionCacheLoader;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.LeaseExpiry;
@@ -310,7 +311,7 @@ final class KvState {
       case PUBLISH -> publish(Publication.CODEC.decode(bytes));
       case RAISE_LEVEL -> raiseLevel(new WireReader(bytes).count());
       case CREATE_GROUP -> createGroup(GroupEntry.CODEC.decode(bytes));
-      case DELETE_GROUP -> deleteGroup(new WireReader(bytes).string());
+      case DELETE_GROUP -> deleteGroup(GroupDeletion.CODEC.decode(bytes));
       case TXN_PREPARE -> transactions.prepare(TransactionCommands.Prepare.CODEC.decode(bytes));
       case TXN_DECIDE ->
           transactions.decide(
@@ -319,7 +320,7 @@ final class KvState {
               TransactionCommands.Decide.CODEC.decode(bytes));
       case TXN_FINISH -> transactions.finish(TransactionCommands.Finish.CODEC.decode(bytes));
       case TXN_FORGET -> transactions.forget(TransactionCommands.FORGET_CODEC.decode(bytes));
-      case TXN_CLOSE -> transactions.close();
+      case TXN_CLOSE -> transactions.close(featureLevel >= GroupDeletion.LEVEL);
       case TXN_RESERVE -> transactions.reserve(TransactionCommands.Reserve.CODEC.decode(bytes));
       case NOTICE -> announce(Notice.CODEC.decode(bytes));
     };
@@ -505,8 +506,12 @@ final class KvState {
     return put(groups.with(proposed));
   }
 
-  private Outcome deleteGroup(String name) {
-    var entry = groups.named(name);
+  private Outcome deleteGroup(GroupDeletion deletion) {
+    var entry = groups.named(deletion.name());
+    if (deletion.number() != GroupDeletion.ANY
+        && (entry == null || entry.number() != deletion.number())) {
+      return done(); // another node has finished the deletion
+    }
     return entry == null ? new Outcome.Failed(Failure.GROUP_NOT_FOUND) : put(groups.without(entry));
   }
 

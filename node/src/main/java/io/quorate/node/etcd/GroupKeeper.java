@@ -60,6 +60,7 @@ public final class GroupKeeper {
   private void serve(GroupServices services) {
     served.put(services.number(), services);
     new TransactionResolver(node, this, services);
+    new DeletionResolver(node, services);
   }
 
   private void check() {

@@ -10,13 +10,13 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import io.quorate.node.Group;
 import io.quorate.node.Protocols;
 import io.quorate.node.Rpc;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -110,8 +110,7 @@ final class GroupService {
           if (services == null) {
             EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
           } else {
-            endTransactions(
-                services, member.node().now(), reply, () -> delete(request.getName(), reply));
+            endTransactions(services, member.node().now(), reply, () -> delete(services, reply));
           }
         });
   }
@@ -143,12 +142,12 @@ final class GroupService {
             () -> deleted.group().propose(close, call));
   }
 
-  private void delete(String name, Rpc.Reply reply) {
-    var request = new WireWriter();
-    request.string(name);
+  private void delete(GroupServices closed, Rpc.Reply reply) {
+    long number =
+        member.store().featureLevel() >= GroupDeletion.LEVEL ? closed.number() : GroupDeletion.ANY;
     propose(
         Command.Type.DELETE_GROUP,
-        request.toBytes(),
+        GroupDeletion.CODEC.encode(new GroupDeletion(closed.name(), number)),
         revision -> DeleteGroupResponse.newBuilder().setHeader(member.header(revision)).build(),
         reply);
   }

@@ -8,6 +8,7 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.NodeEntry;
 import io.quorate.store.request.Outcome;
 import java.util.function.Consumer;
 
@@ -41,18 +42,28 @@ public final class FeatureLevelRaiser {
       return;
     }
     isWaiting = true;
-    if (isSupportedByAll()) {
-      propose();
+    long level = commonLevel();
+    if (level > store.featureLevel()) {
+      propose(level);
     } else {
       retry();
     }
   }
 
-  private boolean isSupportedByAll() {
-    var directory = store.directory();
-    return !directory.isEmpty()
-        && directory.stream().allMatch(entry -> entry.understands() >= Era.UNDERSTOOD)
-        && node.allSupport(Era.UNDERSTOOD);
+  /// The highest level that all nodes support. During an upgrade, a new group needs the level of
+  /// the earlier version. No group gets ahead of `default`, whose level keeps earlier versions out.
+  private long commonLevel() {
+    long most =
+        group.number() == Node.DEFAULT_GROUP
+            ? Era.UNDERSTOOD
+            : node.group().replica().featureLevel();
+    long level =
+        Math.min(
+            most, store.directory().stream().mapToLong(NodeEntry::understands).min().orElse(0));
+    while (level > 0 && !node.allSupport(level)) {
+      level--;
+    }
+    return level;
   }
 
   private void retry() {
@@ -64,15 +75,15 @@ public final class FeatureLevelRaiser {
         });
   }
 
-  private void propose() {
-    var level = new WireWriter();
-    level.varint(Era.UNDERSTOOD);
+  private void propose(long level) {
+    var request = new WireWriter();
+    request.varint(level);
     group.propose(
-        Command.of(Command.Type.RAISE_LEVEL, level.toBytes()).encode(),
+        Command.of(Command.Type.RAISE_LEVEL, request.toBytes()).encode(),
         new Callback<>() {
           @Override
           public void onResult(Outcome outcome) {
-            if (store.featureLevel() >= Era.UNDERSTOOD) {
+            if (store.featureLevel() >= level) {
               log.accept(
                   "the cluster has feature level %s: versions that do not support it can no longer open its data"
                       .formatted(store.featureLevel()));

@@ -44,7 +44,7 @@ public record Command(
     RAISE_LEVEL(18),
     /// A group begins. The request is a [GroupEntry].
     CREATE_GROUP(19),
-    /// A group ends. The request is its name.
+    /// A group ends. The request is a [GroupDeletion].
     DELETE_GROUP(20),
     /// The package `commit` describes these commands, which belong to transactions across groups.
     TXN_PREPARE(21),

@@ -59,7 +59,10 @@ public sealed interface TransactionRecord {
   }
 
   /// The group is about to be deleted, and takes part in no further transaction.
-  record Closed() implements TransactionRecord {
+  ///
+  /// @param isFinal whether the deletion finishes without its client. One that version 0.2.0 left
+  ///   unfinished does not, because clients may have used the group ever since
+  record Closed(boolean isFinal) implements TransactionRecord {
     private static final TransactionId NONE = new TransactionId(0, 0, 0);
 
     @Override
@@ -101,6 +104,7 @@ public sealed interface TransactionRecord {
         private static final int COMMITTED = 2;
         private static final int CLOSED = 3;
         private static final int RESERVED = 4;
+        private static final int CLOSED_FINALLY = 5;
 
         @Override
         public void write(TransactionRecord record, WireWriter out) {
@@ -119,7 +123,7 @@ public sealed interface TransactionRecord {
               TransactionId.CODEC.write(committed.id, out);
               Participant.LIST_CODEC.write(committed.participants, out);
             }
-            case Closed _ -> out.u8(CLOSED);
+            case Closed(boolean isFinal) -> out.u8(isFinal ? CLOSED_FINALLY : CLOSED);
             case Reserved reserved -> {
               out.u8(RESERVED);
               TransactionId.CODEC.write(reserved.id, out);
@@ -142,7 +146,7 @@ public sealed interface TransactionRecord {
                     TransactionPart.CODEC.read(in));
             case COMMITTED ->
                 new Committed(TransactionId.CODEC.read(in), Participant.LIST_CODEC.read(in));
-            case CLOSED -> new Closed();
+            case CLOSED, CLOSED_FINALLY -> new Closed(kind == CLOSED_FINALLY);
             case RESERVED ->
                 new Reserved(
                     TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in));

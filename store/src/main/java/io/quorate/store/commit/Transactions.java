@@ -77,7 +77,7 @@ public final class Transactions {
   private final KeyLocks locks = new KeyLocks();
   private final List<ReadGuard> reads = new ArrayList<>();
   private long heldBytes;
-  private boolean isClosed;
+  private @Nullable Closed closed;
 
   /// Loads the transactions from an engine.
   public Transactions(EngineView stored, Ports ports) {
@@ -88,7 +88,7 @@ public final class Transactions {
           switch (record) {
             case Holding held -> hold(held);
             case Committed decision -> decisions.put(decision.id(), decision);
-            case Closed _ -> isClosed = true;
+            case Closed found -> closed = found;
           }
         });
   }
@@ -218,7 +218,7 @@ public final class Transactions {
   }
 
   private @Nullable Failure refusal(TransactionPart part) {
-    if (isClosed) {
+    if (closed != null) {
       return Failure.GROUP_NOT_FOUND;
     }
     var invalid = part.check(Integer.MAX_VALUE);
@@ -276,7 +276,7 @@ public final class Transactions {
   }
 
   private @Nullable Outcome refusal(Reserve asked) {
-    if (isClosed) {
+    if (closed != null) {
       return new Outcome.Failed(Failure.GROUP_NOT_FOUND);
     } else if (heldBytes >= WriteLimits.MAX_PREPARED_BYTES) {
       return new Outcome.Failed(Failure.TOO_MANY_TRANSACTIONS);
@@ -350,16 +350,20 @@ public final class Transactions {
   }
 
   /// Refuses all further transactions, unless some are not finished.
-  public Outcome close() {
+  ///
+  /// @param isFinal see [Closed]
+  public Outcome close(boolean isFinal) {
     if (!isIdle()) {
       return new Outcome.Failed(Failure.TRANSACTIONS_LEFT);
     }
-    if (!isClosed) {
-      isClosed = true;
-      var closed = new Closed();
-      ports.memtable.get().putTransaction(closed.id(), closed);
-    }
+    closed = new Closed(isFinal);
+    ports.memtable.get().putTransaction(closed.id(), closed);
     return done();
+  }
+
+  /// Whether the deletion of the group has begun, and any node may finish it.
+  public boolean isClosedFinally() {
+    return closed != null && closed.isFinal();
   }
 
   private Outcome done() {
@@ -370,6 +374,6 @@ public final class Transactions {
   public void write(WireWriter out) {
     holding.values().forEach(each -> TransactionRecord.CODEC.write(each, out));
     decisions.values().forEach(each -> TransactionRecord.CODEC.write(each, out));
-    out.bool(isClosed);
+    out.bool(closed != null);
   }
 }

@@ -1,0 +1,40 @@
+package io.quorate.node.etcd;
+
+import io.quorate.node.Node;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
+import io.quorate.store.request.Outcome;
+
+/// Finishes the deletion of a group. A deletion first closes the group in its own log, and then
+/// removes it from the directory in `default`. Its node may fail between the two steps.
+final class DeletionResolver {
+  /// The time that the node of the deletion gets, and the time between two attempts.
+  private static final long PATIENCE_NANOS = 2_000_000_000;
+
+  private final Node<Outcome> node;
+  private final GroupServices own;
+  private boolean hasBegun;
+
+  DeletionResolver(Node<Outcome> node, GroupServices own) {
+    this.node = node;
+    this.own = own;
+    own.group().onProgress(this::check);
+    check();
+  }
+
+  private void check() {
+    if (!hasBegun && own.store().transactions().isClosedFinally()) {
+      hasBegun = true;
+      node.after(own.group(), PATIENCE_NANOS, this::remove);
+    }
+  }
+
+  /// Repeats until the group has stopped on this node.
+  private void remove() {
+    var request = GroupDeletion.CODEC.encode(new GroupDeletion(own.name(), own.number()));
+    node.group()
+        .propose(
+            Command.of(Command.Type.DELETE_GROUP, request).encode(), TransactionEnd.UNOBSERVED);
+    node.after(own.group(), PATIENCE_NANOS, this::remove);
+  }
+}

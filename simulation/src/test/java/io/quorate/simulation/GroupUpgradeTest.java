@@ -1,0 +1,62 @@
+package io.quorate.simulation;
+
+import static io.quorate.simulation.Scenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.raft.Raft;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.Publication;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests groups while one node has the feature level of version 0.2.0.
+class GroupUpgradeTest extends GroupFixture {
+  private static final long EARLIER_LEVEL = 3;
+
+  GroupUpgradeTest() {
+    super(Scenario.ofThree(Raft.PROTOCOL));
+  }
+
+  /// The last node is down for its upgrade.
+  @BeforeEach
+  @Override
+  void begin() {
+    scenario.begin();
+    var earlier = world.host(2);
+    earlier.crash(SimulatedDisk.Loss.EVERYTHING);
+    scenario.serve();
+    world.run(3 * SECOND);
+    var publication = new Publication(earlier.id(), "earlier", List.of(), "0.2.0", EARLIER_LEVEL);
+    decide(0, Command.Type.PUBLISH, Publication.CODEC.encode(publication));
+    world.run(3 * SECOND);
+    create(0, "orders", "paxos");
+    put(0, "orders", "kept");
+  }
+
+  private long level() {
+    return scenario.store(world.host(0), KvMachines.TESTED_GROUP).featureLevel();
+  }
+
+  @Test
+  void newGroupGetsTheLevelThatAllNodesSupport() {
+    world.run(3 * SECOND);
+    assertThat(level()).isEqualTo(EARLIER_LEVEL);
+    delete(0, "orders");
+    assertThat(list(0)).hasSize(1);
+  }
+
+  @Test
+  void upgradeDoesNotFinishAnOldDeletion() {
+    decide(1, Command.Type.TXN_CLOSE, Bytes.EMPTY);
+    restartAll();
+    world.run(20 * SECOND);
+    assertThat(level()).isEqualTo(Era.UNDERSTOOD);
+    assertThat(get(0, "orders")).isEqualTo("kept");
+
+    delete(0, "orders");
+    assertThat(list(0)).hasSize(1);
+  }
+}
