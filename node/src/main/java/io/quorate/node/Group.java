@@ -518,7 +518,7 @@ public final class Group<R> {
     }
 
     @Override
-    public void onLeaderNeeded(ReplicaId sleeping) {
+    public void onMemberNeeded(ReplicaId sleeping) {
       sender.send(sleeping, new GroupMessage.Ping());
     }
 

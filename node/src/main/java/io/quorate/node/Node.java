@@ -374,7 +374,7 @@ public final class Node<R> {
       if (isDown) {
         each.replica().onNodeDown(node);
       } else {
-        each.replica().onNodeUp(node);
+        each.replica().onNodeUp();
       }
     }
   }

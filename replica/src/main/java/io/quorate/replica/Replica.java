@@ -364,7 +364,7 @@ public final class Replica<R> {
   private void wakeLeader() {
     var leader = leadership.leader();
     if (leader != null && !leader.equals(id())) {
-      listener.onLeaderNeeded(leader);
+      listener.onMemberNeeded(leader);
     }
   }
 
@@ -387,9 +387,20 @@ public final class Replica<R> {
   }
 
   /// A node that was down is heard again.
-  public void onNodeUp(long node) {
-    if (sleeper.isAsleep() && leadership.isLedBy(id()) && !sleeper.isCurrent(node, status())) {
-      wake();
+  public void onNodeUp() {
+    if (settings.sleeps() && leadership.isLedBy(id())) {
+      wakeLagging();
+    }
+  }
+
+  /// A member that has slept through an election does not know this leader. A leader of Zab waits
+  /// for its followers to come, so no message of the protocol would wake that member.
+  private void wakeLagging() {
+    for (var member : sleeper.othersUp(era())) {
+      if (!sleeper.isCurrent(member.node(), status())) {
+        wake(); // also delays the next attempt
+        listener.onMemberNeeded(member);
+      }
     }
   }
 
@@ -410,11 +421,11 @@ public final class Replica<R> {
   }
 
   private void sleepIfIdle(long now) {
-    if (!settings.sleeps()
-        || sleeper.isPatient(now)
-        || !leadership.isLedBy(id())
-        || !maySleep()
-        || !sleeper.isComplete(status(), applied(), era())) {
+    if (!settings.sleeps() || sleeper.isPatient(now) || !leadership.isLedBy(id()) || !maySleep()) {
+      return;
+    }
+    if (!sleeper.isComplete(status(), applied(), era())) {
+      wakeLagging();
       return;
     }
     for (var member : era().members()) {

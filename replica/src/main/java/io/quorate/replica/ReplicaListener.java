@@ -45,9 +45,8 @@ public interface ReplicaListener<R> {
   /// The replica has fallen asleep or woken up.
   void onSleepChange();
 
-  /// This follower is awake, but its leader may sleep. The owner wakes the leader, because the
-  /// follower would start an election without heartbeats.
-  void onLeaderNeeded(ReplicaId leader);
+  /// This replica needs to hear from a member that may sleep. The owner wakes that member.
+  void onMemberNeeded(ReplicaId member);
 
   /// The applied index has risen.
   void onProgress();

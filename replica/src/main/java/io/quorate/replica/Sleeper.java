@@ -6,6 +6,7 @@ import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /// Puts a replica to sleep when its group has nothing to do. While it sleeps, it takes no step and
@@ -61,16 +62,19 @@ final class Sleeper {
 
   /// Whether all members that are up hold all entries, as the leader knows them.
   boolean isComplete(Status status, long applied, Era era) {
-    var up =
-        era.members().stream()
-            .filter(member -> !member.equals(self.id()) && !liveness.isDown(member.node()))
-            .map(ReplicaId::node)
-            .toList();
+    var up = othersUp(era).stream().map(ReplicaId::node).toList();
     boolean areAllUp = up.size() == era.members().size() - 1;
     return status.decided() == status.last()
         && applied == status.last()
         && up.stream().allMatch(node -> isCurrent(node, status))
         && (areAllUp || (hasQuorum(era) && up.stream().allMatch(liveness::sleepsThroughOutages)));
+  }
+
+  /// The other members, except for those that are down.
+  List<ReplicaId> othersUp(Era era) {
+    return era.members().stream()
+        .filter(member -> !member.equals(self.id()) && !liveness.isDown(member.node()))
+        .toList();
   }
 
   /// Whether the replica on a node follows this leader and holds all its entries.

@@ -190,7 +190,7 @@ class ApplierTest {
     public void onSleepChange() {}
 
     @Override
-    public void onLeaderNeeded(ReplicaId leader) {}
+    public void onMemberNeeded(ReplicaId member) {}
 
     @Override
     public void onApplied(BatchId id, List<@Nullable String> results) {}

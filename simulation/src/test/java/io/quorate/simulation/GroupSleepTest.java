@@ -49,6 +49,21 @@ class GroupSleepTest extends GroupFixture {
     world.run(SECOND);
   }
 
+  /// The messages of the election never reach the old leader.
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos", "zab"})
+  void leaderThatSleptThroughAnElectionIsWoken(String protocol) {
+    keepLeaders();
+    int old = createSleeping(protocol);
+    scenario.cutOff(world.host(old));
+    world.host(old).pause(20 * SECOND);
+    world.run(20 * SECOND);
+    scenario.reconnect(world.host(old));
+    world.run(20 * SECOND);
+    assertThat(group(old).leadership()).isEqualTo(group((old + 1) % 3).leadership());
+    assertSleeps(0, 1, 2);
+  }
+
   private boolean isAsleep(int node) {
     return group(node).replica().isAsleep();
   }

@@ -49,6 +49,7 @@ final class Scenario {
 
   Scenario(long seed, World.Settings settings, KvMachines machines, Watch watch) {
     this.machines = machines;
+    machines.setGroup(settings.group());
     world = new World<>(seed, settings, machines, watch, Trace.NONE);
   }
 
