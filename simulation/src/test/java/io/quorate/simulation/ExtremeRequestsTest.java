@@ -43,6 +43,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// serve and restart.
 ///
 /// `-Dextremes.seed=SEED` chooses other combinations, and `-Dextremes.combinations=N` more of them.
+@Tag("slow")
 class ExtremeRequestsTest {
   private static final long SEED = Long.getLong("extremes.seed", 1);
   private static final int COMBINATIONS = Integer.getInteger("extremes.combinations", 20);

@@ -45,7 +45,7 @@ public final class GroupEngines {
     return new OfGroup(group);
   }
 
-  /// Deletes what is left of the groups with numbers from `from` to `to`, which is exclusive.
+  /// Deletes the remains of the groups with numbers from `from` to `to`, which is exclusive.
   public void deleteRemains(int from, int to) {
     var start = markers(from).from(MARKERS.length());
     var end = markers(to).from(MARKERS.length());
