@@ -33,6 +33,8 @@ public final class Main implements Callable<Integer> {
     LEVELS,
     /// Puts of the Java client with and without a session.
     SESSIONS,
+    /// The Java client beside that of the baseline.
+    CLIENT,
     /// Transactions across groups. Only Quorate has them.
     TRANSACTIONS,
     /// Puts to several groups at the same time.
@@ -162,6 +164,11 @@ public final class Main implements Callable<Integer> {
       try (var contender = new Contender(system, program(system), data)) {
         new SessionCost(contender, table, quick ? 15 : 30, seconds > 0 ? seconds : quick ? 5 : 20)
             .measure();
+      }
+    }
+    if (scenes.contains(Scene.CLIENT) && system == Product.QUORATE && baseline != null) {
+      try (var contender = new Contender(system, program(system), data)) {
+        new ClientVersions(contender, table).measure(baseline);
       }
     }
     if (scenes.contains(Scene.TRANSACTIONS) && system != Product.ETCD) {
