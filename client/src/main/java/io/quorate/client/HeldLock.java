@@ -38,13 +38,13 @@ public final class HeldLock implements AutoCloseable {
         new TrustedLease.User() {
           @Override
           public void onDoubt() {
-            otherCalls.call(listener::onDoubt);
+            otherCalls.call(() -> listener.onDoubt());
           }
 
           @Override
           public void onLost() {
             otherCalls.close();
-            lossCalls.call(listener::onLost);
+            lossCalls.call(() -> listener.onLost());
             lossCalls.afterCalls(() -> shell.remove(events));
           }
         });
@@ -60,7 +60,7 @@ public final class HeldLock implements AutoCloseable {
     public CompletableFuture<Done> onExit() {
       var exitCalls = new ListenerQueue(shell.threads());
       if (isHeld()) {
-        exitCalls.call(listener::onExit);
+        exitCalls.call(() -> listener.onExit());
       }
       return returned(exitCalls);
     }

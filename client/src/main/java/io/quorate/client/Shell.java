@@ -162,6 +162,17 @@ final class Shell {
       result.handle((value, failure) -> Done.DONE).join();
     }
 
+    /// The same until an interrupt, which stays set. The work continues then.
+    void awaitEndOrInterrupt() {
+      try {
+        result.get();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (ExecutionException e) {
+        // Any outcome ends the wait.
+      }
+    }
+
     /// Functions that depend on the returned future never run on the loop.
     <R> CompletableFuture<R> future(Function<T, R> conversion) {
       return result.whenCompleteAsync((value, failure) -> {}, threads).thenApply(conversion);

@@ -33,7 +33,7 @@ public final class Watcher implements AutoCloseable {
         calls.view(),
         task -> watcher.running = ResumingWatch.begin(task, request, watcher.new Events()));
     if (watch.revision() == 0) {
-      calls.start(task -> Objects.requireNonNull(watcher.running).begun()).awaitEnd();
+      calls.start(task -> Objects.requireNonNull(watcher.running).begun()).awaitEndOrInterrupt();
     }
     return watcher;
   }

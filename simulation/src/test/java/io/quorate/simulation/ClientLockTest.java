@@ -90,7 +90,7 @@ class ClientLockTest extends ClientScenario {
         .world
         .hosts()
         .forEach(host -> client.network().silence(host, Fault.Way.OUT, 5 * SECOND));
-    run(2_300 * MILLISECOND); // the first renewal has arrived
+    run(2_300 * MILLISECOND); // a renewal has arrived
     scenario
         .world
         .hosts()

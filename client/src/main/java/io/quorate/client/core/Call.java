@@ -68,6 +68,7 @@ public final class Call<Q, A> {
 
   private long waitAtNode;
   private boolean keepsSending;
+  private boolean acceptsOutdated;
   private Consumer<CallError> onRetry = why -> {};
 
   private Loop.Timer timer = Loop.Timer.NONE;
@@ -131,6 +132,12 @@ public final class Call<Q, A> {
   /// Further requests follow on the [#exchange].
   Call<Q, A> keepingOpen() {
     keepsSending = true;
+    return this;
+  }
+
+  /// The response may come from a group that the client believes to be deleted.
+  Call<Q, A> acceptingOutdated() {
+    acceptsOutdated = true;
     return this;
   }
 
@@ -328,7 +335,8 @@ public final class Call<Q, A> {
     }
 
     private void onResponse(Exchange<Q, A> from, A response) {
-      if (from.isOutdated() && !kind.isWrite) {
+      if (from.isOutdated() && !kind.isWrite && !acceptsOutdated) {
+        task.group().verifyHistory(task.core().begin(task.view().inBackground()));
         onFailure(OUTDATED);
         return;
       }

@@ -89,16 +89,20 @@ public final class GroupState {
     return true;
   }
 
-  /// Ends the history if the group lacks a revision that the client has seen. A cluster that starts
-  /// again with empty directories keeps its id, so only a linearizable read shows this.
+  /// Ends the history if the group is behind the revision or number that the client has seen. A
+  /// cluster that starts again with empty directories keeps its id, so only a linearizable read
+  /// shows this.
   void verifyHistory(Task task) {
     var checked = history;
     long seen = checked.seenRevision();
-    task.read(KVGrpc.getRangeMethod(), PROBE)
+    task.call(Call.Kind.READ, KVGrpc.getRangeMethod(), PROBE)
+        .acceptingOutdated()
+        .start()
         .handle(
             response -> {
               long revision = response.getHeader().getRevision();
-              if (checked.equals(history) && revision < seen) {
+              boolean isBehind = revision < seen || response.getHeader().getGroup() < number;
+              if (checked.equals(history) && isBehind) {
                 endHistory(
                     "the data were replaced: the newest revision is %s, but was %s before"
                         .formatted(revision, seen));

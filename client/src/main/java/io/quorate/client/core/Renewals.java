@@ -23,7 +23,6 @@ public final class Renewals {
   private final Task task;
   private final long id;
   private final Listener listener;
-  private final Promise<Done> running = new Promise<>();
 
   /// When the last answered request was sent.
   private Instants renewed;
@@ -36,7 +35,6 @@ public final class Renewals {
     this.id = id;
     this.listener = listener;
     this.renewed = Instants.now(task.core().loop());
-    task.onCancel(running, running::fail);
   }
 
   /// Keeps a lease of the program alive. A client that has never reached a node gives up as with
@@ -81,11 +79,15 @@ public final class Renewals {
     ttlOf(call, id).handle(seconds -> onRenewed(call.exchange().sent(), seconds), this::onFailure);
   }
 
-  /// The lease was granted or renewed.
-  void onRenewed(Instants sent, long seconds) {
-    if (ttl == 0) {
-      task.group().history().onEnd(running, this::end);
-    }
+  /// Begins with a lease that was just granted. Its time counts from before the grant, which may
+  /// have waited for an election, so the first renewal is due at once.
+  void begin(long seconds) {
+    ttl = nanos(seconds);
+    renew(task);
+  }
+
+  private void onRenewed(Instants sent, long seconds) {
+
     renewed = sent;
     ttl = nanos(seconds);
     task.after(ttl / 3 - sent.elapsedNanos(task.core().loop()), () -> renew(task.endless()));

@@ -45,7 +45,6 @@ public final class ResumingWatch {
   private final WatchCreateRequest create;
   private final Listener listener;
   private final Promise<Done> begun = new Promise<>();
-  private final Promise<Done> running = new Promise<>();
 
   /// The next revision to report; 0 until the watch has begun, if it starts at the current one.
   private long next;
@@ -63,11 +62,10 @@ public final class ResumingWatch {
 
   public static ResumingWatch begin(Task task, WatchCreateRequest create, Listener listener) {
     var watch = new ResumingWatch(task, create, listener);
-    task.onCancel(
-        watch.running,
-        why -> {
+    task.cancellation()
+        .whenEnded(() -> {
           watch.leaveNode();
-          watch.running.fail(why);
+
           watch.begun.complete(Done.DONE);
         });
     watch.open(task);
@@ -77,10 +75,6 @@ public final class ResumingWatch {
   /// Completes when the first revision is fixed, or the watch has ended.
   public Promise<Done> begun() {
     return begun;
-  }
-
-  public void close() {
-    task.cancel();
   }
 
   /// Requests a call of [Listener#onProgress].
@@ -199,7 +193,7 @@ public final class ResumingWatch {
 
     private void onCreated(long revision) {
       if (!begun.hasEnded()) {
-        task.group().history().onEnd(running, why -> end(why, 0));
+        task.group().history().onEnd(task.cancellation(), why -> end(why, 0));
       } else if (revision < next - 1) {
         task.group().verifyHistory(timers); // the node lags, or its data were replaced
       }

@@ -96,6 +96,11 @@ public final class Task {
     return scope.reason() != null;
   }
 
+  /// Returns a promise that fails when this task is cancelled.
+  public Promise<Done> cancellation() {
+    return sleep(Loop.FOREVER);
+  }
+
   /// Runs an action if this task is cancelled before a promise has ended.
   public void onCancel(Promise<?> during, Consumer<CallError> action) {
     var reason = scope.reason();

@@ -82,7 +82,9 @@ public final class TrustedLease {
           }
           var lease = new TrustedLease(task, granted, sent);
           task.core().add(lease);
-          lease.renewals.onRenewed(sent, granted.getTTL());
+          task.group().history().onEnd(lease.life.cancellation(), why -> lease.lose());
+          lease.renewals.begin(granted.getTTL());
+          lease.check();
           return Promise.of(lease);
         });
   }

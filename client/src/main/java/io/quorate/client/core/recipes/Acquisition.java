@@ -16,7 +16,7 @@ public final class Acquisition {
   /// The time that nodes get for their answers after a limited wait.
   public static final long GRACE = 2 * Loop.SECOND;
 
-  private static final long OVERTIME_STEP = 50 * Loop.MILLISECOND;
+  private static final long OVERTIME_STEP = 200 * Loop.MILLISECOND;
 
   private final Task task;
   private final LockQueue queue;

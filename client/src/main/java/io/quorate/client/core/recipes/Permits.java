@@ -55,9 +55,9 @@ public final class Permits implements Acquirable {
     }
 
     /// While a permit is free, the clients ahead need the turn only for a moment. One of them may
-    /// have crashed, so the wait ends well before the deadline.
+    /// have crashed, so the wait ends before the deadline.
     private Promise<Boolean> isTurnNear(Task round) {
-      boolean hasTime = task.now() < until + (task.deadline() - until) / 2;
+      boolean hasTime = task.now() < task.deadline() - (task.deadline() - until) / 4;
       return hasTime ? count(round).map(found -> found.getCount() < permits) : Promise.of(false);
     }
 

@@ -22,7 +22,6 @@ public final class RegisteredKey implements TrustedLease.User {
   /// Is cancelled when the registration ends.
   private final Task life;
 
-  private final Promise<Done> running = new Promise<>();
   private @Nullable Stored stored;
 
   private record Stored(OwnedKey own, Task watching) {}
@@ -41,7 +40,7 @@ public final class RegisteredKey implements TrustedLease.User {
     return registered
         .store(task)
         .map(done -> {
-          task.core().onDismissal(registered.running, why -> registered.close());
+          task.core().onDismissal(registered.life.cancellation(), why -> registered.close());
           return registered;
         });
   }
@@ -110,7 +109,7 @@ public final class RegisteredKey implements TrustedLease.User {
   /// Deletes the key, unless another program has stored it since. The result never fails.
   public Promise<Done> close() {
     life.cancel();
-    running.complete(Done.DONE);
+
     return release();
   }
 }

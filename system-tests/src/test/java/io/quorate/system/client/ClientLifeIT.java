@@ -1,0 +1,153 @@
+package io.quorate.system.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Consistency;
+import io.quorate.client.Event;
+import io.quorate.client.KeyRange;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchListener;
+import io.quorate.system.Cluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A Java client whose program ends, or whose cluster is replaced.
+@Tag("parallel")
+@Timeout(180)
+class ClientLifeIT {
+  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+
+  private void watch(QuorateClient client) {
+    client.watch(
+        Watch.of(KeyRange.single("watched")),
+        new WatchListener() {
+          @Override
+          public void onEvents(List<Event> events) {}
+
+          @Override
+          public void onEnd(QuorateException failure) {
+            heard.add(String.valueOf(failure.getMessage()));
+          }
+        });
+  }
+
+  private static void quorate(List<String> arguments) throws Exception {
+    var ran = Cluster.run(Cluster.quorate(arguments.toArray(String[]::new)));
+    assertThat(ran.exit()).as(ran.err()).isZero();
+  }
+
+  @Test
+  void restoredClusterIsAnotherHistory(@TempDir Path directory) throws Exception {
+    var backup = directory.resolve("backup").toString();
+    try (var cluster = Cluster.of(1, "client-restored").startAll();
+        var client = QuorateClient.connect(cluster.endpoint(1))) {
+      var held = client.lock("orders").acquire();
+      quorate(List.of("snapshot", "save", backup, "--endpoints", cluster.endpoint(1)));
+      held.close();
+      client.put("color", "red");
+      watch(client);
+
+      cluster.kill(1);
+      cluster.data(1, directory.resolve("restored"));
+      var peer = "http://127.0.0.1:" + cluster.peerPort(1);
+      quorate(
+          List.of(
+              "snapshot",
+              "restore",
+              backup,
+              "--name=n1",
+              "--data-dir=" + cluster.data(1),
+              "--initial-cluster=n1=" + peer,
+              "--initial-advertise-peer-urls=" + peer));
+      cluster.startAll();
+
+      assertThat(heard.take()).contains("has replaced cluster");
+      assertThat(client.get("color", Consistency.sequential())).isEmpty();
+      assertThat(client.lock("orders").tryAcquire(Duration.ofSeconds(20))).isPresent();
+    }
+  }
+
+  @Test
+  void wipedClusterIsAnotherHistory(@TempDir Path directory) throws Exception {
+    try (var cluster = Cluster.of(1, "client-wiped").startAll();
+        var client =
+            QuorateClient.builder()
+                .endpoints(cluster.endpoint(1))
+                .retryFor(Cluster.PATIENCE)
+                .build()) {
+      client.groups().create("first");
+      client.groups().create("orders");
+      client.inGroup("orders").put("color", "red");
+      client.put("color", "red");
+      watch(client);
+
+      cluster.kill(1);
+      cluster.data(1, directory.resolve("empty"));
+      cluster.startAll();
+
+      assertThat(heard.take()).contains("the data were replaced");
+      client.groups().create("orders"); // with a lower number than before
+      assertThat(client.inGroup("orders").get("color")).isEmpty();
+    }
+  }
+
+  /// The program reaches its node by a name with an underscore, as in Docker Compose.
+  @Test
+  void lockOutlastsTheShutdownHooksOfItsProgram(@TempDir Path directory) throws Exception {
+    var hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 shop_store_1\n");
+    try (var cluster = Cluster.of(1, "client-exit").startAll();
+        var client = QuorateClient.connect(cluster.endpoint(1))) {
+      var ran =
+          Cluster.run(
+              List.of(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-Djdk.net.hosts.file=" + hosts,
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Exiting.class.getName(),
+                  "shop_store_1:" + cluster.clientPort(1)));
+
+      assertThat(ran.out().lines()).as(ran.err()).containsExactly("elected", "job done");
+      assertThat(client.lock("job").tryAcquire(Duration.ofSeconds(10))).isPresent();
+      assertThat(client.election("scheduler").leader()).isEmpty();
+    }
+  }
+
+  /// Finishes a job in a shutdown hook, and releases nothing.
+  static final class Exiting {
+    private Exiting() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+      var client = QuorateClient.connect(arguments);
+      var held = client.lock("job").acquire();
+      var elected = new CountDownLatch(1);
+      client
+          .election("scheduler")
+          .stand(leadership -> {
+            System.out.println("elected");
+            elected.countDown();
+          });
+      elected.await();
+      Runtime.getRuntime()
+          .addShutdownHook(
+              new Thread(() -> {
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2));
+                held.guarded().put("job", "done");
+                System.out.println("job done");
+              }));
+    }
+  }
+}
