@@ -7,6 +7,7 @@ import io.quorate.bench.Load.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /// Measures a cluster from its first start on, without any warm-up.
@@ -38,7 +39,7 @@ final class FirstMinute {
       var result = load.run(Kind.PUT, contender.port(leader), IN_FLIGHT, SLICE_SECONDS);
       int from = slice * SLICE_SECONDS;
       add(
-          "%s, puts, %d in flight, seconds %d to %d: per second"
+          "%s, puts, %s in flight, seconds %s to %s: per second"
               .formatted(START, IN_FLIGHT, from, from + SLICE_SECONDS),
           result.perSecond());
     }
@@ -73,7 +74,7 @@ final class FirstMinute {
   }
 
   private void add(String row, double value) {
-    System.err.printf("  %-70s %,10.0f%n", row, value);
+    System.err.printf(Locale.ROOT, "  %-70s %,10.0f%n", row, value);
     table.add(row, contender.system, value);
   }
 }

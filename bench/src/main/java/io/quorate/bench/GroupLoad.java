@@ -7,6 +7,7 @@ import io.grpc.stub.MetadataUtils;
 import io.quorate.client.QuorateClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
@@ -42,9 +43,9 @@ final class GroupLoad {
     for (int groups : GROUPS) {
       double rate = putsPerSecond(groups, seconds);
       var name =
-          "puts, random keys of %d group%s, %d in flight in all: per second"
+          "puts, random keys of %s group%s, %s in flight in all: per second"
               .formatted(groups, groups == 1 ? "" : "s", IN_FLIGHT);
-      System.err.printf("  %-60s %,10.0f/s%n", name, rate);
+      System.err.printf(Locale.ROOT, "  %-60s %,10.0f/s%n", name, rate);
       table.add(name, contender.system, rate);
     }
   }
@@ -62,7 +63,7 @@ final class GroupLoad {
       }
       return rate;
     } catch (Exception e) {
-      throw new IllegalStateException("puts to %d groups failed".formatted(groups), e);
+      throw new IllegalStateException("puts to %s groups failed".formatted(groups), e);
     }
   }
 

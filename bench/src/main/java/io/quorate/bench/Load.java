@@ -95,7 +95,7 @@ final class Load {
     if (!kind.metadata.isEmpty()) {
       command.add("--header=" + kind.metadata);
     }
-    command.add("http://127.0.0.1:%d/etcdserverpb.KV/%s".formatted(port, kind.method));
+    command.add("http://127.0.0.1:%s/etcdserverpb.KV/%s".formatted(port, kind.method));
     var process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

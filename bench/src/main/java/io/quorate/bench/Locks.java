@@ -4,6 +4,7 @@ import io.quorate.bench.Contender.Product;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
@@ -12,7 +13,7 @@ import java.util.function.IntFunction;
 final class Locks {
   private static final int CONTENDERS = 32;
   private static final String ALONE = "lock and unlock, one client";
-  private static final String TOGETHER = "one lock, %d clients".formatted(CONTENDERS);
+  private static final String TOGETHER = "one lock, %s clients".formatted(CONTENDERS);
 
   private final Product system;
   private final Table table;
@@ -69,7 +70,7 @@ final class Locks {
   }
 
   private void add(String row, double value) {
-    System.err.printf("  %-60s %,10.0f%n", row, value);
+    System.err.printf(Locale.ROOT, "  %-60s %,10.0f%n", row, value);
     table.add(row, system, value);
   }
 

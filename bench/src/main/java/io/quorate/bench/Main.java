@@ -120,7 +120,7 @@ public final class Main implements Callable<Integer> {
       systems.add(0, Product.QUORATE);
       for (var system : round % 2 == 1 ? systems : systems.reversed()) {
         if (only.isEmpty() || only.equals(system.label)) {
-          System.err.printf("round %d of %d: %s%n", round, last, system.label);
+          System.err.printf("round %s of %s: %s%n", round, last, system.label);
           if (system != Product.ZOOKEEPER) {
             play(system, data, load, table);
           }
@@ -131,7 +131,7 @@ public final class Main implements Callable<Integer> {
       }
     }
     System.out.println(table);
-    System.out.printf("elections during the load, all rounds: Quorate %d%n", elections);
+    System.out.printf("elections during the load, all rounds: Quorate %s%n", elections);
     Files.createDirectories(markdown.toAbsolutePath().getParent());
     try (var out = new PrintWriter(markdown.toFile(), StandardCharsets.UTF_8)) {
       out.print(table.markdown());

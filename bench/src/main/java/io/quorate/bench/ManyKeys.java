@@ -10,6 +10,7 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,7 +31,7 @@ final class ManyKeys {
   private ManyKeys() {}
 
   static ByteString key(int number) {
-    return ByteString.copyFromUtf8("key/%07d".formatted(number));
+    return ByteString.copyFromUtf8(String.format(Locale.ROOT, "key/%07d", number));
   }
 
   /// Puts random keys for some seconds.

@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.bench.Load.Kind;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Measures one system, and adds the results to the table.
@@ -18,11 +19,12 @@ final class Scenes {
   private static final String FAIL_OVER = "ms until writes succeed after SIGKILL of the leader";
   private static final String MEMORY = "memory of all three with a million keys, MB";
   private static final String CROWD =
-      "beside %,d watchers and %,d leases".formatted(Crowd.WATCHERS, Crowd.LEASES);
+      String.format(
+          Locale.ROOT, "beside %,d watchers and %,d leases", Crowd.WATCHERS, Crowd.LEASES);
 
   private static final int CROWD_IN_FLIGHT = 256;
-  private static final String HOT = "puts, hot key, %d in flight".formatted(CROWD_IN_FLIGHT);
-  private static final String RANDOM = "puts, random keys, %d in flight".formatted(CROWD_IN_FLIGHT);
+  private static final String HOT = "puts, hot key, %s in flight".formatted(CROWD_IN_FLIGHT);
+  private static final String RANDOM = "puts, random keys, %s in flight".formatted(CROWD_IN_FLIGHT);
 
   /// Rows with a [Crowd] take this many times longer, because compactions change the rates for ten
   /// seconds or more.
@@ -112,14 +114,14 @@ final class Scenes {
 
   private void hotKey(Kind kind, String where, int node, int inFlight) throws Exception {
     row(
-        "%s, %s, hot key, %d in flight".formatted(kind.label, where, inFlight),
+        "%s, %s, hot key, %s in flight".formatted(kind.label, where, inFlight),
         kind,
         () -> load.run(kind, contender.port(node), inFlight, sizes.seconds));
   }
 
   private void randomKeys(String where, int node, int inFlight) throws Exception {
     row(
-        "puts, %s, random keys, %d in flight".formatted(where, inFlight),
+        "puts, %s, random keys, %s in flight".formatted(where, inFlight),
         Kind.PUT,
         () -> ManyKeys.putRandom(contender.channel(node), inFlight, sizes.seconds));
   }
@@ -136,7 +138,7 @@ final class Scenes {
     var result = run.run();
     var after = Usage.of(contender.pids());
     var system = contender.system;
-    progress("  %-60s %,10.0f/s".formatted(name, result.perSecond()));
+    progress(String.format(Locale.ROOT, "  %-60s %,10.0f/s", name, result.perSecond()));
     table.add(name + ": per second", system, result.perSecond());
     table.add(name + ": p50 us", system, (double) result.p50());
     table.add(name + ": p99 us", system, (double) result.p99());
@@ -159,7 +161,7 @@ final class Scenes {
     try (var first = new Crowd(contender.channel(follower(leader)))) {
       load.run(Kind.PUT, contender.port(leader), CROWD_IN_FLIGHT, sizes.manyKeysWarmUp / 2);
       ManyKeys.putRandom(contender.channel(leader), CROWD_IN_FLIGHT, sizes.manyKeysWarmUp / 2);
-      progress("  warmed up with %,d events".formatted(first.events()));
+      progress(String.format(Locale.ROOT, "  warmed up with %,d events", first.events()));
     }
     for (int pair = 0; pair < sizes.pairs; pair++) {
       double hot = hotPuts("alone", leader);
@@ -167,7 +169,9 @@ final class Scenes {
       try (var crowd = new Crowd(contender.channel(follower(leader)))) {
         ofRateAlone(HOT, hotPuts(CROWD, leader) / hot);
         ofRateAlone(RANDOM, randomPuts(CROWD, leader) / random);
-        progress("  %,d events, %,d keep-alives".formatted(crowd.events(), crowd.kept()));
+        progress(
+            String.format(
+                Locale.ROOT, "  %,d events, %,d keep-alives", crowd.events(), crowd.kept()));
       }
     }
   }
@@ -198,7 +202,9 @@ final class Scenes {
   void failOver(int kills) throws Exception {
     for (int i = 0; i < kills; i++) {
       double millis = FailOver.once(contender);
-      progress("  writes succeed again %.0f ms after SIGKILL of the leader".formatted(millis));
+      progress(
+          String.format(
+              Locale.ROOT, "  writes succeed again %.0f ms after SIGKILL of the leader", millis));
       table.add(FAIL_OVER, contender.system, millis);
     }
   }
@@ -206,10 +212,11 @@ final class Scenes {
   /// Measures the memory of a new cluster with a million keys.
   void memory() throws Exception {
     var result = ManyKeys.putAll(contender.channel(contender.awaitLeader()), 256);
-    progress("  %,d keys put, %,.0f/s".formatted(result.count(), result.perSecond()));
+    progress(
+        String.format(Locale.ROOT, "  %,d keys put, %,.0f/s", result.count(), result.perSecond()));
     Thread.sleep(REST_MILLIS);
     double megabytes = Usage.of(contender.pids()).residentBytes() / 1e6;
-    progress("  %s: %,.0f".formatted(MEMORY, megabytes));
+    progress(String.format(Locale.ROOT, "  %s: %,.0f", MEMORY, megabytes));
     table.add(MEMORY, contender.system, megabytes);
   }
 }

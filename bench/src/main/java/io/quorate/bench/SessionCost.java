@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.client.QuorateClient;
 import java.util.ArrayList;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
@@ -12,7 +13,7 @@ final class SessionCost {
   private static final int THREADS = 64;
   private static final int RUNS = 5;
   private static final int TURNS_PER_SECOND = 4;
-  private static final String PUTS = "puts of the Java client, %d threads".formatted(THREADS);
+  private static final String PUTS = "puts of the Java client, %s threads".formatted(THREADS);
 
   private final Contender contender;
   private final Table table;
@@ -43,7 +44,8 @@ final class SessionCost {
           plain += (isPlainFirst ? first : second) / turns;
           numbered += (isPlainFirst ? second : first) / turns;
         }
-        System.err.printf("  %,.0f puts/s, %,.0f with writingOnce()%n", plain, numbered);
+        System.err.printf(
+            Locale.ROOT, "  %,.0f puts/s, %,.0f with writingOnce()%n", plain, numbered);
         table.add(PUTS + ": per second", contender.system, plain);
         table.add(PUTS + ", writingOnce(): per second", contender.system, numbered);
         table.add(

@@ -5,6 +5,7 @@ import io.quorate.client.SoftwareTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,10 +55,16 @@ final class TransactionLoad {
 
   private void add(QuorateClient client, int groups, int keys, int threads) throws Exception {
     var name =
-        "transactions over %d group%s, %,d keys, %d client%s"
-            .formatted(groups, groups == 1 ? "" : "s", keys, threads, threads == 1 ? "" : "s");
+        String.format(
+            Locale.ROOT,
+            "transactions over %d group%s, %,d keys, %d client%s",
+            groups,
+            groups == 1 ? "" : "s",
+            keys,
+            threads,
+            threads == 1 ? "" : "s");
     var took = run(client, groups, keys, threads, seconds);
-    System.err.printf("  %-60s %,10.0f/s%n", name, took.length / (double) seconds);
+    System.err.printf(Locale.ROOT, "  %-60s %,10.0f/s%n", name, took.length / (double) seconds);
     table.add(name + ": per second", contender.system, took.length / (double) seconds);
     table.add(name + ": p50 ms", contender.system, took[took.length / 2] / 1e6);
     table.add(name + ": p99 ms", contender.system, took[(int) (took.length * 0.99)] / 1e6);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -42,7 +43,8 @@ final class ZooKeeper implements AutoCloseable {
 
   private static String servers(String line, String separator) {
     return IntStream.rangeClosed(1, Contender.NODES)
-        .mapToObj(node -> line.formatted(node, port(node), port(node) + 1, port(node) + 2))
+        .mapToObj(node ->
+            String.format(Locale.ROOT, line, node, port(node), port(node) + 1, port(node) + 2))
         .collect(Collectors.joining(separator));
   }
 
@@ -65,7 +67,7 @@ final class ZooKeeper implements AutoCloseable {
     var settings =
         """
         dataDir=%s
-        clientPort=%d
+        clientPort=%s
         clientPortAddress=127.0.0.1
         tickTime=2000
         initLimit=10

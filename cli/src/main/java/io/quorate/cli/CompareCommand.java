@@ -239,7 +239,7 @@ final class CompareCommand implements Callable<Integer> {
     var simulated =
         realOnly
             ? "nothing simulated"
-            : "seeds %d to %d simulated%s"
+            : "seeds %s to %s simulated%s"
                 .formatted(
                     seed,
                     seed + seeds() - 1,
@@ -248,7 +248,7 @@ final class CompareCommand implements Callable<Integer> {
         simulatedOnly
             ? "no real processes"
             : "real nodes' data on %s".formatted(Files.getFileStore(dataDir).type());
-    return "%d cores, Java %s, %s; %s; %s"
+    return "%s cores, Java %s, %s; %s; %s"
         .formatted(
             Runtime.getRuntime().availableProcessors(),
             Runtime.version().feature(),
@@ -267,7 +267,7 @@ final class CompareCommand implements Callable<Integer> {
     return (what, done, all) -> {
       synchronized (last) {
         if (isInteractive) {
-          err.print("\r\u001b[2K%s: %d of %d".formatted(what, done, all));
+          err.print("\r\u001b[2K%s: %s of %s".formatted(what, done, all));
           err.flush();
         } else if (!what.contentEquals(last)) {
           err.println(what);

@@ -43,7 +43,7 @@ final class ConsistencyOptions {
     } catch (QuorateException e) {
       if (minRevision > 0 && e.code().equals("DEADLINE_EXCEEDED")) {
         throw new IOException(
-            "no node had revision %d in time: --min-revision may be too high"
+            "no node had revision %s in time: --min-revision may be too high"
                 .formatted(minRevision),
             e);
       }

@@ -97,7 +97,7 @@ final class DemoCommand extends CommandGroup {
         output.json(result);
       } else {
         output.line(
-            "%d transfers; the sum was correct in %d of %d checks"
+            "%s transfers; the sum was correct in %s of %s checks"
                 .formatted(bank.transfers(), checks - wrong, checks));
       }
     }
@@ -172,7 +172,7 @@ final class DemoCommand extends CommandGroup {
         output.json(json(bank, now, sums, isCorrect));
         return;
       } else if (!Terminal.isInteractive()) {
-        output.line("%s; %s; sum %d %s".formatted(progress, event, sum, verdict));
+        output.line("%s; %s; sum %s %s".formatted(progress, event, sum, verdict));
         return;
       }
       var table = new Table("GROUP", "MONEY");

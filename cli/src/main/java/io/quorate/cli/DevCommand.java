@@ -92,7 +92,7 @@ final class DevCommand implements Callable<Integer> {
     }
     if (clientPort < 1 || clientPort + PORTS_PER_NODE * nodes > 65_536) {
       throw new UsageException(
-          "--client-port %d is too high for %d nodes, which need two ports each"
+          "--client-port %s is too high for %s nodes, which need two ports each"
               .formatted(clientPort, nodes));
     }
     if (fresh && !deleteData()) {
@@ -133,7 +133,7 @@ final class DevCommand implements Callable<Integer> {
           directories.filter(path -> path.getFileName().toString().matches("n[0-9]+")).count();
       if (found != 0 && found != nodes) {
         throw new UsageException(
-            "%s holds a cluster of %d nodes: start it with --nodes %d, choose another --data-dir, or"
+            "%s holds a cluster of %s nodes: start it with --nodes %s, choose another --data-dir, or"
                     .formatted(dataDir, found, found)
                 + " delete the data with --fresh");
       }
@@ -151,7 +151,7 @@ final class DevCommand implements Callable<Integer> {
         probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       } catch (IOException e) {
         throw new UsageException(
-            "port %d is in use: stop the process that listens there, or choose another --client-port"
+            "port %s is in use: stop the process that listens there, or choose another --client-port"
                 .formatted(port));
       }
     }
@@ -229,7 +229,7 @@ final class DevCommand implements Callable<Integer> {
         String.join(
             ",", IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + clientPortOf(i)).toList());
     var options = clientPort == 2379 ? "" : " --endpoints " + endpoints;
-    out.printf("%d node%s ready, data in %s%n", nodes, nodes == 1 ? "" : "s", dataDir);
+    out.printf("%s node%s ready, data in %s%n", nodes, nodes == 1 ? "" : "s", dataDir);
     out.printf(
         "  %s put greeting hello%s%n", System.getProperty("quorate.command", "quorate"), options);
     out.printf("  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello%n", endpoints);

@@ -127,7 +127,7 @@ final class ElectCommand implements Callable<Integer> {
   }
 
   private static String described(Leader leader) {
-    return "%s with token %d".formatted(Text.cell(ByteSequence.of(leader.value())), leader.token());
+    return "%s with token %s".formatted(Text.cell(ByteSequence.of(leader.value())), leader.token());
   }
 
   private void print(Optional<Leader> leader, StopLatch latch) {
@@ -160,7 +160,7 @@ final class ElectCommand implements Callable<Integer> {
       if (output.isJson()) {
         output.json(object("elected", leadership.token(), null));
       } else {
-        output.line("leading %s with token %d".formatted(name, leadership.token()));
+        output.line("leading %s with token %s".formatted(name, leadership.token()));
       }
       stopIfClosed(latch);
     }

@@ -55,7 +55,7 @@ final class GetCommand implements Callable<Integer> {
       output.table(KeyValueTable.of(found.keyValues()));
     }
     if (found.more()) {
-      output.note("showing %d of %d keys".formatted(found.keyValues().size(), found.count()));
+      output.note("showing %s of %s keys".formatted(found.keyValues().size(), found.count()));
     }
   }
 }

@@ -49,7 +49,7 @@ final class GroupHealth {
   static String names(Collection<String> names) {
     var first = String.join(", ", names.stream().limit(MAX_NAMES).toList());
     int more = names.size() - MAX_NAMES;
-    return more > 0 ? "%s and %d more".formatted(first, more) : first;
+    return more > 0 ? "%s and %s more".formatted(first, more) : first;
   }
 
   /// The groups whose leader a node does not know.

@@ -140,7 +140,7 @@ final class LeaseCommand extends CommandGroup {
       if (output.isJson()) {
         output.json(json(id, seconds));
       } else {
-        output.line("lease %s kept alive, TTL %d".formatted(Text.id(id), seconds));
+        output.line("lease %s kept alive, TTL %s".formatted(Text.id(id), seconds));
       }
     }
 

@@ -107,7 +107,7 @@ final class LockCommand implements java.util.concurrent.Callable<Integer> {
       object.addProperty("token", lock.token());
       output.json(object);
     } else {
-      output.line("holding lock %s with token %d".formatted(name, lock.token()));
+      output.line("holding lock %s with token %s".formatted(name, lock.token()));
     }
     var hook = ShutdownHook.install(lock::close);
     lost.await();

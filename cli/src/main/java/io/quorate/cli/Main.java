@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,6 +70,7 @@ public final class Main extends CommandGroup {
   private static final int USAGE = 2;
 
   public static void main(String[] arguments) {
+    Locale.setDefault(Locale.ROOT); // for libraries, which format log lines and messages
     int exit = run(arguments);
     Logging.stop();
     System.exit(exit);

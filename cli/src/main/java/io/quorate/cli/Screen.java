@@ -22,7 +22,7 @@ final class Screen {
 
   void show(List<String> lines) {
     if (shown > 0) {
-      out.printf("\u001b[%dA", shown);
+      out.printf("\u001b[%sA", shown);
     }
     out.print(WRAP_OFF);
     lines.forEach(line -> out.println(CLEAR_LINE + line));

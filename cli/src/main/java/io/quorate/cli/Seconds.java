@@ -13,7 +13,7 @@ final class Seconds {
   static void check(String option, double value, Number least) {
     if (!(value >= least.doubleValue() && value <= MAX)) {
       throw new UsageException(
-          "%s must be from %s to %d seconds (one year)".formatted(option, least, MAX));
+          "%s must be from %s to %s seconds (one year)".formatted(option, least, MAX));
     }
   }
 }

@@ -169,7 +169,7 @@ final class SimCommand implements Callable<Integer> {
     totals.add(report);
     totals.print(out);
     if (report.violation() == null) {
-      out.printf("seed %d, no violation%n", plan.seed());
+      out.printf("seed %s, no violation%n", plan.seed());
       return 0;
     }
     describe(report, out);
@@ -196,8 +196,8 @@ final class SimCommand implements Callable<Integer> {
     var left = keep != null ? null : Shrinking.of(failed, SHRINKING_RUNS);
     if (left != null) {
       var all = Simulation.faults(failed.plan());
-      out.printf("%n%d of its %d faults are enough to reproduce it:%n", left.size(), all.size());
-      left.forEach(number -> out.printf("%5d %s%n", number, all.get(number)));
+      out.printf("%n%s of its %s faults are enough to reproduce it:%n", left.size(), all.size());
+      left.forEach(number -> out.printf(Locale.ROOT, "%5d %s%n", number, all.get(number)));
     }
     out.printf(
         "%nto replay it event by event:%n  ./quorate sim %s%n", options(failed.plan(), left));

@@ -80,9 +80,14 @@ final class SimTotals {
         nanos / 3.6e12,
         nanos / 1e9 / 24 / seconds);
     out.printf(
+        Locale.ROOT,
         "%,d elections, %,d starts of nodes, %,d entries decided, %,d calls answered, %,d"
             + " without a known outcome%n",
-        elections, starts, decided, answered, unknown);
-    out.printf("%,d keys linearizable, %,d undecided%n", searched, undecided);
+        elections,
+        starts,
+        decided,
+        answered,
+        unknown);
+    out.printf(Locale.ROOT, "%,d keys linearizable, %,d undecided%n", searched, undecided);
   }
 }

@@ -64,7 +64,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       saveOne(client);
       if (others > 0 && cluster.coversAll()) {
         output.note(
-            "This snapshot contains only the group default, and not the other %d. To save all, use --all-groups."
+            "This snapshot contains only the group default, and not the other %s. To save all, use --all-groups."
                 .formatted(others));
       }
       return 0;

@@ -104,7 +104,7 @@ final class TxnCommand implements Callable<Integer> {
 
   private void print(TransactionResult result) {
     output.line(
-        "%s, revision %d".formatted(result.succeeded() ? "SUCCESS" : "FAILURE", result.revision()));
+        "%s, revision %s".formatted(result.succeeded() ? "SUCCESS" : "FAILURE", result.revision()));
     if (!result.results().isEmpty()) {
       output.table(table(result.results()));
     }

@@ -85,7 +85,7 @@ final class TxnScript {
         try {
           all.add(form.apply(line));
         } catch (UsageException e) {
-          throw new UsageException("line %d: %s".formatted(number, e.getMessage()));
+          throw new UsageException("line %s: %s".formatted(number, e.getMessage()));
         }
       }
       return all;
@@ -98,7 +98,7 @@ final class TxnScript {
         var line = next();
         if (line != null && !line.isBlank()) {
           throw new UsageException(
-              "line %d: unexpected \"%s\" after the third part. An empty line ends a part: remove extra empty lines"
+              "line %s: unexpected \"%s\" after the third part. An empty line ends a part: remove extra empty lines"
                   .formatted(number, line.strip()));
         }
       }
@@ -128,7 +128,7 @@ final class TxnScript {
       var text = TypedText.decode(line.toByteArray());
       if (!TypedText.isValid(text)) {
         throw new UsageException(
-            "line %d is not in UTF-8: save the script as UTF-8".formatted(number));
+            "line %s is not in UTF-8: save the script as UTF-8".formatted(number));
       }
       return text;
     }

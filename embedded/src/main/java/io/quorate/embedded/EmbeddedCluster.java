@@ -44,7 +44,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public Builder nodes(int number) {
       if (number < 1 || number > MAX_NODES) {
         throw new IllegalArgumentException(
-            "a cluster has 1 to %d nodes, not %d".formatted(MAX_NODES, number));
+            "a cluster has 1 to %s nodes, not %s".formatted(MAX_NODES, number));
       }
       nodes = number;
       return this;
@@ -121,7 +121,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       }
       if (ports.size() != 2 * settings.nodes) {
         throw new IllegalArgumentException(
-            "%s holds a cluster of %d nodes, not %d"
+            "%s holds a cluster of %s nodes, not %s"
                 .formatted(directory, ports.size() / 2, settings.nodes));
       }
       return;
@@ -164,7 +164,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       var cause = failure.get() == null ? e.getCause() : failure.get();
       throw new IOException(
           cause instanceof TimeoutException
-              ? "the cluster was not ready after %d seconds".formatted(START_SECONDS)
+              ? "the cluster was not ready after %s seconds".formatted(START_SECONDS)
               : "a node failed: " + cause,
           cause);
     }
@@ -212,7 +212,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   private void requireExisting(int node) {
     if (node < 1 || node > settings.nodes) {
       throw new IllegalArgumentException(
-          "there is no node %d, only 1 to %d".formatted(node, settings.nodes));
+          "there is no node %s, only 1 to %s".formatted(node, settings.nodes));
     }
   }
 

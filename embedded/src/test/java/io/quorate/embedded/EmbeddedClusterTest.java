@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,17 @@ class EmbeddedClusterTest {
       try (var client = cluster.connect()) {
         assertThat(client.get("key")).isPresent();
       }
+    }
+  }
+
+  @Test
+  void localeWithOtherDigitsHasNoEffect() {
+    var before = Locale.getDefault();
+    Locale.setDefault(Locale.of("fa", "IR"));
+    try {
+      oneNodeInMemory();
+    } finally {
+      Locale.setDefault(before);
     }
   }
 

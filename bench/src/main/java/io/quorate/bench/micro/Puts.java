@@ -10,6 +10,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.Commands;
 import io.quorate.store.command.Command;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
@@ -24,7 +25,7 @@ final class Puts {
   static Bytes request(int key) {
     return Bytes.of(
         PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("key/%08d".formatted(key)))
+            .setKey(ByteString.copyFromUtf8(String.format(Locale.ROOT, "key/%08d", key)))
             .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
             .build()
             .toByteArray());

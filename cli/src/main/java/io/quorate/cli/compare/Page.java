@@ -47,7 +47,7 @@ public final class Page {
   private void line(String template, Object... values) {
     var escaped =
         Arrays.stream(values).map(value -> escape(String.valueOf(value))).toArray(Object[]::new);
-    html.append(template.formatted(escaped)).append('\n');
+    html.append(String.format(Locale.ROOT, template, escaped)).append('\n');
   }
 
   private void write() {

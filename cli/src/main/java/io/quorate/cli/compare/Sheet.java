@@ -66,7 +66,7 @@ public record Sheet(String title, List<String> heads, List<List<String>> rows) {
       rows.add(row);
     }
     return new Sheet(
-        "Partitions of %d nodes, simulated: runs in which writes resumed within four election timeouts, longest pause, nodes that answer, new leaders/terms (medians)"
+        "Partitions of %s nodes, simulated: runs in which writes resumed within four election timeouts, longest pause, nodes that answer, new leaders/terms (medians)"
             .formatted(nodes),
         heads,
         rows);

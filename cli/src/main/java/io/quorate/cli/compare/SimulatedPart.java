@@ -231,7 +231,7 @@ public final class SimulatedPart {
   private static long found(long nanos, long seed, Case one) {
     if (nanos < 0) {
       throw new IllegalStateException(
-          "%s of %d nodes, seed %d: no write succeeded within a minute after the loss of the leader"
+          "%s of %s nodes, seed %s: no write succeeded within a minute after the loss of the leader"
               .formatted(one.protocol, one.nodes, seed));
     }
     return nanos;

@@ -142,7 +142,7 @@ public final class LocalCluster implements AutoCloseable {
       }
       pause("it does not come up");
     }
-    throw new IOException(report("it does not come up within %d s".formatted(SECONDS)));
+    throw new IOException(report("it does not come up within %s s".formatted(SECONDS)));
   }
 
   private boolean isWhole() {

@@ -75,7 +75,7 @@ final class ConfigFile {
   private static byte[] bytes(Path path) {
     try {
       if (Files.size(path) > MOST_BYTES) {
-        throw new UsageException("it has more than %d bytes".formatted(MOST_BYTES));
+        throw new UsageException("it has more than %s bytes".formatted(MOST_BYTES));
       }
       return Files.readAllBytes(path);
     } catch (NoSuchFileException e) {
@@ -112,7 +112,7 @@ final class ConfigFile {
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
       throw new UsageException(
-          "%s, line %d: %s%s"
+          "%s, line %s: %s%s"
               .formatted(
                   name,
                   line,
@@ -132,7 +132,7 @@ final class ConfigFile {
       var line = lines.get(i).strip();
       if (VARIABLE.matcher(line).matches()) {
         throw new UsageException(
-            "%s, line %d: these are variables, not YAML: let systemd read them (EnvironmentFile=%s)"
+            "%s, line %s: these are variables, not YAML: let systemd read them (EnvironmentFile=%s)"
                 .formatted(name, i + 1, name));
       }
       if (!line.isEmpty() && !line.startsWith("#")) {
@@ -150,7 +150,7 @@ final class ConfigFile {
       int line = lineOf(keyNode);
       var before = lines.put(key, line);
       if (before != null) {
-        throw wrong(keyNode, "\"%s\" is set in line %d already".formatted(key, before));
+        throw wrong(keyNode, "\"%s\" is set in line %s already".formatted(key, before));
       }
       switch (pair.getValueNode()) {
         case MappingNode inner when section.isEmpty() -> read(key + ".", inner);
@@ -195,7 +195,7 @@ final class ConfigFile {
   }
 
   private UsageException wrong(Node node, String sentence) {
-    return new UsageException("%s, line %d: %s".formatted(name, lineOf(node), sentence));
+    return new UsageException("%s, line %s: %s".formatted(name, lineOf(node), sentence));
   }
 
   private static int lineOf(Node node) {

@@ -65,7 +65,7 @@ public record Endpoint(String url, String host, int port) {
     int least = mayHaveAnyPort(flag) ? 0 : 1;
     if (port < least || port > MOST_PORT) {
       throw new UsageException(
-          "--%s: \"%s\" must have a port from %d to %d".formatted(flag, text, least, MOST_PORT));
+          "--%s: \"%s\" must have a port from %s to %s".formatted(flag, text, least, MOST_PORT));
     }
     return new Endpoint(text, parts.group(1).replaceAll("[\\[\\]]", ""), port);
   }

@@ -247,7 +247,7 @@ final class Flags {
   // File
 
   private void fromFile(String file, ConfigFile.Setting setting) {
-    var place = "%s, line %d".formatted(file, setting.line());
+    var place = "%s, line %s".formatted(file, setting.line());
     var flag = flagOrNull(setting.key());
     if (flag == null) {
       keyOfEtcds(setting, place);
@@ -358,7 +358,7 @@ final class Flags {
           Long value = parse(text);
           if (value == null || value < least || value > most) {
             throw new UsageException(
-                "--%s must be a whole number from %d to %d, not \"%s\"%s"
+                "--%s must be a whole number from %s to %s, not \"%s\"%s"
                     .formatted(flag, least, most, text, hint(flag(flag), text.strip())));
           }
           return value;
@@ -421,7 +421,7 @@ final class Flags {
       rest /= 1024;
       power++;
     }
-    return power == 0 ? String.valueOf(bytes) : "%d%siB".formatted(rest, UNITS.charAt(power - 1));
+    return power == 0 ? String.valueOf(bytes) : "%s%siB".formatted(rest, UNITS.charAt(power - 1));
   }
 
   boolean isTrue(String name) {
@@ -460,7 +460,7 @@ final class Flags {
             // Reported below.
           }
           throw new UsageException(
-              "--%s must be a duration of at least %dms, such as 90s or 1h30m, not \"%s\""
+              "--%s must be a duration of at least %sms, such as 90s or 1h30m, not \"%s\""
                   .formatted(flag, least.toMillis(), text));
         });
   }

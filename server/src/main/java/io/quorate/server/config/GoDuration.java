@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -67,6 +68,6 @@ final class GoDuration {
   }
 
   private static IllegalArgumentException invalid(String sentence, Object... values) {
-    return new IllegalArgumentException("time: " + sentence.formatted(values));
+    return new IllegalArgumentException("time: " + String.format(Locale.ROOT, sentence, values));
   }
 }

@@ -256,12 +256,12 @@ public record ServerConfig(
   private static void requireElectable(long heartbeat, long election) {
     if (5 * heartbeat > election) {
       throw new UsageException(
-          "--election-timeout (%d ms) must be at least five times --heartbeat-interval (%d ms)"
+          "--election-timeout (%s ms) must be at least five times --heartbeat-interval (%s ms)"
               .formatted(election, heartbeat));
     }
     if (election > MOST_ELECTION_MILLIS) {
       throw new UsageException(
-          "--election-timeout (%d ms) must be at most %d ms"
+          "--election-timeout (%s ms) must be at most %s ms"
               .formatted(election, MOST_ELECTION_MILLIS));
     }
   }

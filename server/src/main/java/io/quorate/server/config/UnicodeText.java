@@ -22,7 +22,7 @@ public final class UnicodeText {
     if (charset.newDecoder().decode(in, out, true).isError()) {
       long line = 1 + out.flip().chars().filter(each -> each == '\n').count();
       throw new UsageException(
-          "line %d is not written in %s: save the text as UTF-8".formatted(line, charset));
+          "line %s is not written in %s: save the text as UTF-8".formatted(line, charset));
     }
     var text = out.flip().toString();
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;

@@ -30,7 +30,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     if (length < 0 || length > limit) {
       in.skipBytes(in.readableBytes());
       throw new TooLongFrameException(
-          "a frame of %s bytes exceeds the limit of %d; is this a Quorate node?"
+          "a frame of %s bytes exceeds the limit of %s; is this a Quorate node?"
               .formatted(Integer.toUnsignedString(length), limit));
     }
     if (in.readableBytes() < 4 + length) {

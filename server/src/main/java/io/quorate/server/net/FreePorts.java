@@ -29,7 +29,7 @@ public final class FreePorts {
       }
     }
     throw new IOException(
-        "no port from %d to %d is free on this machine".formatted(FIRST, FIRST + COUNT - 1));
+        "no port from %s to %s is free on this machine".formatted(FIRST, FIRST + COUNT - 1));
   }
 
   private static boolean isFree(int port) {

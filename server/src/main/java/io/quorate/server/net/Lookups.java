@@ -50,7 +50,7 @@ final class Lookups extends DefaultNameResolver {
       }
     });
     var silence =
-        new UnknownHostException("%s: no answer within %d ms".formatted(name, patienceMillis));
+        new UnknownHostException("%s: no answer within %s ms".formatted(name, patienceMillis));
     var end =
         executor()
             .schedule(() -> answer.tryFailure(silence), patienceMillis, TimeUnit.MILLISECONDS);

@@ -95,7 +95,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   private void requireRoomFor(long revision) {
     if (bump > MOST_REVISION - revision) {
       throw new UsageException(
-          "--bump-revision %d is too large for a snapshot at revision %d"
+          "--bump-revision %s is too large for a snapshot at revision %s"
               .formatted(bump, revision));
     }
   }

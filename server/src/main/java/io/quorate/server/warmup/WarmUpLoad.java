@@ -64,7 +64,7 @@ final class WarmUpLoad implements AutoCloseable {
   }
 
   private static ByteString key(int number) {
-    return ByteString.copyFromUtf8("%d/%d".formatted(number % 10, number * 7919 % KEYS));
+    return ByteString.copyFromUtf8("%s/%s".formatted(number % 10, number * 7919 % KEYS));
   }
 
   private static Request request(int number) {

@@ -145,7 +145,7 @@ public final class FileSystem {
 
   private static FileException interrupted() {
     return new FileException(
-        "the cluster could not be reached for %d seconds: write the file again"
+        "the cluster could not be reached for %s seconds: write the file again"
             .formatted(UPLOAD_SECONDS));
   }
 
@@ -238,7 +238,7 @@ public final class FileSystem {
     var names = Arrays.stream(path.split("/")).filter(each -> !each.isEmpty()).toList();
     for (var each : names) {
       if (each.length() > MAX_NAME) {
-        throw new FileException("a name has at most %d characters: %s".formatted(MAX_NAME, each));
+        throw new FileException("a name has at most %s characters: %s".formatted(MAX_NAME, each));
       } else if (each.equals(".")
           || each.equals("..")
           || each.chars().anyMatch(Character::isISOControl)) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /// The commands `ls`, `put`, `get`, `mv`, `mkdir` and `rm`.
 public final class Main {
@@ -95,7 +96,7 @@ public final class Main {
       if (each.isDirectory()) {
         System.out.printf("%34s%s/%n", "", each.name());
       } else {
-        System.out.printf("%12d  %s  %s%n", each.size(), each.changed(), each.name());
+        System.out.printf(Locale.ROOT, "%12d  %s  %s%n", each.size(), each.changed(), each.name());
       }
     }
   }
