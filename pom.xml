@@ -73,6 +73,7 @@
     <errorprone.options></errorprone.options>
     <!-- The number of processes that run the test classes of a module. -->
     <test.forks>1</test.forks>
+    <test.jit></test.jit>
     <!-- The limits for inlining are those of packaging/bin/quorate. -->
     <test.jvm>-XX:+UseSerialGC -XX:-UsePerfData -XX:MaxInlineLevel=6 -XX:InlineSmallCode=700 -XX:FreqInlineSize=160 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
   </properties>
@@ -164,7 +165,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jit} ${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -174,7 +175,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jit} ${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- Failsafe itself ignores -DskipTests. -->
@@ -392,6 +393,8 @@
       <properties>
         <excludedGroups>slow</excludedGroups>
         <skipITs>true</skipITs>
+        <!-- These tests end before the optimizing compiler pays off. -->
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
         <dist.skip>true</dist.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>

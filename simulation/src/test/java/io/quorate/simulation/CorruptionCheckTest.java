@@ -15,9 +15,11 @@ import io.quorate.store.command.Command;
 import io.quorate.store.request.Outcome;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// etcd-M9.
+@Tag("slow")
 class CorruptionCheckTest {
   private static final Rpc.Reply NOBODY_WAITS =
       new Rpc.Reply() {

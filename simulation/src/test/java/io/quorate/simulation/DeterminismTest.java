@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The same seed gives exactly the same run in any process (C15).
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// Another process has other identity hash codes and another order of `Map.of` and `Set.of`. Here
 /// it also has another locale with other digits, another time zone, another charset and another
 /// garbage collector.
+@Tag("slow")
 class DeterminismTest {
   private static final List<Long> SEEDS = List.of(1L, 2L, 3L);
 

@@ -14,12 +14,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Crashes the journal at every disk operation. Durable items must be found again, and nothing else
 /// may be found.
+@Tag("slow")
 class JournalCrashTest {
   private static final long MILLISECOND = 1_000_000;
   private static final Journal.Options SMALL_SEGMENTS = new Journal.Options(1 << 16);

@@ -21,11 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clients compete for a lock while nodes crash and are cut off. They repeat calls at other nodes
 /// with the same lease, and the first node notices late that its client has gone (etcd-L4).
+@Tag("slow")
 class LockFaultsTest {
   private static final int CLIENTS = 4;
   private static final int SEEDS = 5;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// C16 with partial connectivity between five nodes. If a node with the newest log reaches a
 /// quorum, there must be a stable leader within four election timeouts, whichever node led before.
 /// Otherwise terms must not grow. Nodes are numbered from 1, as in the sources of the scenarios.
+@Tag("slow")
 class PartialConnectivityTest {
   private static final int NODES = 5;
   private static final int SEEDS = 4;

@@ -13,11 +13,13 @@ import io.quorate.simulation.history.KvRequest;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sequential clients get the same responses, including revisions, with every protocol.
+@Tag("slow")
 class SameAnswersTest {
   private static final int CALLS = 400;
 

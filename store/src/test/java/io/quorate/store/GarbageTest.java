@@ -8,9 +8,11 @@ import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.DrawnRequests;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Entries with arbitrary bytes give the same state on all replicas and stop none.
+@Tag("slow")
 class GarbageTest {
   private static final int COMMANDS = 100_000;
 

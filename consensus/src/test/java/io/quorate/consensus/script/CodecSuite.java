@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Messages and records survive encoding. Other bytes are rejected with an error message.
@@ -40,6 +41,7 @@ public abstract class CodecSuite {
   }
 
   @Test
+  @Tag("slow")
   protected void anyOtherBytesAreRefused() {
     var random = new Random(3);
     var all = new ArrayList<Bytes>();

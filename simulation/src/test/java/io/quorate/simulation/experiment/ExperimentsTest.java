@@ -11,6 +11,7 @@ import io.quorate.simulation.experiment.Takeover.Cause;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The experiments confirm the known properties of each protocol.
 @ParameterizedClass
 @MethodSource("protocols")
+@Tag("slow")
 class ExperimentsTest {
   private static final double MILLISECOND = 1e6;
 

@@ -13,9 +13,11 @@ import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests both history checkers with valid histories and against an exhaustive search.
+@Tag("slow")
 class CheckersTest {
   private static final long SEED = 20_260_701;
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
