@@ -55,7 +55,7 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
 
   /// Opens a stream and sends its first request.
   ///
-  /// @param method service and method of etcd's API, such as `Watch/Watch`
+  /// @param method the full name
   /// @param responses created when the node takes the call
   /// @param then takes the open stream
   void open(
@@ -67,7 +67,7 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
     onServices(
         host,
         services -> {
-          var rpc = services.streams().get("etcdserverpb." + method);
+          var rpc = services.streams().get(method);
           if (rpc == null) {
             throw new IllegalStateException(method);
           }

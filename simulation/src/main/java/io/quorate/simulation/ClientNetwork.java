@@ -32,7 +32,7 @@ final class ClientNetwork implements Transport {
 
   /// Sees the messages of the client.
   interface Tap {
-    default void onRequest(Object request) {}
+    default void onRequest(Object request, Rpc.Metadata metadata) {}
 
     /// @param sent the true time at which the call began
     /// @param delivery passes the response to the client
@@ -250,6 +250,7 @@ final class ClientNetwork implements Transport {
   private final class OpenCall<Q, A> implements Sender<Q> {
     private final Socket socket;
     private final MethodDescriptor<Q, A> method;
+    private final Rpc.Metadata metadata;
     private final Receiver<A> receiver;
     private final ServedCall served;
     private final long sent = now();
@@ -262,6 +263,7 @@ final class ClientNetwork implements Transport {
         Socket socket, MethodDescriptor<Q, A> method, Rpc.Metadata metadata, Receiver<A> receiver) {
       this.socket = socket;
       this.method = method;
+      this.metadata = metadata;
       this.receiver = receiver;
       this.served =
           new ServedCall(
@@ -303,7 +305,7 @@ final class ClientNetwork implements Transport {
 
     @Override
     public void send(Q request) {
-      tap.onRequest(request);
+      tap.onRequest(request, metadata);
       world
           .trace()
           .line(() -> "a client sends %s to %s".formatted(method.getFullMethodName(), socket.host));

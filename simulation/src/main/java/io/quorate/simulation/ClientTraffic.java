@@ -10,6 +10,7 @@ import io.quorate.api.TxnResponse;
 import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.client.core.Loop;
+import io.quorate.node.Rpc;
 import io.quorate.simulation.history.KvHistory;
 import java.util.Map;
 import java.util.Objects;
@@ -44,14 +45,14 @@ final class ClientTraffic implements ClientNetwork.Tap {
   }
 
   @Override
-  public void onRequest(Object request) {
+  public void onRequest(Object request, Rpc.Metadata metadata) {
     switch (request) {
       case EnterRequest enter -> mayBeWritten(enter.getKey(), enter.getLease());
       case PutRequest put -> mayBeWritten(put.getKey(), put.getLease());
-      case TxnRequest txn -> txn.getSuccessList().forEach(this::onRequest);
+      case TxnRequest txn -> txn.getSuccessList().forEach(each -> onRequest(each, metadata));
       case RequestOp operation when operation.hasRequestPut() ->
-          onRequest(operation.getRequestPut());
-      case RequestOp operation -> onRequest(operation.getRequestTxn());
+          onRequest(operation.getRequestPut(), metadata);
+      case RequestOp operation -> onRequest(operation.getRequestTxn(), metadata);
       default -> {}
     }
   }

@@ -134,7 +134,7 @@ final class LeaseClients {
   private void renew(SimulatedHost<Outcome> host, Held lease) {
     caller.open(
         host,
-        "Lease/LeaseKeepAlive",
+        "etcdserverpb.Lease/LeaseKeepAlive",
         LeaseKeepAliveRequest.newBuilder().setID(lease.id).build(),
         () -> new Renewal(host, lease),
         StreamRpc.Requests::onEnd);

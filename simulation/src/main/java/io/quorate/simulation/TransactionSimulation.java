@@ -4,6 +4,7 @@ import static io.quorate.simulation.watch.ViolationException.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
@@ -37,6 +38,9 @@ public final class TransactionSimulation {
 
   private static final int CLIENTS = 8;
 
+  /// Some runs have this many clients, for heavy contention.
+  private static final int MANY_CLIENTS = 24;
+
   /// The groups beside `default`.
   private static final List<String> NAMES = List.of("a", "b");
 
@@ -54,6 +58,7 @@ public final class TransactionSimulation {
   private final World<Outcome> world;
   private final List<String> protocols;
   private final TransactionClients clients;
+  private final int clientCount;
   private final Caller caller;
   private final List<Planned> planned;
 
@@ -86,6 +91,7 @@ public final class TransactionSimulation {
     clients = new TransactionClients(world, caller, draw.split(), groups);
     world.network().apart(draw.chance(0.2) ? (long) (draw.magnitude(1, 30) * MILLISECOND) : 0);
     planned = profile.draw(draw.split(), nodes, 0, false, CALM, CALM + faults);
+    clientCount = draw.chance(0.25) ? MANY_CLIENTS : CLIENTS;
   }
 
   /// @param faults duration of the fault phase in nanoseconds
@@ -130,11 +136,12 @@ public final class TransactionSimulation {
     for (int i = 0; i < NAMES.size(); i++) {
       create(NAMES.get(i), protocols.get(i + 1));
     }
+    putJob();
     world.run(Math.max(0, CALM - world.timeline().now()));
     var striking = new Faults<>(world);
     striking.plan(planned);
     striking.healAt(CALM + faults);
-    clients.begin(CLIENTS, CALM + faults + SECOND);
+    clients.begin(clientCount, CALM + faults + SECOND);
     world.run(faults + SECOND);
     world.run(REPAIR);
     checkNothingLeft();
@@ -146,6 +153,14 @@ public final class TransactionSimulation {
     var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol).build();
     var answer = new Answer();
     caller.call(world.host(0), "quorate.v1.Groups/Create", Rpc.Metadata.NONE, request, answer);
+    await(answer);
+  }
+
+  private void putJob() {
+    var request =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(TransactionWorkload.JOB)).build();
+    var answer = new Answer();
+    caller.call(world.host(0), "etcdserverpb.KV/Put", Rpc.Metadata.NONE, request, answer);
     await(answer);
   }
 

@@ -39,7 +39,7 @@ abstract class WatchCall implements StreamRpc.Responses {
 
   void open(WatchCreateRequest.Builder create) {
     var request = WatchRequest.newBuilder().setCreateRequest(create).build();
-    caller.open(host, "Watch/Watch", request, () -> this, opened -> requests = opened);
+    caller.open(host, "etcdserverpb.Watch/Watch", request, () -> this, opened -> requests = opened);
   }
 
   void ask(WatchRequest request) {

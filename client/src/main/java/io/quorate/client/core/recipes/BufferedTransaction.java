@@ -22,6 +22,7 @@ import io.quorate.client.core.History;
 import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.NumberedWrite;
 import io.quorate.client.core.Promise;
+import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.Task;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -196,8 +197,11 @@ public final class BufferedTransaction {
     var core = task.core();
     if (only.writes.isEmpty()) {
       // All reads saw one revision. But a transaction across groups may have been about to change
-      // what the later ones saw.
-      return only.reads.size() <= 1 || !core.mayHave(ClientCore.Service.TRANSACTIONS)
+      // what the later ones saw, and a read at a weaker level may be stale.
+      var level = task.view().level();
+      boolean isLinearizable = level == null || level.name().equals(ReadLevel.LINEARIZABLE.name());
+      return (only.reads.size() <= 1 && isLinearizable)
+              || !core.mayHave(ClientCore.Service.TRANSACTIONS)
           ? Promise.of(true)
           : commitAcross(task)
               .recover(why ->
