@@ -77,7 +77,7 @@ final class ZooKeeper implements AutoCloseable {
         4lw.commands.whitelist=srvr
         %s
         """
-            .formatted(data, port(node), servers("server.%1$d=127.0.0.1:%3$d:%4$d", "\n"));
+            .formatted(data, port(node), servers("server.%1$s=127.0.0.1:%3$s:%4$s", "\n"));
     var file = Files.writeString(data.resolve("zoo.cfg"), settings);
     processes.add(
         new ProcessBuilder(

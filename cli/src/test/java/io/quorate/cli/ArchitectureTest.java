@@ -9,14 +9,11 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Checks the class files against the rules for modules in `docs/ARCHITECTURE.md`.
@@ -198,30 +195,6 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "io.quorate.client", "io.quorate.client.shell", "io.netty..", "io.grpc.netty..")
         .check(classesOf("client"));
-  }
-
-  /// `%d` writes the digits of the machine's locale. `%s` always writes ASCII digits.
-  private static final Pattern NUMBERS_OF_THE_LOCALE =
-      Pattern.compile(
-          "\"[^\"\n"
-              + "]*%[-#+ 0,(]*\\d*(?:[.]\\d+)?[dfeEgG][^\n"
-              + "]*\"(?:\\s*[+]?\\s*\"[^\n"
-              + "]*\")*[)]?\\s*[.]formatted[(]");
-
-  @Test
-  void simulatedCodeIgnoresTheLocale() throws IOException {
-    var found = new ArrayList<String>();
-    for (var module : DETERMINISTIC) {
-      try (var files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
-        for (var file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-          NUMBERS_OF_THE_LOCALE
-              .matcher(Files.readString(file))
-              .results()
-              .forEach(match -> found.add(file + ": " + match.group()));
-        }
-      }
-    }
-    assertThat(found).as("use %%s for numbers").isEmpty();
   }
 
   /// Methods that use the machine's locale or charset unless one is passed.

@@ -56,8 +56,10 @@ class EmbeddedClusterTest {
   void localeWithOtherDigitsHasNoEffect() {
     var before = Locale.getDefault();
     Locale.setDefault(Locale.of("fa", "IR"));
-    try {
-      oneNodeInMemory();
+    try (var cluster = EmbeddedCluster.start();
+        var client = cluster.connect()) {
+      client.put("key", "value");
+      assertThat(client.get("key")).isPresent();
     } finally {
       Locale.setDefault(before);
     }
