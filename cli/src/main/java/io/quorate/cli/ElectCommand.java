@@ -7,6 +7,7 @@ import io.quorate.client.Election;
 import io.quorate.client.Election.Leader;
 import io.quorate.client.ElectionListener;
 import io.quorate.client.HeldLock;
+import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.util.List;
@@ -104,12 +105,15 @@ final class ElectCommand implements Callable<Integer> {
     var supervisor =
         new Supervisor("the leadership of \"%s\"".formatted(name), lease.duration(), output::note);
     var elected = new LinkedBlockingQueue<HeldLock>();
-    ElectionListener listener =
-        leadership -> {
-          elected.add(leadership);
-          try {
-            Thread.sleep(Long.MAX_VALUE); // interrupted when the leadership ends
-          } finally {
+    var listener =
+        new Candidate() {
+          @Override
+          public void onElected(HeldLock leadership) {
+            elected.add(leadership);
+          }
+
+          @Override
+          public void onLost() {
             supervisor.onLost();
           }
         };
@@ -148,7 +152,14 @@ final class ElectCommand implements Callable<Integer> {
     }
   }
 
-  private final class Printer implements ElectionListener {
+  private abstract class Candidate implements ElectionListener {
+    @Override
+    public void onFailure(QuorateException failure) {
+      output.note("quorate: cannot stand for election, trying again: " + failure.getMessage());
+    }
+  }
+
+  private final class Printer extends Candidate {
     private final StopLatch latch;
 
     Printer(StopLatch latch) {

@@ -25,6 +25,7 @@ public final class Supervisor implements LockListener {
   private final String subject;
   private final Duration graceAfterLoss;
   private final Consumer<String> messages;
+  private final Object exiting = new Object();
   private final Subreaper subreaper = new Subreaper();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -114,7 +115,10 @@ public final class Supervisor implements LockListener {
 
   @Override
   public void onExit() {
-    stop(MAX_GRACE);
+    // Both the client and the shutdown hook call this. The second one waits for the first.
+    synchronized (exiting) {
+      stop(MAX_GRACE);
+    }
   }
 
   /// Several threads may call this at once. The earliest deadline applies.

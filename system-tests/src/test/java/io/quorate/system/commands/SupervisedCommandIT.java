@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Delete;
 import io.quorate.client.KeyRange;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
@@ -49,11 +50,15 @@ class SupervisedCommandIT {
     cluster.close();
   }
 
-  /// Waits until the script prints `started`, and notes the processes that it has named.
-  private Follow start(String address, int ttl, String script) throws IOException {
+  private Follow launch(String address, int ttl, String script) throws IOException {
     var words = Cluster.quorate(holder.split(" "));
     words.addAll(List.of("--endpoints=" + address, "--ttl=" + ttl, "--", "sh", "-c", script));
-    var command = new Follow(words);
+    return new Follow(words);
+  }
+
+  /// Waits until the script prints `started`, and notes the processes that it has named.
+  private Follow start(String address, int ttl, String script) throws IOException {
+    var command = launch(address, ttl, script);
     command.await("started");
     for (var line : command.lines()) {
       if (line.startsWith("pid ")) {
@@ -61,6 +66,10 @@ class SupervisedCommandIT {
       }
     }
     return command;
+  }
+
+  private void awaitFree() {
+    Awaitility.await().atMost(Cluster.PATIENCE).until(this::isFree);
   }
 
   private boolean isFree() {
@@ -76,6 +85,42 @@ class SupervisedCommandIT {
       assertThat(String.join("\n", command.lines()))
           .contains("\"job\" was lost", "killed the command")
           .doesNotContain("next step");
+    }
+  }
+
+  @Test
+  void cutOffCommandEndsBeforeTheLeaseExpires() throws Exception {
+    try (var relay = new Relay(endpoint);
+        var command = start(relay.endpoint(), 10, STUBBORN)) {
+      relay.cut();
+      awaitFree();
+      assertThat(processes).hasSize(2).noneMatch(ProcessHandle::isAlive);
+      assertThat(command.exit()).isEqualTo(1);
+      command.await("no node renewed its lease in time");
+    }
+  }
+
+  /// The command takes longer to end than the lease lasts, so renewals must continue.
+  @Test
+  void signalEndsAllDescendantsBeforeTheRelease() throws Exception {
+    try (var command = start(endpoint, 8, STUBBORN)) {
+      ProcessHandle.of(command.pid()).orElseThrow().destroy();
+      awaitFree();
+      assertThat(processes).hasSize(2).noneMatch(ProcessHandle::isAlive);
+      assertThat(command.exit()).isEqualTo(143);
+      assertThat(command.lines()).noneMatch(line -> line.contains("lost"));
+    }
+  }
+
+  @Test
+  void interruptedWaiterLeavesTheQueue() throws Exception {
+    var keys = Query.of(KeyRange.prefix(ByteSequence.EMPTY));
+    try (var first = start(endpoint, 600, "echo started; sleep 100");
+        var waiter = launch(endpoint, 600, "echo started")) {
+      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> client.get(keys).count() == 2);
+      waiter.terminate();
+      first.terminate();
+      assertThat(client.get(keys).count()).isZero();
     }
   }
 

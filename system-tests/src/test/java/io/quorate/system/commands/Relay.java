@@ -1,0 +1,63 @@
+package io.quorate.system.commands;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// A second address of a node. After [#cut], its connections stay open but carry nothing.
+final class Relay implements AutoCloseable {
+  private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private volatile boolean isCut;
+
+  Relay(String endpoint) throws IOException {
+    Thread.startVirtualThread(() -> accept(URI.create("http://" + endpoint)));
+  }
+
+  String endpoint() {
+    return "127.0.0.1:" + listener.getLocalPort();
+  }
+
+  void cut() {
+    isCut = true;
+  }
+
+  private void accept(URI target) {
+    try {
+      while (true) {
+        var client = listener.accept();
+        sockets.add(client);
+        var node = new Socket(target.getHost(), target.getPort());
+        sockets.add(node);
+        Thread.startVirtualThread(() -> copy(client, node));
+        Thread.startVirtualThread(() -> copy(node, client));
+      }
+    } catch (IOException e) {
+      // The relay or the node is closed.
+    }
+  }
+
+  private void copy(Socket from, Socket to) {
+    var buffer = new byte[8192];
+    try {
+      int count;
+      while ((count = from.getInputStream().read(buffer)) >= 0 && !isCut) {
+        to.getOutputStream().write(buffer, 0, count);
+      }
+    } catch (IOException e) {
+      // One side has closed the connection.
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    for (var socket : sockets) {
+      socket.close();
+    }
+  }
+}
