@@ -86,11 +86,12 @@ class ClientLockTest extends ClientScenario {
   @Test
   void lateAnswerCountsFromItsRequest() {
     hold(client);
+    run(SECOND);
     scenario
         .world
         .hosts()
-        .forEach(host -> client.network().silence(host, Fault.Way.OUT, 5 * SECOND));
-    run(2_300 * MILLISECOND); // a renewal has arrived
+        .forEach(host -> client.network().silence(host, Fault.Way.OUT, 4 * SECOND));
+    run(1_300 * MILLISECOND); // a renewal has arrived
     scenario
         .world
         .hosts()
@@ -111,6 +112,7 @@ class ClientLockTest extends ClientScenario {
   @Test
   void silentFollowerCostsNoLock() {
     hold(client);
+    run(SECOND);
     first.pause(60 * SECOND);
     run(20 * SECOND);
     assertThat(heard).isEmpty();
