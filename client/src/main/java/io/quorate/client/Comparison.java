@@ -18,7 +18,7 @@ public sealed interface Comparison {
     return absent(ByteSequence.of(key));
   }
 
-  /// Holds if nobody has written or deleted the key since it was read.
+  /// Holds if the key was not written or deleted since it was read.
   static Comparison unchanged(KeyValue read) {
     return new OfNumber(read.key(), Field.MOD_REVISION, Relation.EQUAL, read.modRevision());
   }

@@ -98,7 +98,7 @@ final class Endpoint {
     return taken;
   }
 
-  /// Gives up the connection and all attempts to connect.
+  /// Closes the connection and ends all attempts to connect.
   void close() {
     timer.cancel();
     dials.forEach(each -> each.pending.close());

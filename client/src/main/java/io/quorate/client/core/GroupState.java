@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a client knows of one group, shared by all its views.
+/// The client's state for one group, shared by all its views.
 public final class GroupState {
   /// A cheap read. Only its header matters.
   static final RangeRequest PROBE =

@@ -37,7 +37,7 @@ public final class Renewals {
     this.renewed = Instants.now(task.core().loop());
   }
 
-  /// Keeps a lease of the program alive. A client that has never reached a node gives up as with
+  /// Keeps a lease of the program alive. A client that has never reached a node fails as with
   /// any other call, because its endpoints are probably wrong.
   public static void keepAlive(Task task, long id, Listener listener) {
     new Renewals(task, id, listener).renew(task.core().wasAnswered() ? task.endless() : task);

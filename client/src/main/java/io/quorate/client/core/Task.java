@@ -87,7 +87,7 @@ public final class Task {
     scope.cancel(why);
   }
 
-  /// Cancels work whose result nobody needs.
+  /// Cancels work whose result is no longer needed.
   public void cancel() {
     cancel(CallError.INTERRUPTED);
   }

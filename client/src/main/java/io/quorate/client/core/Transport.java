@@ -43,7 +43,7 @@ public interface Transport {
   interface Receiver<A> {
     void onResponse(A response);
 
-    /// @param metadata tells whether the node has set a key of the response metadata
+    /// @param metadata returns whether the node has set a key of the response metadata
     void onClose(Status status, Predicate<String> metadata);
   }
 }

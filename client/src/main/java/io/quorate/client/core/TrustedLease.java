@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A lease of the client's locks, registrations or sessions. It is held, then in doubt, then lost.
 ///
 /// The client's own clock decides, counted from the sending of the last renewal that was answered.
-/// So users hear of a loss before any node can expire the lease. Lost is final.
+/// So users learn of a loss before any node can expire the lease. Lost is final.
 public final class TrustedLease {
 
   /// Something that depends on the lease.

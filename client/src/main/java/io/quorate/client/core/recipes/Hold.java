@@ -122,7 +122,7 @@ public final class Hold {
         });
   }
 
-  /// Gives it up. The result never fails.
+  /// Releases it. The result never fails.
   public Promise<Done> release() {
     if (release == null) {
       end();
