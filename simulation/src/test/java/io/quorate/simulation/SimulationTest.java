@@ -212,6 +212,8 @@ class SimulationTest {
   @ParameterizedTest
   @CsvSource({
     "raft, 100896",
+    "raft, 38000234",
+    "paxos, 38000394",
     "raft, 49637215666",
     "raft, 474260243550",
     "raft, 600065828080",

@@ -42,6 +42,7 @@ public final class Call<Q, A> {
 
   static final long MIN_PAUSE = 50 * Loop.MILLISECOND;
   private static final long MAX_PATIENCE = Loop.SECOND;
+  private static final long MIN_ATTEMPT = 10 * Loop.SECOND;
 
   private static final CallError OUTDATED =
       CallError.unavailable(
@@ -298,7 +299,8 @@ public final class Call<Q, A> {
     void begin(long now) {
       newest = this;
       nextStart = now + patience;
-      due = now + task.view().timeout();
+      // With a timeout below the latency, a call without a deadline would be repeated for ever.
+      due = now + Math.max(task.view().timeout(), kind.mayOverlap ? MIN_ATTEMPT : 0);
       var connection = endpoints.get(index).connect();
       connecting = connection;
       connection.handle(

@@ -37,8 +37,8 @@ public final class Renewals {
     this.renewed = Instants.now(task.core().loop());
   }
 
-  /// Keeps a lease of the program alive. A client that has never reached a node fails as with
-  /// any other call, because its endpoints are probably wrong.
+  /// Keeps a lease of the program alive. A client that has never reached a node fails as with any
+  /// other call, because its endpoints are probably wrong.
   public static void keepAlive(Task task, long id, Listener listener) {
     new Renewals(task, id, listener).renew(task.core().wasAnswered() ? task.endless() : task);
   }
@@ -79,8 +79,8 @@ public final class Renewals {
     ttlOf(call, id).handle(seconds -> onRenewed(call.exchange().sent(), seconds), this::onFailure);
   }
 
-  /// Begins with a lease that was just granted. Its time counts from before the grant, which may
-  /// have waited for an election, so the first renewal is due at once.
+  /// Begins with a lease that was just granted. The grant may have waited for an election, so the
+  /// first renewal is due at once.
   void begin(long seconds) {
     ttl = nanos(seconds);
     renew(task);

@@ -45,8 +45,8 @@ final class SharedResource<T> {
     private CallError lastError = CallError.late("the cluster");
 
     Creation(Task first) {
-      // The timeout decides how soon the next node is tried, and ends each attempt.
-      long timeout = Math.max(first.view().timeout(), Loop.SECOND);
+      long timeout = first.view().timeout(); // decides how soon the next node is tried
+
       own = first.core().begin(first.view().inBackground().within(timeout)).endless();
     }
 
