@@ -42,9 +42,15 @@ final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "Number of random seeds (default: ${DEFAULT-VALUE}).",
+      description = "Number of seeds (default: ${DEFAULT-VALUE}).",
       defaultValue = "1000")
   long seeds = 1000;
+
+  @Option(
+      names = "--from",
+      paramLabel = "N",
+      description = "The first of the seeds (default: a random one).")
+  @Nullable Long from;
 
   @Option(names = "--seed", paramLabel = "N", description = "Run only this seed.")
   @Nullable Long seed;
@@ -97,7 +103,7 @@ final class SimCommand implements Callable<Integer> {
     if (single != null) {
       return runOne(plan(single), out);
     }
-    long first = RandomGenerator.getDefault().nextLong(1L << 40);
+    long first = from != null ? from : RandomGenerator.getDefault().nextLong(1L << 40);
     var sweep = new SeedSweep(this::plan, first, seeds, threads);
     var failed = sweep.run(spec.commandLine().getErr());
     sweep.totals().print(out);
@@ -200,7 +206,8 @@ final class SimCommand implements Callable<Integer> {
       left.forEach(number -> out.printf(Locale.ROOT, "%5d %s%n", number, all.get(number)));
     }
     out.printf(
-        "%nto replay it event by event:%n  ./quorate sim %s%n", options(failed.plan(), left));
+        "%nto replay it event by event:%n  %s sim %s%n",
+        System.getProperty("quorate.command", "quorate"), options(failed.plan(), left));
   }
 
   private String options(Plan plan, @Nullable List<Integer> left) {

@@ -45,8 +45,8 @@ class SimCommandTest {
 
   @Test
   void manySeedsRunOnAllCores() {
-    assertThat(run("--seeds", "6", "--threads", "3")).isZero();
-    assertThat(out.toString()).contains("6 seeds from ").contains("no violation");
+    assertThat(run("--seeds", "6", "--from", "1", "--threads", "3")).isZero();
+    assertThat(out.toString()).contains("6 seeds from 1 ").contains("no violation");
   }
 
   @ParameterizedTest
