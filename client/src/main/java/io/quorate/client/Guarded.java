@@ -22,6 +22,9 @@ public final class Guarded implements KeyValues {
       throw new IllegalStateException(
           "a read lock guards only reads: take the write lock \"%s\"".formatted(origin.name()));
     }
+    if (origin.calls().shell().isClosing() && !hold.isHeld()) {
+      throw new QuorateException.LockLost(origin.name());
+    }
     var response = origin.calls().run(task -> hold.guard(task, request));
     var result = Wire.result(response);
     if (!result.succeeded()) {

@@ -9,7 +9,7 @@ public final class KeepAlive implements AutoCloseable {
   private final Subscription subscription;
 
   KeepAlive(Calls calls, long id, LeaseListener listener) {
-    subscription = new Subscription(calls.shell());
+    subscription = new Subscription(calls.shell(), listener::onEnd);
     var events = new Events(subscription, listener);
     subscription.begin(calls.view(), task -> Renewals.keepAlive(task, id, events));
   }

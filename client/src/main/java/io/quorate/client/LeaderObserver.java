@@ -29,7 +29,7 @@ public final class LeaderObserver implements AutoCloseable {
       Consumer<QuorateException> onFailure) {
     this.listener = listener;
     this.onFailure = onFailure;
-    this.subscription = new Subscription(calls.shell());
+    this.subscription = new Subscription(calls.shell(), onFailure);
     subscription.begin(
         calls.view(), task -> Changes.follow(task, queue.head(), this::onRead, this::onError));
   }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A client of a cluster. It is thread-safe; create one and use it for the life of the program.
 ///
@@ -73,8 +74,8 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// Returns a client whose reads have a consistency level, and which shares the connections of
   /// this one. The level also applies to transactions that only read. It replaces
   /// [Query#serializable()].
-  public QuorateClient reading(Consistency level) {
-    return with(calls.view().reading(level.level()));
+  public QuorateClient reading(@Nullable Consistency level) {
+    return with(calls.view().reading(level == null ? null : level.level()));
   }
 
   /// Returns a client whose writes take effect once, and which shares the connections of this one.
@@ -165,7 +166,7 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// Reports whether the cluster serves this client, until the result is closed. It costs one read
   /// per second.
   public Subscription watchConnection(ConnectionListener listener) {
-    var subscription = new Subscription(calls.shell());
+    var subscription = new Subscription(calls.shell(), listener::onDisconnected);
     Consumer<Optional<CallError>> report =
         failure ->
             failure

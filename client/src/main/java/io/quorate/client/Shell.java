@@ -66,6 +66,8 @@ final class Shell {
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
 
+  private volatile @Nullable CallError crash;
+
   Shell(List<String> addresses) {
     this.addresses = addresses;
     this.core = new ClientCore(loop, transport, addresses);
@@ -103,6 +105,11 @@ final class Shell {
 
   boolean isClosing() {
     return isClosing.get();
+  }
+
+  /// Why the client has stopped by itself; null if it has not.
+  @Nullable CallError crash() {
+    return crash;
   }
 
   void add(Dependent dependent) {
@@ -198,6 +205,7 @@ final class Shell {
         CallError.of(Status.INTERNAL.withDescription("the client has failed: " + e).withCause(e));
     pending.forEach(each -> each.result.completeExceptionally(QuorateException.of(why)));
     pending.clear();
+    crash = why;
     threads.execute(() -> {
       CallbackThreads.report(e);
       close();

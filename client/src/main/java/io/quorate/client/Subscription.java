@@ -1,10 +1,12 @@
 package io.quorate.client;
 
+import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
 import io.quorate.client.shell.ListenerQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +14,15 @@ import org.jspecify.annotations.Nullable;
 public final class Subscription implements AutoCloseable {
   private final Shell shell;
   private final ListenerQueue listener;
-  private final Shell.Dependent dependent =
-      () -> {
-        close();
-        return Shell.done();
-      };
+  private final Consumer<QuorateException> onAbort;
+  private final Shell.Dependent dependent = this::onClientClose;
 
   /// Only the loop uses it.
   private @Nullable Task task;
 
-  Subscription(Shell shell) {
+  /// @param onAbort is called if the client was closed before, or if it stops by itself
+  Subscription(Shell shell, Consumer<QuorateException> onAbort) {
+    this.onAbort = onAbort;
     this.shell = shell;
     this.listener = new ListenerQueue(shell.threads());
     shell.add(dependent);
@@ -36,7 +37,24 @@ public final class Subscription implements AutoCloseable {
           work.accept(begun);
           return Promise.done();
         });
+    if (shell.isClosing()) {
+      abort(CallError.CLOSED);
+    }
     return this;
+  }
+
+  private CompletableFuture<Done> onClientClose() {
+    var crash = shell.crash();
+    if (crash == null) {
+      close();
+    } else {
+      abort(crash);
+    }
+    return Shell.done();
+  }
+
+  private void abort(CallError why) {
+    tellLast(() -> onAbort.accept(QuorateException.of(why)));
   }
 
   void tell(Runnable call) {

@@ -22,7 +22,7 @@ public final class Watcher implements AutoCloseable {
 
   private Watcher(Shell shell, WatchListener listener) {
     this.shell = shell;
-    this.subscription = new Subscription(shell);
+    this.subscription = new Subscription(shell, listener::onEnd);
     this.listener = listener;
   }
 

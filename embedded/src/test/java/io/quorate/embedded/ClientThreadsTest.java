@@ -178,6 +178,7 @@ class ClientThreadsTest {
     Thread.sleep(200);
     client.close();
     assertThatThrownBy(waiting::get).hasMessageContaining("the client is closed");
+    assertThatThrownBy(() -> lock.guarded().get("a")).isInstanceOf(QuorateException.LockLost.class);
   }
 
   @Test
@@ -277,5 +278,14 @@ class ClientThreadsTest {
   void borrowedClientCannotBeClosed() {
     client.borrowed().writingOnce().close();
     assertThat(client.leases().grant(Duration.ofMillis(4_500)).seconds()).isEqualTo(5);
+  }
+
+  @Test
+  void listenerOfAClosedClientLearnsWhy() throws Exception {
+    client.close();
+    client
+        .election("e")
+        .observe(leader -> {}, failure -> heard.add(String.valueOf(failure.getMessage())));
+    hears("the client is closed");
   }
 }

@@ -236,4 +236,16 @@ class ClientLockTest extends ClientScenario {
     assertThat(heard).containsExactly("lost");
     assertThat(isFree()).isFalse();
   }
+
+  @Test
+  void registrationsOfOneKeyDoNotDeleteEachOther() {
+    var old = register();
+    register();
+    var tooLarge = new Acquirable.Claim(bytes("x".repeat(2 << 20)), CLAIM.leaseSeconds());
+    failure(
+        client.call(View.DEFAULT, task -> RegisteredKey.begin(task, bytes("service"), tooLarge)));
+    old.close();
+    run(SECOND);
+    assertThat(get(other, View.DEFAULT, "service").getHeader().getRevision()).isEqualTo(3);
+  }
 }

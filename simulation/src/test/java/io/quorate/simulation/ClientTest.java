@@ -9,6 +9,8 @@ import io.grpc.Status;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.mvcc.Event;
 import io.quorate.api.quorate.CreateGroupRequest;
@@ -24,10 +26,13 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.ResumingWatch;
 import io.quorate.client.core.View;
+import io.quorate.client.core.recipes.Acquirable;
+import io.quorate.client.core.recipes.LockQueue;
 import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Scenarios for the calls, sessions and watches of the real Java client.
@@ -68,7 +73,7 @@ class ClientTest extends ClientScenario {
                     CreateGroupRequest.newBuilder().setProtocol("zab").setName("orders").build())));
   }
 
-  private void replaceOrders() {
+  private void deleteOrders() {
     result(
         other.call(
             View.DEFAULT,
@@ -76,7 +81,6 @@ class ClientTest extends ClientScenario {
                 task.write(
                     GroupsGrpc.getDeleteMethod(),
                     DeleteGroupRequest.newBuilder().setName("orders").build())));
-    createOrders();
   }
 
   @Test
@@ -202,7 +206,8 @@ class ClientTest extends ClientScenario {
     watch(ORDERS);
     result(put(client, ORDERS.writingOnce(), "a", "old"));
     client.network().cutOff(2 * SECOND);
-    replaceOrders();
+    deleteOrders();
+    createOrders();
     assertThat(get(client, ORDERS.reading(ReadLevel.SEQUENTIAL), "a").getCount()).isZero();
     result(put(client, ORDERS.writingOnce(), "watched", "new"));
     run(SECOND);
@@ -213,7 +218,8 @@ class ClientTest extends ClientScenario {
   void sequentialReaderNoticesAnotherHistory() {
     createOrders();
     result(put(client, ORDERS, "a", "old"));
-    replaceOrders();
+    deleteOrders();
+    createOrders();
     assertThat(get(client, ORDERS.reading(ReadLevel.SEQUENTIAL), "a").getCount()).isZero();
   }
 
@@ -267,5 +273,38 @@ class ClientTest extends ClientScenario {
     client.network().cutOff(10 * SECOND);
     run(14 * SECOND);
     assertThat(heard).containsExactly("up", "down", "up");
+  }
+
+  @Test
+  void lockEndsWithItsGroup() {
+    createOrders();
+    var hold =
+        result(
+                client.call(
+                    ORDERS,
+                    task ->
+                        LockQueue.ofLock("a", false)
+                            .acquire(task, new Acquirable.Claim(bytes("me"), 60), 0)))
+            .orElseThrow();
+    run(SECOND);
+    deleteOrders();
+    run(5 * SECOND);
+    assertThat(hold.isHeld()).isFalse();
+  }
+
+  @Test
+  void deepTransactionIsRefused() {
+    var deep =
+        Stream.iterate(
+                TxnRequest.getDefaultInstance(),
+                inner ->
+                    TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
+                        .build())
+            .skip(50_000)
+            .findFirst()
+            .orElseThrow();
+    assertThat(failure(client.call(View.DEFAULT, task -> KeyValueCalls.txn(task, deep))).effect())
+        .isEqualTo(Effect.NONE);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client.core;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.KVGrpc;
@@ -11,11 +12,15 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import java.util.stream.Stream;
 
 /// Reads at the consistency level of a task's view, and writes with or without a session.
 public final class KeyValueCalls {
   /// A sequential read that takes longer may wait for a revision of another history.
   private static final long SUSPICIOUS_WAIT = 500 * Loop.MILLISECOND;
+
+  /// Encoding a deeper transaction could overflow the stack of the loop.
+  private static final int MAX_DEPTH = 128;
 
   private KeyValueCalls() {}
 
@@ -38,6 +43,12 @@ public final class KeyValueCalls {
   }
 
   public static Promise<TxnResponse> txn(Task task, TxnRequest request) {
+    if (isDeeperThan(MAX_DEPTH, request)) {
+      return Promise.failed(
+          CallError.refused(
+              Status.INVALID_ARGUMENT,
+              "the transaction has more than %s levels: nest it less deeply".formatted(MAX_DEPTH)));
+    }
     return writes(request)
         ? write(task, KVGrpc.getTxnMethod(), request)
         : read(task, KVGrpc.getTxnMethod(), request);
@@ -54,9 +65,19 @@ public final class KeyValueCalls {
         : task.write(method, request);
   }
 
+  private static boolean isDeeperThan(int levels, TxnRequest request) {
+    return levels == 0
+        || operations(request)
+            .anyMatch(
+                each -> each.hasRequestTxn() && isDeeperThan(levels - 1, each.getRequestTxn()));
+  }
+
+  private static Stream<RequestOp> operations(TxnRequest request) {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
+  }
+
   private static boolean writes(TxnRequest request) {
-    return request.getSuccessList().stream().anyMatch(KeyValueCalls::writes)
-        || request.getFailureList().stream().anyMatch(KeyValueCalls::writes);
+    return operations(request).anyMatch(KeyValueCalls::writes);
   }
 
   public static boolean writes(RequestOp operation) {

@@ -1,5 +1,6 @@
 package io.quorate.client.core;
 
+import com.google.protobuf.ByteString;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseGrpc;
@@ -51,6 +52,8 @@ public final class TrustedLease {
   /// The numbers of keys that are certainly gone. New keys reuse them, because the store has to
   /// skip each deleted key of a queue until its history is compacted.
   private final Deque<Integer> freeNumbers = new ArrayDeque<>();
+
+  private final Set<ByteString> keys = new LinkedHashSet<>();
 
   private int lastNumber;
   private volatile Instants renewed;
@@ -243,6 +246,11 @@ public final class TrustedLease {
           }
         });
     return tied.ended();
+  }
+
+  /// The keys of its users, who keep the set current.
+  public Set<ByteString> keys() {
+    return keys;
   }
 
   /// A number for the next key on this lease.

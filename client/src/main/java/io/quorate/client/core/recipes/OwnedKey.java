@@ -11,6 +11,7 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.client.core.Call;
+import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
@@ -42,6 +43,7 @@ final class OwnedKey implements TrustedLease.User {
     this.key = key;
     this.number = number;
     lease.enter(this);
+    lease.keys().add(key);
   }
 
   /// Chooses an unused key, and does not create it yet.
@@ -126,11 +128,16 @@ final class OwnedKey implements TrustedLease.User {
         response -> mayReappear |= call.hasStrayAttempt(),
         why -> {
           mayReappear |= call.hasStrayAttempt() && !why.is(Status.Code.UNIMPLEMENTED);
-          if (why.is(Status.Code.NOT_FOUND)) {
-            lease.lose();
-          }
+          loseIfGone(why);
         });
     return result;
+  }
+
+  /// The lease or its whole group does not exist.
+  private void loseIfGone(CallError why) {
+    if (why.is(Status.Code.NOT_FOUND)) {
+      lease.lose();
+    }
   }
 
   /// Reads the key now and after each change, until the result is cancelled or the lease ends.
@@ -145,7 +152,7 @@ final class OwnedKey implements TrustedLease.User {
                 task,
                 Keys.single(key).range().build(),
                 found -> reaction.apply(task, found.getKvsList()),
-                why -> {}));
+                this::loseIfGone));
     return task;
   }
 
@@ -175,6 +182,7 @@ final class OwnedKey implements TrustedLease.User {
     } else if (created > 0) {
       lease.returnNumber(number);
     }
+    lease.keys().remove(key);
     lease.leave(this);
   }
 

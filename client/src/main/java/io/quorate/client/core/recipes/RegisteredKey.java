@@ -49,6 +49,10 @@ public final class RegisteredKey implements TrustedLease.User {
     return task.group()
         .lease(task, claim.leaseSeconds())
         .then(lease -> {
+          if (lease.keys().contains(key)) {
+            lease.retire(); // only the lease shows which registration has stored a key
+            return store(task);
+          }
           var own = OwnedKey.named(view, lease, key);
           var storing = task.child();
           own.passTo(storing::cancel);
