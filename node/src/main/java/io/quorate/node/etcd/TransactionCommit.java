@@ -232,7 +232,8 @@ final class TransactionCommit {
   /// The client must not hear "committed" before all groups show the writes.
   private void commit(long revision) {
     lost = null;
-    var revisions = new TreeMap<>(Map.of(id.coordinator(), revision));
+    var revisions = new TreeMap<Integer, Long>();
+    revisions.put(id.coordinator(), revision);
     Countdown.forAll(
         participants, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions));
   }
