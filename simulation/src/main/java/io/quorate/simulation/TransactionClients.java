@@ -17,6 +17,7 @@ import io.quorate.node.StreamRpc;
 import io.quorate.simulation.TransactionAttempt.Body;
 import io.quorate.simulation.history.TransactionHistory;
 import io.quorate.store.request.Outcome;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -165,7 +166,7 @@ final class TransactionClients {
       return client
           .call(atAnyNode(group), task -> KeyValueCalls.range(task, request))
           .map(found -> {
-            workload.listsIn(Map.of(group, found)).forEach(entry::onRead);
+            workload.listsIn(Collections.singletonMap(group, found)).forEach(entry::onRead);
             entry.onCommitted(now());
             return Done.DONE;
           });

@@ -10,6 +10,7 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.simulation.TransactionAttempt.Body;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ final class TransactionWorkload {
               var value = values(found).getOrDefault(key, "");
               entry.onRead(group + "/" + key, list(value));
               if (readsAll) {
-                listsIn(Map.of(group, found)).forEach(entry::onRead);
+                listsIn(Collections.singletonMap(group, found)).forEach(entry::onRead);
               }
               if (appends) {
                 entry.onAppend(group + "/" + key);

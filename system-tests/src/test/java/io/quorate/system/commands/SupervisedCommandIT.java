@@ -120,7 +120,8 @@ class SupervisedCommandIT {
       Awaitility.await().atMost(Cluster.PATIENCE).until(() -> client.get(keys).count() == 2);
       waiter.terminate();
       first.terminate();
-      assertThat(client.get(keys).count()).isZero();
+      // The node revokes a lease shortly after its process has ended, long before its expiry.
+      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> client.get(keys).count() == 0);
     }
   }
 
