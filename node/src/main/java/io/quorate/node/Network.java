@@ -1,6 +1,8 @@
 package io.quorate.node;
 
 import io.quorate.base.Bytes;
+import java.util.List;
+import java.util.function.Consumer;
 
 /// Port that carries frames between nodes. A frame arrives whole or not at all. Frames may be lost,
 /// repeated, reordered or damaged.
@@ -15,6 +17,20 @@ public interface Network {
   /// and messages that were already waiting. A larger command could be journaled here but never
   /// sent.
   int MAX_COMMAND_BYTES = 32 << 20;
+
+  /// Keeps a link to a node open from now on, or changes the addresses at which it is tried.
+  ///
+  /// @param urls the node's peer URLs, which are tried in turn
+  void connect(long node, List<String> urls);
+
+  /// Closes the links to and from a node, and no longer tries to open one.
+  void disconnect(long node);
+
+  /// Sends one request in place of a hello to whichever node listens at a URL. That node answers
+  /// with [Greeting#refuse].
+  ///
+  /// @param then takes the answer in the node's loop, if one comes
+  void ask(String url, Bytes request, Consumer<Bytes> then);
 
   /// Sends a frame to a node. The frame is lost if there is no link, or if too much waits on it.
   void send(long node, Bytes frame);
@@ -46,6 +62,11 @@ public interface Network {
 
     /// A node's address refuses connections.
     void onLinkRefused(long node);
+
+    /// Runs the callback of [Network#ask] as an event of the node.
+    default void onEvent(Runnable event) {
+      event.run();
+    }
   }
 
   /// A new link from another node, which waits for an answer.

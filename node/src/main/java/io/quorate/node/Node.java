@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// that, and applies decided entries. All calls come from the loop that owns the node.
 ///
 /// @param <R> the result of a command
-public final class Node<R> {
+public final class Node<R> implements Scheduler {
   /// The group that etcd clients see.
   public static final int DEFAULT_GROUP = 1;
 
@@ -211,6 +211,10 @@ public final class Node<R> {
             });
     journal = opened;
     peerDisks.begin(identity, opened, ports.random().nextLong());
+    settings
+        .members()
+        .others(settings.self())
+        .forEach(other -> ports.network().connect(other.id(), other.peerUrls()));
     var firstEra = settings.firstEra().among(settings.members());
     var made = openGroup(opened, historyOf(DEFAULT_GROUP), DEFAULT_GROUP, firstEra);
     group = made;
@@ -545,12 +549,12 @@ public final class Node<R> {
     return isAwaitingAdmission;
   }
 
-  /// The heartbeat interval and the election timeout.
+  @Override
   public Self.Timing timing() {
     return settings.timing();
   }
 
-  /// The node's clock, in monotonic nanoseconds.
+  @Override
   public long now() {
     return ports.clock().getAsLong();
   }
@@ -560,25 +564,14 @@ public final class Node<R> {
     return ports.random();
   }
 
-  /// Logs a line for the operator.
+  @Override
   public void log(String line) {
     ports.log().accept(line);
   }
 
-  /// Runs an action in the first turn after a delay.
+  @Override
   public void after(long delayNanos, Runnable action) {
     timers.schedule(ports.clock().getAsLong() + delayNanos, action);
-  }
-
-  /// Runs an action of a group's service after a delay, unless the group has stopped by then.
-  public void after(Group<R> served, long delayNanos, Runnable action) {
-    after(
-        delayNanos,
-        () -> {
-          if (!served.isStopped()) {
-            action.run();
-          }
-        });
   }
 
   public long damagedFrames() {

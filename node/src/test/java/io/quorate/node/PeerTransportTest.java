@@ -15,6 +15,7 @@ import io.quorate.consensus.raft.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class PeerTransportTest {
@@ -38,6 +39,15 @@ class PeerTransportTest {
 
             @Override
             public void drop(long node) {}
+
+            @Override
+            public void connect(long node, List<String> urls) {}
+
+            @Override
+            public void disconnect(long node) {}
+
+            @Override
+            public void ask(String url, Bytes request, Consumer<Bytes> then) {}
           },
           new PeerDisks(
               Members.of("test", Map.of()),

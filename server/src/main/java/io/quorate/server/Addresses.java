@@ -1,6 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.node.Members;
 import io.quorate.server.config.Endpoint;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -16,14 +15,6 @@ final class Addresses {
     return endpoints.stream()
         .map(endpoint -> (SocketAddress) endpoint.bindAddress())
         .distinct()
-        .toList();
-  }
-
-  /// The addresses of another node. Host names stay unresolved, so that each connection looks them
-  /// up again.
-  static List<SocketAddress> toDial(Members.Member member) {
-    return member.peerUrls().stream()
-        .map(url -> (SocketAddress) Endpoint.parse("initial-cluster", url).dialAddress())
         .toList();
   }
 

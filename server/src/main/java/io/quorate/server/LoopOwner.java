@@ -43,4 +43,9 @@ final class LoopOwner implements Network.Owner {
   public void onLinkRefused(long other) {
     loop.take(() -> node.onLinkRefused(other));
   }
+
+  @Override
+  public void onEvent(Runnable event) {
+    loop.take(event);
+  }
 }

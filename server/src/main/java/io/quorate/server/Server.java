@@ -13,10 +13,10 @@ import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.RpcMethods;
+import io.quorate.node.commit.TransactionLatencies;
 import io.quorate.node.etcd.EtcdServices;
-import io.quorate.node.etcd.GroupKeeper;
 import io.quorate.node.etcd.ReadLatencies;
-import io.quorate.node.etcd.TransactionLatencies;
+import io.quorate.node.groups.GroupKeeper;
 import io.quorate.node.groups.KvStores;
 import io.quorate.node.groups.ServedGroups;
 import io.quorate.node.lease.Lessor;
@@ -42,7 +42,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -277,15 +276,11 @@ public final class Server {
   }
 
   private void openPeerPort() throws IOException, InterruptedException {
-    var others =
-        members.others(node.id()).stream()
-            .collect(Collectors.toMap(Members.Member::id, Addresses::toDial));
+
     try {
       var bound =
           network.start(
-              new LoopOwner(nodeLoop, node.networkOwner()),
-              Addresses.toBind(config.listenPeer()),
-              others);
+              new LoopOwner(nodeLoop, node.networkOwner()), Addresses.toBind(config.listenPeer()));
       Addresses.chosenPorts("listen-peer-urls", config.listenPeer(), bound).ifPresent(LOG::info);
     } catch (InterruptedException e) {
       throw e;

@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.node.etcd.GroupKeeper;
+import io.quorate.node.groups.GroupKeeper;
 import io.quorate.node.lease.LeaseCounters;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.server.metrics.NodeMetrics;

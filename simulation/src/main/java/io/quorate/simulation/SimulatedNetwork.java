@@ -3,8 +3,13 @@ package io.quorate.simulation;
 import io.quorate.base.Bytes;
 import io.quorate.node.Network;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +32,13 @@ final class SimulatedNetwork {
 
   /// A node as the network sees it.
   interface Host {
+    /// Identifies the machine. It is the id of the node that was there first.
     long id();
+
+    /// The id of the node that runs there now.
+    default long nodeId() {
+      return id();
+    }
 
     boolean isUp();
 
@@ -48,6 +59,9 @@ final class SimulatedNetwork {
     final Host to;
     boolean up;
     long dialed;
+
+    /// The id of the node that the connecting node expects; 0 if it does not connect.
+    long expected;
 
     /// The number of crashes of the connecting node.
     int ended;
@@ -70,10 +84,14 @@ final class SimulatedNetwork {
   private final Draw draw;
   private final Tap tap;
   private final Map<Long, Host> hosts = new TreeMap<>();
+  private final Map<String, Host> byUrl = new TreeMap<>();
   private final Map<Long, Map<Long, Link>> links = new TreeMap<>();
   private final Map<Long, Map<Long, LinkState>> linkStates = new TreeMap<>();
   private final Overridable<Conditions> conditions = new Overridable<>(Conditions.CALM);
   private final Counts counts = new Counts();
+
+  /// The machines whose node has finished its start.
+  private final Set<Long> started = new TreeSet<>();
 
   /// The permanent one-way delay between nodes, which healing does not change.
   private long distance;
@@ -105,9 +123,15 @@ final class SimulatedNetwork {
     return conditions.begin(now);
   }
 
-  /// A node has started: it connects to all others, and they reconnect at their next attempt.
+  /// A machine listens at a peer URL.
+  void listen(String url, Host host) {
+    byUrl.put(url, host);
+  }
+
+  /// A node has started: it connects to its peers, and they reconnect at their next attempt.
   void onStart(Host host) {
     hosts.put(host.id(), host);
+    started.add(host.id());
     for (var other : hosts.values()) {
       if (other.id() != host.id()) {
         redial(host, other, 0);
@@ -118,6 +142,8 @@ final class SimulatedNetwork {
 
   /// A node has crashed: its links break in both directions.
   void onCrash(Host host) {
+    started.remove(host.id());
+    linksOf(host).forEach(link -> link.expected = 0);
     for (var other : hosts.values()) {
       if (other.id() != host.id()) {
         link(host, other).ended++;
@@ -127,6 +153,20 @@ final class SimulatedNetwork {
         }
       }
     }
+  }
+
+  private List<Link> linksOf(Host from) {
+    return List.copyOf(links.getOrDefault(from.id(), Collections.emptyMap()).values());
+  }
+
+  /// The link that a machine keeps to a node; null if there is none.
+  private @Nullable Link linkTo(Host from, long node) {
+    for (var link : links.getOrDefault(from.id(), Collections.emptyMap()).values()) {
+      if (link.expected == node) {
+        return link;
+      }
+    }
+    return null;
   }
 
   private Link link(Host from, Host to) {
@@ -144,7 +184,8 @@ final class SimulatedNetwork {
 
   private void onLinkBroken(Host who, Host gone) {
     if (!isCut(gone.id(), who.id())) {
-      who.deliver(latency(gone, who), owner -> owner.onLinkBroken(gone.id()));
+      long node = link(who, gone).expected;
+      who.deliver(latency(gone, who), owner -> owner.onLinkBroken(node));
     }
     redial(who, gone, REDIAL);
   }
@@ -212,7 +253,7 @@ final class SimulatedNetwork {
     timeline.in(
         wait + draw.below(MILLISECOND),
         () -> {
-          if (link.dialed == attempt && !link.up && from.isUp()) {
+          if (link.dialed == attempt && !link.up && from.isUp() && link.expected != 0) {
             dial(link);
           }
         });
@@ -221,16 +262,17 @@ final class SimulatedNetwork {
   private void dial(Link link) {
     var from = link.from;
     var to = link.to;
+    long node = link.expected;
     if (isCut(from.id(), to.id()) || isCut(to.id(), from.id())) {
       redial(from, to, 10 * REDIAL); // there was no answer
     } else if (!to.isUp()) {
-      from.deliver(2 * latency(from, to), owner -> owner.onLinkRefused(to.id()));
+      from.deliver(2 * latency(from, to), owner -> owner.onLinkRefused(node));
       redial(from, to, REDIAL);
     } else {
       from.deliver(
           latency(from, to),
           owner -> {
-            var hello = owner.hello(to.id());
+            var hello = owner.hello(node);
             int life = link.ended;
             to.deliver(latency(from, to), asked -> asked.onHello(hello, new Greeting(link, life)));
           });
@@ -270,8 +312,8 @@ final class SimulatedNetwork {
       link.from.deliver(
           latency(link.to, link.from),
           owner -> {
-            if (link.dialed == attempt && link.to.isUp()) {
-              link.up = owner.onAnswer(link.to.id(), answer);
+            if (link.dialed == attempt && link.to.isUp() && link.expected != 0) {
+              link.up = owner.onAnswer(link.expected, answer) && link.dialed == attempt;
             }
           });
     }
@@ -280,32 +322,97 @@ final class SimulatedNetwork {
   // Frames
 
   Network portOf(Host host) {
-    return new Network() {
-      @Override
-      public void send(long node, Bytes frame) {
-        var to = hosts.get(node);
-        if (to != null) {
-          SimulatedNetwork.this.send(host, to, Bytes.of(frame.toArray()));
-        }
-      }
+    return new Port(host);
+  }
 
-      @Override
-      public long roundTripNanos(long node) {
-        return SimulatedNetwork.this.roundTrip(host.id(), node);
-      }
+  private final class Port implements Network {
+    private final Host host;
 
-      @Override
-      public void drop(long node) {
-        var from = hosts.get(node);
-        if (from != null && breakLink(from, host)) {
+    Port(Host host) {
+      this.host = host;
+    }
+
+    /// Only the first URL at which a machine listens counts.
+    @Override
+    public void connect(long node, List<String> urls) {
+      var to = urls.stream().map(byUrl::get).filter(Objects::nonNull).findFirst().orElse(null);
+      var before = linkTo(host, node);
+      if (to == null || to.id() == host.id() || (before != null && before.to.id() == to.id())) {
+        return;
+      }
+      close(before);
+      var link = link(host, to);
+      close(link);
+      link.expected = node;
+      if (started.contains(host.id()) && hosts.containsKey(to.id())) {
+        redial(host, to, 0);
+      }
+    }
+
+    @Override
+    public void disconnect(long node) {
+      close(linkTo(host, node));
+      drop(node);
+    }
+
+    private static void close(@Nullable Link link) {
+      if (link != null && link.expected != 0) {
+        link.expected = 0;
+        link.up = false;
+        link.dialed++;
+      }
+    }
+
+    @Override
+    public void ask(String url, Bytes request, Consumer<Bytes> then) {
+      var to = byUrl.get(url);
+      if (to == null || to.id() == host.id() || isCut(host.id(), to.id())) {
+        return;
+      }
+      int life = link(host, to).ended;
+      var greeting =
+          new Network.Greeting() {
+            @Override
+            public void accept(long from, Bytes answer) {
+              throw new IllegalStateException("a question opens no link");
+            }
+
+            @Override
+            public void refuse(Bytes answer) {
+              if (!isCut(to.id(), host.id()) && link(host, to).ended == life) {
+                host.deliver(latency(to, host), owner -> then.accept(answer));
+              }
+            }
+          };
+      to.deliver(latency(host, to), asked -> asked.onHello(request, greeting));
+    }
+
+    @Override
+    public void send(long node, Bytes frame) {
+      var link = linkTo(host, node);
+      if (link != null && hosts.containsKey(link.to.id())) {
+        SimulatedNetwork.this.send(host, link.to, Bytes.of(frame.toArray()));
+      }
+    }
+
+    @Override
+    public long roundTripNanos(long node) {
+      var link = linkTo(host, node);
+      return link == null ? 0 : roundTrip(host.id(), link.to.id());
+    }
+
+    @Override
+    public void drop(long node) {
+      for (var from : hosts.values()) {
+        if (from.nodeId() == node && breakLink(from, host)) {
           onLinkBroken(from, host);
         }
       }
-    };
+    }
   }
 
   private void send(Host from, Host to, Bytes frame) {
-    tap.onSent(from.id(), to.id(), frame);
+    tap.onSent(from.nodeId(), link(from, to).expected, frame);
     counts.sent++;
     if (!link(from, to).up) {
       counts.lost++;
@@ -327,16 +434,18 @@ final class SimulatedNetwork {
       counts.lost++;
       return;
     }
+    long sender = from.nodeId();
+    long receiver = link(from, to).expected;
     var carried = draw.chance(conditions.now().corruption) ? damaged(frame) : frame;
     to.deliver(
         later + latency(from, to),
         owner -> {
-          if (isCut(from.id(), to.id()) || isLost.getAsBoolean()) {
+          if (isCut(from.id(), to.id()) || isLost.getAsBoolean() || to.nodeId() != receiver) {
             counts.lost++;
             return;
           }
           counts.delivered++;
-          owner.onFrame(from.id(), carried);
+          owner.onFrame(sender, carried);
         });
   }
 

@@ -149,8 +149,10 @@ final class World<R> {
             timeline,
             draw.split(),
             (from, to, frame) -> watch.onSent(from, to, Bytes.of(frame.toArray())));
-    for (long id : members.nodes().keySet()) {
-      hosts.put(id, new SimulatedHost<>(id, this, draw.split(), this::makeNode));
+    for (var member : members.nodes().values()) {
+      var host = new SimulatedHost<>(member.id(), this, draw.split(), this::makeNode);
+      hosts.put(member.id(), host);
+      member.peerUrls().forEach(url -> network.listen(url, host));
     }
   }
 

@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
@@ -39,7 +39,7 @@ public final class LockWaits {
 
   private record Waiting(TransactionId by, Waiter<?> waiter) {}
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final Group<Outcome> group;
   private final KvStore store;
   private final Notices notices;
@@ -51,7 +51,7 @@ public final class LockWaits {
   private long pausedBytes;
   private boolean isTimerSet;
 
-  public LockWaits(Node<Outcome> node, Group<Outcome> group, KvStore store) {
+  public LockWaits(Scheduler node, Group<Outcome> group, KvStore store) {
     this.node = node;
     this.group = group;
     this.store = store;

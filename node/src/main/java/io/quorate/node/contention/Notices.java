@@ -2,7 +2,7 @@ package io.quorate.node.contention;
 
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
@@ -21,7 +21,7 @@ public final class Notices {
   /// A claim ends after this time, because its node may have died.
   static final long CLAIM_NANOS = 2_000_000_000;
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final Group<Outcome> group;
 
   /// By the position of the notice.
@@ -31,7 +31,7 @@ public final class Notices {
   private final List<Hold> pauses = new ArrayList<>();
   private Consumer<Hold> pauseListener = pause -> {};
 
-  Notices(Node<Outcome> node, Group<Outcome> group, KvStore store) {
+  Notices(Scheduler node, Group<Outcome> group, KvStore store) {
     this.node = node;
     this.group = group;
     store.observeNotices(this::onNotice);

@@ -74,7 +74,7 @@ public final class EtcdMember {
     return groupName;
   }
 
-  Group<Outcome> group() {
+  public Group<Outcome> group() {
     return group;
   }
 
@@ -83,15 +83,15 @@ public final class EtcdMember {
     node.log(GroupEntry.logLine(groupName, text));
   }
 
-  SessionService sessions() {
+  public SessionService sessions() {
     return sessions;
   }
 
-  LockWaits locks() {
+  public LockWaits locks() {
     return locks;
   }
 
-  KvStore store() {
+  public KvStore store() {
     return store;
   }
 
@@ -165,7 +165,7 @@ public final class EtcdMember {
     }
   }
 
-  void answer(Outcome outcome, Rpc.Reply reply) {
+  public void answer(Outcome outcome, Rpc.Reply reply) {
     switch (outcome) {
       case Outcome.Done(long revision, Bytes body) -> reply.complete(response(revision, body));
       case Outcome.Failed(var why) -> fail(why, reply);
@@ -230,7 +230,7 @@ public final class EtcdMember {
 
   /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
   /// a lock of a transaction across groups, it is proposed again after that transaction.
-  void propose(Bytes command, Callback<Outcome> call) {
+  public void propose(Bytes command, Callback<Outcome> call) {
 
     var replica = group().replica();
     if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
@@ -241,12 +241,12 @@ public final class EtcdMember {
   }
 
   /// Answers a call with the result of its command.
-  Callback<Outcome> replyTo(Rpc.Reply reply) {
+  public Callback<Outcome> replyTo(Rpc.Reply reply) {
     return replyTo(reply, outcome -> answer(outcome, reply));
   }
 
   /// Passes the result of a command on. A failure fails the call.
-  static Callback<Outcome> replyTo(Rpc.Reply reply, Consumer<Outcome> then) {
+  public static Callback<Outcome> replyTo(Rpc.Reply reply, Consumer<Outcome> then) {
     return new Callback<>() {
       @Override
       public void onResult(Outcome outcome) {
@@ -266,7 +266,7 @@ public final class EtcdMember {
   /// A new cluster reaches the level soon after its start, so the call waits a little for that.
   ///
   /// @param otherwise the failure if some nodes do not support the level
-  void whenSupported(long level, Failure otherwise, Callback<Outcome> call, Runnable then) {
+  public void whenSupported(long level, Failure otherwise, Callback<Outcome> call, Runnable then) {
     if (store.featureLevel() >= level) {
       then.run();
     } else {
@@ -288,11 +288,11 @@ public final class EtcdMember {
 
   /// Continues when this node has applied everything that was completed before this call. If the
   /// barrier fails, the call fails.
-  void afterBarrier(Rpc.Reply reply, Runnable then) {
+  public void afterBarrier(Rpc.Reply reply, Runnable then) {
     afterBarrier(replyTo(reply), then);
   }
 
-  void afterBarrier(Callback<Outcome> call, Runnable then) {
+  public void afterBarrier(Callback<Outcome> call, Runnable then) {
     group()
         .barrier(
             new Callback<>() {
@@ -308,11 +308,11 @@ public final class EtcdMember {
             });
   }
 
-  static void fail(Failure why, Rpc.Reply reply) {
+  public static void fail(Failure why, Rpc.Reply reply) {
     RpcError.of(why).sendTo(reply);
   }
 
-  static void fail(CallFailure why, Rpc.Reply reply) {
+  public static void fail(CallFailure why, Rpc.Reply reply) {
     RpcError.of(why).sendTo(reply);
   }
 
@@ -333,7 +333,7 @@ public final class EtcdMember {
     }
 
     /// The error of a call without a result (etcd-14, 16, 17).
-    static RpcError of(CallFailure why) {
+    public static RpcError of(CallFailure why) {
       return switch (why) {
         case TOO_MANY_REQUESTS -> of(Failure.TOO_MANY_REQUESTS);
         case NO_LEADER_IN_TIME ->

@@ -107,24 +107,6 @@ public final class EtcdServices {
     return new GroupServices(member, quota, leaderless, rpcs);
   }
 
-  /// The methods for the clients of all groups.
-  ///
-  /// @param ofDefault those of the group `default`
-  /// @param latencies records the durations of commits across groups
-  public static RpcMethods ofAll(
-      GroupServices ofDefault,
-      GroupKeeper groups,
-      TransactionLatencies latencies,
-      Settings settings) {
-    var rpcs = ofDefault.rpcs();
-    new GroupService(ofDefault.member(), groups).addTo(rpcs.unary());
-    new TransactionService(ofDefault.member(), groups, latencies, settings).addTo(rpcs.unary());
-    new UnfinishedTransactions(ofDefault.member(), groups).addTo(rpcs.unary());
-    var all = GroupRouting.of(rpcs, groups);
-    new BackupService(ofDefault, groups).addTo(all.streams());
-    return all;
-  }
-
   /// The same methods on a node that is out of service. Each fails with the reason.
   public static RpcMethods outOfService(String why) {
     int code = Code.UNAVAILABLE.number();

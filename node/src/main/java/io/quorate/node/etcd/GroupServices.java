@@ -39,23 +39,23 @@ public final class GroupServices {
     return leaderless;
   }
 
-  Group<Outcome> group() {
+  public Group<Outcome> group() {
     return member.group();
   }
 
-  int number() {
+  public int number() {
     return member.group().number();
   }
 
-  KvStore store() {
+  public KvStore store() {
     return member.store();
   }
 
-  Notices notices() {
+  public Notices notices() {
     return member.locks().notices();
   }
 
-  Quota quota() {
+  public Quota quota() {
     return quota;
   }
 }

@@ -4,7 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.StreamRpc;
 
 /// Ignores the requests of a stream that was refused.
-enum IgnoredRequests implements StreamRpc.Requests {
+public enum IgnoredRequests implements StreamRpc.Requests {
   INSTANCE;
 
   @Override

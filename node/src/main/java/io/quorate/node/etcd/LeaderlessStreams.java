@@ -1,8 +1,8 @@
 package io.quorate.node.etcd;
 
 import io.quorate.node.Group;
-import io.quorate.node.Node;
 import io.quorate.node.Rpc;
+import io.quorate.node.Scheduler;
 import io.quorate.node.StreamRpc;
 import io.quorate.store.request.Outcome;
 import java.util.LinkedHashMap;
@@ -15,13 +15,13 @@ public final class LeaderlessStreams {
   /// Consecutive checks without a leader, an election timeout apart, after which the streams end.
   private static final int MAX_MISSES = 3;
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final Group<Outcome> group;
   private final Map<StreamRpc.Responses, StreamRpc.Requests> streams = new LinkedHashMap<>();
   private int misses;
   private boolean looking;
 
-  LeaderlessStreams(Node<Outcome> node, Group<Outcome> group) {
+  LeaderlessStreams(Scheduler node, Group<Outcome> group) {
     this.node = node;
     this.group = group;
   }

@@ -20,7 +20,7 @@ import java.util.List;
 /// So it is checked only before a request is proposed: entries in the log take effect on all nodes.
 /// The storage may exceed the quota by the requests that are admitted between two measurements,
 /// here and on other nodes.
-final class Quota {
+public final class Quota {
   /// Limits for a measurement's age: bytes admitted here since then, and revisions of the store.
   private static final long MAX_UNMEASURED_BYTES = 1 << 20;
 
@@ -50,7 +50,7 @@ final class Quota {
 
   /// Whether there is space for a request. Otherwise the call fails after the alarm has been
   /// raised.
-  boolean admits(Request request, Rpc.Reply reply) {
+  public boolean admits(Request request, Rpc.Reply reply) {
     long cost = limitBytes < 0 ? 0 : QuotaCost.cost(request);
     if (cost == 0) {
       return true;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Whether a session still exists is decided when the command is applied. This node's own state may
 /// be behind.
-final class SessionService {
+public final class SessionService {
   /// The feature level that has sessions.
   private static final long LEVEL = 1;
 
@@ -43,7 +43,7 @@ final class SessionService {
   }
 
   /// The command for a request of a session.
-  static Command command(Command.Type type, SessionId.Sequence sequence, Bytes request) {
+  public static Command command(Command.Type type, SessionId.Sequence sequence, Bytes request) {
     return new Command(
         type, sequence.session().number(), sequence.number(), sequence.acknowledged(), 0, request);
   }
@@ -51,7 +51,7 @@ final class SessionService {
   /// Continues if a command of this session may be proposed.
   ///
   /// @param call gets the failure otherwise
-  void admit(SessionId session, Callback<Outcome> call, Runnable then) {
+  public void admit(SessionId session, Callback<Outcome> call, Runnable then) {
     if (session.cluster() != member.node().members().cluster()) {
       call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
     } else if (session.group() != member.group().number()) {

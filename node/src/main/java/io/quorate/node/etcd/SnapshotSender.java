@@ -6,8 +6,8 @@ import io.quorate.node.StreamRpc;
 import io.quorate.store.snapshot.StoreSnapshot;
 
 /// Reads a snapshot in pieces, as fast as the client of a stream takes them.
-final class SnapshotSender {
-  interface Sink {
+public final class SnapshotSender {
+  public interface Sink {
     void send(SnapshotResponse piece, boolean isLast);
   }
 
@@ -18,7 +18,7 @@ final class SnapshotSender {
   private boolean isClosed;
 
   /// Begins to send. The snapshot is closed after its last piece.
-  SnapshotSender(StoreSnapshot snapshot, StreamRpc.Responses responses, Sink sink) {
+  public SnapshotSender(StoreSnapshot snapshot, StreamRpc.Responses responses, Sink sink) {
     this.snapshot = snapshot;
     this.responses = responses;
     this.sink = sink;
@@ -49,13 +49,13 @@ final class SnapshotSender {
   }
 
   /// The client reads again.
-  void onReady() {
+  public void onReady() {
     if (waitsForClient) {
       readNext();
     }
   }
 
-  void close() {
+  public void close() {
     isClosed = true;
     snapshot.close();
   }

@@ -19,16 +19,6 @@
 /// marks the answer as final if the applied command gave it. A refusal by this node is never final,
 /// because the client may have sent the same write to another node.
 ///
-/// **Transactions across groups**
-///
-/// [TransactionCommit] drives a commit, on the node that the client calls. [TransactionResolver]
-/// ends what such a node has left behind. Requests that meet a lock wait in
-/// [io.quorate.node.contention.LockWaits].
-///
-/// **Backups**
-///
-/// [ConsistentCut] takes snapshots of all groups at one moment, and [BackupService] streams them.
-///
 /// **Streamed ranges**
 ///
 /// [RangeStreamService] reads each part when the client has taken the previous one. All parts have

@@ -6,12 +6,14 @@ import io.quorate.journal.DamageException;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.RpcMethods;
+import io.quorate.node.commit.TransactionLatencies;
+import io.quorate.node.commit.TransactionResolver;
+import io.quorate.node.commit.TransactionService;
+import io.quorate.node.commit.UnfinishedTransactions;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.node.etcd.EtcdServices;
-import io.quorate.node.etcd.GroupKeeper;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ReadLatencies;
-import io.quorate.node.etcd.TransactionLatencies;
 import io.quorate.node.lease.Lessor;
 import io.quorate.node.queue.QueueServices;
 import io.quorate.node.upkeep.AutoCompactor;
@@ -70,11 +72,35 @@ public final class ServedGroups {
     this.settings = settings;
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
-    this.keeper =
-        new GroupKeeper(node, ofDefault.services(), (name, group) -> serve(name, group).services());
-    this.rpcs =
-        EtcdServices.ofAll(
-            ofDefault.services(), keeper, reports.transactions(), settings.services());
+    this.keeper = new GroupKeeper(node, ofDefault.services(), this::start);
+    resolve(ofDefault.services());
+    keeper.open();
+    this.rpcs = ofAll();
+  }
+
+  /// The methods of `default` and of the whole cluster, routed by the group that a call names.
+  private RpcMethods ofAll() {
+    var own = ofDefault.services().rpcs();
+    var member = ofDefault.services().member();
+    new GroupService(member, keeper).addTo(own.unary());
+    new TransactionService(member, keeper, reports.transactions(), settings.services())
+        .addTo(own.unary());
+    new UnfinishedTransactions(member, keeper).addTo(own.unary());
+    var all = GroupRouting.of(own, keeper);
+    new BackupService(ofDefault.services(), keeper).addTo(all.streams());
+    return all;
+  }
+
+  private GroupServices start(String name, Group<Outcome> group) {
+    var services = serve(name, group).services();
+    resolve(services);
+    return services;
+  }
+
+  /// Finishes the transactions and deletions that other nodes have left behind.
+  private void resolve(GroupServices services) {
+    new TransactionResolver(node, keeper, services);
+    new DeletionResolver(node, services);
   }
 
   private Parts serve(String name, Group<Outcome> group) {

@@ -5,7 +5,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
-import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
@@ -72,7 +72,7 @@ final class ActiveLessor {
   private static final Comparator<Lease> BY_DUE =
       Comparator.<Lease>comparingLong(lease -> lease.due).thenComparingLong(lease -> lease.order);
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final Group<Outcome> group;
   private final KvStore store;
   private final LockWaits locks;
@@ -91,7 +91,7 @@ final class ActiveLessor {
 
   /// Starts a lessorship with the full TTL of each lease.
   ActiveLessor(
-      Node<Outcome> node,
+      Scheduler node,
       Group<Outcome> group,
       KvStore store,
       LockWaits locks,

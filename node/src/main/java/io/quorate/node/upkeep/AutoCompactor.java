@@ -3,7 +3,7 @@ package io.quorate.node.upkeep;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
@@ -30,7 +30,7 @@ public final class AutoCompactor {
   /// Checks between two compactions. A failed compaction is retried at the next check.
   private static final int TICKS = 10;
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final Group<Outcome> group;
   private final KvStore store;
   private final Retention retention;
@@ -44,8 +44,7 @@ public final class AutoCompactor {
   private long compactedAt = -TICKS;
   private boolean underWay;
 
-  public AutoCompactor(
-      Node<Outcome> node, Group<Outcome> group, KvStore store, Retention retention) {
+  public AutoCompactor(Scheduler node, Group<Outcome> group, KvStore store, Retention retention) {
     this.node = node;
     this.group = group;
     this.store = store;

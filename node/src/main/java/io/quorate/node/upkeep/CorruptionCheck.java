@@ -4,7 +4,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
 import io.quorate.node.StateHash;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Alarm;
@@ -28,7 +28,7 @@ public final class CorruptionCheck implements Group.HashHandler {
   /// The member id of an alarm if it is unknown which node is corrupt (etcd-M9).
   static final long UNKNOWN_MEMBER = 0;
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final String groupName;
   private final Group<Outcome> group;
   private final KvStore store;
@@ -42,11 +42,7 @@ public final class CorruptionCheck implements Group.HashHandler {
 
   /// @param intervalNanos time between two checks
   public CorruptionCheck(
-      Node<Outcome> node,
-      String groupName,
-      Group<Outcome> group,
-      KvStore store,
-      long intervalNanos) {
+      Scheduler node, String groupName, Group<Outcome> group, KvStore store, long intervalNanos) {
     this.node = node;
     this.groupName = groupName;
     this.group = group;

@@ -34,7 +34,7 @@ final class Dialer {
   private static final long PING_MILLIS = 1_000;
 
   private final long node;
-  private final List<SocketAddress> addresses;
+  private List<SocketAddress> addresses;
   private final NettyNetwork network;
   private final LinkCounts counts;
 
@@ -147,6 +147,16 @@ final class Dialer {
     if (next != null && next.cancel(false)) {
       delay = FIRST_DELAY_MILLIS;
       dial();
+    }
+  }
+
+  /// Tries these addresses from the next attempt on. An open link stays.
+  void moveTo(List<SocketAddress> now) {
+    if (!now.equals(addresses)) {
+      addresses = now;
+      at = 0;
+      refusals = 0;
+      dialNow();
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 /// Splits a stream into frames of four bytes of length and the content. Each frame is copied from
 /// the network buffers once, and everything decoded from it shares that copy.
 final class FrameDecoder extends ByteToMessageDecoder {
-  private static final int HELLO_BYTES = 4096;
+  private static final int HELLO_BYTES = 16 << 10;
 
   private int limit = HELLO_BYTES;
 

@@ -28,4 +28,7 @@ final class IgnoredEvents implements Network.Owner {
 
   @Override
   public void onLinkRefused(long node) {}
+
+  @Override
+  public void onEvent(Runnable event) {}
 }

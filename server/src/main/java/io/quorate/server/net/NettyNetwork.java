@@ -13,6 +13,8 @@ import io.netty.resolver.AddressResolver;
 import io.netty.util.concurrent.Future;
 import io.quorate.base.Bytes;
 import io.quorate.node.Network;
+import io.quorate.server.config.Endpoint;
+import io.quorate.server.config.UsageException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -64,6 +67,7 @@ public final class NettyNetwork implements Network {
   private final List<Channel> listening = new ArrayList<>();
 
   private Owner owner = IgnoredEvents.OWNER;
+  private boolean isOpen;
 
   public NettyNetwork(Sockets sockets, Patience patience) {
     this.sockets = sockets;
@@ -71,24 +75,70 @@ public final class NettyNetwork implements Network {
     this.lookups = new Lookups(sockets.loop(), patience.hello).asAddressResolver();
   }
 
-  /// Accepts links and connects to the other nodes.
+  /// Accepts links, and opens those that the node has asked for so far.
   ///
-  /// @param others the addresses of the other nodes by id, tried in turn; unresolved ones are
-  ///   looked up each time
   /// @return the bound addresses, in the order of `listen`
-  public List<SocketAddress> start(
-      Owner listener, List<? extends SocketAddress> listen, Map<Long, List<SocketAddress>> others)
+  public List<SocketAddress> start(Owner listener, List<? extends SocketAddress> listen)
       throws InterruptedException {
     owner = listener;
     for (var address : listen) {
       listening.add(listen(address));
     }
-    others.forEach((other, addresses) -> {
-      var dialer = new Dialer(other, addresses, this, counts(other));
-      dialers.put(other, dialer);
-      sockets.loop().execute(dialer::dial);
-    });
+    sockets
+        .loop()
+        .execute(() -> {
+          isOpen = true;
+          dialers.values().forEach(Dialer::dial);
+        });
     return listening.stream().map(Channel::localAddress).toList();
+  }
+
+  @Override
+  public void connect(long node, List<String> urls) {
+    connectTo(node, urls.stream().flatMap(url -> addressOf(url).stream()).toList());
+  }
+
+  /// @param addresses unresolved ones are looked up at each attempt
+  void connectTo(long node, List<SocketAddress> addresses) {
+    var known = dialers.get(node);
+    if (addresses.isEmpty()) {
+      disconnect(node);
+    } else if (known != null) {
+      known.moveTo(addresses);
+    } else {
+      var dialer = new Dialer(node, addresses, this, counts(node));
+      dialers.put(node, dialer);
+      if (isOpen) {
+        sockets.loop().execute(dialer::dial);
+      }
+    }
+  }
+
+  private static Optional<SocketAddress> addressOf(String url) {
+    try {
+      return Optional.of(Endpoint.parse("initial-advertise-peer-urls", url).dialAddress());
+    } catch (UsageException e) {
+      LOG.warn("cannot use the peer URL of another node: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void disconnect(long node) {
+    var dialer = dialers.remove(node);
+    if (dialer != null) {
+      dialer.stop();
+    }
+    var link = accepted.remove(node);
+    if (link != null) {
+      link.close();
+    }
+    counts.remove(node);
+  }
+
+  @Override
+  public void ask(String url, Bytes request, Consumer<Bytes> then) {
+    addressOf(url).ifPresent(address -> new Question(this, request, then).send(address));
   }
 
   private Channel listen(SocketAddress address) throws InterruptedException {
@@ -214,6 +264,7 @@ public final class NettyNetwork implements Network {
   /// Closes all links and listeners. Called on the loop.
   public void close() {
     owner = IgnoredEvents.OWNER;
+    isOpen = false;
     listening.forEach(Channel::close);
     dialers.values().forEach(Dialer::stop);
     Map.copyOf(accepted).values().forEach(Accepted::close);

@@ -23,7 +23,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -108,8 +107,8 @@ class NettyNetworkTest {
   private InetSocketAddress start(NettyNetwork network, List<SocketAddress> others)
       throws Exception {
     var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    var at =
-        network.start(owner, List.of(any), others.isEmpty() ? Map.of() : Map.of(OTHER, others));
+    network.connectTo(OTHER, others);
+    var at = network.start(owner, List.of(any));
     return (InetSocketAddress) at.getFirst();
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.quorate.ListTransactionsRequest;
@@ -11,6 +11,9 @@ import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Rpc;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.groups.GroupKeeper;
 import io.quorate.store.commit.TransactionRecord.Holding;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.TransactionRecord.Reserved;
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Lists transactions across groups that are not finished, and ends them for an operator.
-final class UnfinishedTransactions {
+public final class UnfinishedTransactions {
   /// Keys of a transaction that are listed for each group.
   private static final int MAX_LISTED_KEYS = 20;
 
@@ -37,12 +40,12 @@ final class UnfinishedTransactions {
   private final GroupKeeper groups;
 
   /// @param member that of the group `default`
-  UnfinishedTransactions(EtcdMember member, GroupKeeper groups) {
+  public UnfinishedTransactions(EtcdMember member, GroupKeeper groups) {
     this.member = member;
     this.groups = groups;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
+  public void addTo(Map<String, Rpc> rpcs) {
     rpcs.put("quorate.v1.Transactions/List", this::list);
     rpcs.put("quorate.v1.Transactions/Resolve", this::resolve);
   }

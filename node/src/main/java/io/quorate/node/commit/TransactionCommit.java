@@ -1,4 +1,4 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,6 +7,8 @@ import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.SessionId;
 import io.quorate.node.contention.Hold;
+import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.SessionService;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;

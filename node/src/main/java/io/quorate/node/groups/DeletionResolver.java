@@ -1,6 +1,8 @@
-package io.quorate.node.etcd;
+package io.quorate.node.groups;
 
 import io.quorate.node.Node;
+import io.quorate.node.commit.TransactionEnd;
+import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.request.Outcome;

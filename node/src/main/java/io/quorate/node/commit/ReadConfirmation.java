@@ -1,9 +1,9 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
-import io.quorate.node.etcd.TransactionCommit.Result;
-import io.quorate.node.etcd.TransactionCommit.Share;
+import io.quorate.node.commit.TransactionCommit.Result;
+import io.quorate.node.commit.TransactionCommit.Share;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;

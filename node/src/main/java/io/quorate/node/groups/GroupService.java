@@ -1,4 +1,4 @@
-package io.quorate.node.etcd;
+package io.quorate.node.groups;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.api.AlarmMember;
@@ -14,6 +14,9 @@ import io.quorate.consensus.Era;
 import io.quorate.node.Group;
 import io.quorate.node.Protocols;
 import io.quorate.node.Rpc;
+import io.quorate.node.commit.TransactionService;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;

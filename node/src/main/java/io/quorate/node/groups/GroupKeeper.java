@@ -1,4 +1,4 @@
-package io.quorate.node.etcd;
+package io.quorate.node.groups;
 
 import io.quorate.base.InvariantException;
 import io.quorate.journal.DamageException;
@@ -6,6 +6,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
+import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.request.Outcome;
@@ -39,16 +40,19 @@ public final class GroupKeeper {
 
   private boolean isPlanned;
 
-  /// Opens the groups that this node knows from an earlier life.
-  ///
-  /// @throws DamageException if the data of a group are damaged
-  public GroupKeeper(Node<Outcome> node, GroupServices ofDefault, Starter starter)
-      throws DamageException {
+  GroupKeeper(Node<Outcome> node, GroupServices ofDefault, Starter starter) {
     this.node = node;
     this.ofDefault = ofDefault;
     this.store = ofDefault.store();
     this.starter = starter;
     serve(ofDefault);
+  }
+
+  /// Opens the groups that this node knows from an earlier life, and follows the directory from now
+  /// on.
+  ///
+  /// @throws DamageException if the data of a group are damaged
+  void open() throws DamageException {
     // The groups of a restored cluster begin after `default`, which waits for the node's admission.
     if (node.group().replica().hasBegun()) {
       update();
@@ -59,8 +63,6 @@ public final class GroupKeeper {
 
   private void serve(GroupServices services) {
     served.put(services.number(), services);
-    new TransactionResolver(node, this, services);
-    new DeletionResolver(node, services);
   }
 
   private void check() {
@@ -137,12 +139,12 @@ public final class GroupKeeper {
   }
 
   /// The groups that are open here, with `default` as the first one.
-  Collection<GroupServices> all() {
+  public Collection<GroupServices> all() {
     return Collections.unmodifiableCollection(served.values());
   }
 
   /// A group by its name; null if it is not open here.
-  @Nullable GroupServices named(String name) {
+  public @Nullable GroupServices named(String name) {
     for (var each : served.values()) {
       if (each.name().equals(name)) {
         return each;
@@ -152,21 +154,23 @@ public final class GroupKeeper {
   }
 
   /// A group by its number; null if it is not open here.
-  @Nullable GroupServices numbered(int number) {
+  public @Nullable GroupServices numbered(int number) {
     return served.get(number);
   }
 
   /// Finds a group that this node may not have heard of yet.
   ///
   /// @param then takes the group; null if there is none with this name
-  void find(String name, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+  public void find(
+      String name, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
     find(() -> named(name), failed, then);
   }
 
   /// The same by the number of a group that exists or existed.
   ///
   /// @param then takes the group; null if it is deleted
-  void find(int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+  public void find(
+      int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
     find(() -> numbered(number), failed, then);
   }
 

@@ -1,10 +1,12 @@
-package io.quorate.node.etcd;
+package io.quorate.node.groups;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
 import io.quorate.node.RpcMethods;
 import io.quorate.node.StreamRpc;
+import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.etcd.IgnoredRequests;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -103,7 +105,7 @@ public final class GroupRouting {
                 responses));
   }
 
-  static RpcError unknown(String name) {
+  public static RpcError unknown(String name) {
     return new RpcError(
         Failure.GROUP_NOT_FOUND.code().number(),
         "quorate: there is no group \"%s\": see quorate group list".formatted(name));

@@ -1,4 +1,4 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import io.quorate.node.DurationHistogram;
 

@@ -1,4 +1,4 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import io.quorate.api.TxnRequest;
 import io.quorate.api.quorate.CommitRequest;
@@ -12,8 +12,13 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Rpc;
 import io.quorate.node.SessionId;
+import io.quorate.node.commit.TransactionCommit.Share;
 import io.quorate.node.contention.Hold;
-import io.quorate.node.etcd.TransactionCommit.Share;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.EtcdServices;
+import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.groups.GroupKeeper;
+import io.quorate.node.groups.GroupRouting;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Reserve;
 import io.quorate.store.commit.Footprint;
@@ -36,9 +41,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Takes transactions across groups. Like [GroupService], it serves the whole cluster.
-final class TransactionService {
+public final class TransactionService {
   /// The feature level that has transactions across groups.
-  static final long LEVEL = 3;
+  public static final long LEVEL = 3;
 
   private final EtcdMember member;
   private final GroupKeeper groups;
@@ -46,7 +51,7 @@ final class TransactionService {
   private final EtcdServices.Settings settings;
 
   /// @param member that of the group `default`
-  TransactionService(
+  public TransactionService(
       EtcdMember member,
       GroupKeeper groups,
       TransactionLatencies latencies,
@@ -57,7 +62,7 @@ final class TransactionService {
     this.settings = settings;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
+  public void addTo(Map<String, Rpc> rpcs) {
     rpcs.put("quorate.v1.Transactions/Commit", this::commit);
     rpcs.put("quorate.v1.Transactions/Reserve", this::reserve);
   }

@@ -1,8 +1,10 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Node;
+import io.quorate.node.Scheduler;
+import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.groups.GroupKeeper;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.TransactionRecord.Committed;
@@ -20,13 +22,13 @@ import java.util.function.Consumer;
 
 /// Ends the transactions across groups whose node no longer drives them, and forgets decisions that
 /// no group needs. The leader of each group does this for the group.
-final class TransactionResolver {
+public final class TransactionResolver {
   private static final long INTERVAL_NANOS = 500_000_000;
 
   /// A transaction that holds locks for this time is resolved, because its node may have died.
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
-  private final Node<Outcome> node;
+  private final Scheduler node;
   private final GroupKeeper groups;
   private final GroupServices own;
 
@@ -35,7 +37,7 @@ final class TransactionResolver {
 
   private boolean isPlanned;
 
-  TransactionResolver(Node<Outcome> node, GroupKeeper groups, GroupServices own) {
+  public TransactionResolver(Scheduler node, GroupKeeper groups, GroupServices own) {
     this.node = node;
     this.groups = groups;
     this.own = own;

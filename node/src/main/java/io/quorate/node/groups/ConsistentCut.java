@@ -1,10 +1,11 @@
-package io.quorate.node.etcd;
+package io.quorate.node.groups;
 
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
+import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.command.Notice;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.snapshot.StoreSnapshot;

@@ -1,8 +1,9 @@
-package io.quorate.node.etcd;
+package io.quorate.node.commit;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Finish;
 import io.quorate.store.request.Failure;
@@ -10,7 +11,7 @@ import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 
 /// The last steps of a transaction across groups. Any node can take them, any number of times.
-final class TransactionEnd {
+public final class TransactionEnd {
   private TransactionEnd() {}
 
   /// Has the coordinator record "aborted" unless it has decided. Once this succeeds,
@@ -40,7 +41,7 @@ final class TransactionEnd {
   }
 
   /// For a step that is repeated later if it fails.
-  static final Callback<Outcome> UNOBSERVED =
+  public static final Callback<Outcome> UNOBSERVED =
       new Callback<>() {
         @Override
         public void onResult(Outcome outcome) {}

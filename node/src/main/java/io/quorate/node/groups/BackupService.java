@@ -1,9 +1,12 @@
-package io.quorate.node.etcd;
+package io.quorate.node.groups;
 
 import io.quorate.api.SnapshotResponse;
 import io.quorate.api.quorate.SaveBackupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.StreamRpc;
+import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.IgnoredRequests;
+import io.quorate.node.etcd.SnapshotSender;
 import io.quorate.store.request.Code;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

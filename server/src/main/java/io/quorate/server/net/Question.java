@@ -1,0 +1,75 @@
+package io.quorate.server.net;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.SocketChannel;
+/// A connection that sends one request in place of a hello, and takes one answer.
+import io.netty.util.concurrent.FutureListener;
+import io.quorate.base.Bytes;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+final class Question extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(Question.class);
+
+  private final NettyNetwork network;
+  private final Bytes request;
+  private final Consumer<Bytes> then;
+
+  Question(NettyNetwork network, Bytes request, Consumer<Bytes> then) {
+    this.network = network;
+    this.request = request;
+    this.then = then;
+  }
+
+  /// Failures are not reported, because the node repeats its question.
+  void send(SocketAddress address) {
+    network
+        .lookUp(address)
+        .addListener(
+            (FutureListener<InetSocketAddress>)
+                found -> {
+                  if (found.isSuccess()) {
+                    connect(found.getNow());
+                  }
+                });
+  }
+
+  private void connect(InetSocketAddress address) {
+    network
+        .bootstrap()
+        .handler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                network.prepare(channel);
+                channel.pipeline().addLast(new FrameDecoder(), Question.this);
+              }
+            })
+        .connect(address);
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    Runnable giveUp = context::close;
+    context.executor().schedule(giveUp, network.helloMillis(), TimeUnit.MILLISECONDS);
+    context.writeAndFlush(FrameDecoder.encode(context.alloc(), request));
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    context.close();
+    network.owner().onEvent(() -> then.accept((Bytes) message));
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LOG.debug("a question to {} failed", context.channel().remoteAddress(), cause);
+    context.close();
+  }
+}
