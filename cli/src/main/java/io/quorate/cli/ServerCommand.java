@@ -33,7 +33,7 @@ import picocli.CommandLine.Unmatched;
     },
     customSynopsis = "quorate server [--FLAG VALUE ...]",
     exitCodeList = {
-      "0:stopped by a signal",
+      "0:stopped by a signal, or removed from the cluster",
       "1:could not start or had to stop; a restart may help",
       "2:wrong usage, or the data directory belongs to another process or node"
     },
@@ -98,17 +98,29 @@ final class ServerCommand implements Callable<Integer> {
     } finally {
       starting.remove();
     }
-    ShutdownHook.install(
-        () -> {
-          LOG.info("stopping");
-          server.stop();
-        },
-        server::isSafe);
+    var stopping =
+        ShutdownHook.install(
+            () -> {
+              LOG.info("stopping");
+              server.stop();
+            },
+            server::isSafe);
+    var removed = server.removed();
+    var _ = removed.thenRun(end::countDown);
     var heap = new HeapTrimmer();
     while (!end.await(HeapTrimmer.INTERVAL_SECONDS, TimeUnit.SECONDS)) {
       heap.run();
     }
-    return failure.exit();
+    if (!removed.isDone()) {
+      return failure.exit();
+    }
+    stopping.remove();
+    LOG.info(
+        "this node was removed from the cluster and has stopped; its data directory {} can be"
+            + " deleted",
+        config.dataDir().toAbsolutePath());
+    Logging.stop();
+    return 0;
   }
 
   /// Warms up while holding the data directory and addresses, so that no other node uses them.

@@ -19,9 +19,10 @@ public final class Claim implements AutoCloseable {
 
   /// @throws IOException if an address is not available; the message names it
   /// @throws DiskException if another process uses the data directory, or it is not usable
-  /// @throws UsageException if the node has no data and the flags do not allow a new cluster
+  /// @throws UsageException if the node has no data, and can neither begin nor join a cluster with
+  ///   these flags
   public static Claim take(ServerConfig config) throws IOException {
-    StartupChecks.requireNewClusterAllowed(config);
+    StartupChecks.requireWayIntoCluster(config);
     var directory = DirectoryLock.take(config.dataDir());
     try {
       requireFree("client", config.listenClient());

@@ -2,53 +2,59 @@ package io.quorate.server;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Node;
 import io.quorate.server.http.Health;
 import io.quorate.store.command.Alarm;
+import io.quorate.store.request.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The health checks of a node. They look at the group `default`, so that a problem of another
 /// group does not take the whole node out of a load balancer.
 final class NodeHealth implements Health {
-  private final Server server;
+  private final Node<Outcome> node;
+  private final Started started;
 
-  NodeHealth(Server server) {
-    this.server = server;
+  NodeHealth(Node<Outcome> node, Started started) {
+    this.node = node;
+    this.started = started;
   }
 
   @Override
   public boolean hasLeader() {
-    return server.node().group().leadership().leader() != null;
+    return node.group().leadership().leader() != null;
   }
 
   @Override
   public boolean hasBegun() {
-    return server.outOfService() == null && server.node().group().replica().hasBegun();
+    return started.isInService() && node.group().replica().hasBegun();
   }
 
   @Override
   public boolean isLearner() {
-    return server.outOfService() == null
-        && server.node().group().replica().isLearner(server.node().id());
+    return started.isInService() && node.group().replica().isLearner(node.id());
   }
 
   @Override
   public List<String> alarms() {
-    var store = server.store();
-    return store == null ? List.of() : store.alarms().stream().map(Alarm::name).distinct().toList();
+    return started.groups().stream()
+        .flatMap(groups -> groups.ofDefault().store().alarms().stream())
+        .map(Alarm::name)
+        .distinct()
+        .toList();
   }
 
   @Override
   public @Nullable String outOfService() {
-    return server.outOfService();
+    return started.outOfService();
   }
 
   @Override
   public void read(boolean linearizable, Result result) {
-    if (server.outOfService() != null) {
-      result.onResult(server.outOfService());
+    if (!started.isInService()) {
+      result.onResult(started.outOfService());
     } else if (linearizable) {
-      server.node().group().barrier(new BarrierCallback(result));
+      node.group().barrier(new BarrierCallback(result));
     } else {
       result.onResult(null); // the store is open, because this process owns it
     }

@@ -2,7 +2,10 @@ package io.quorate.server;
 
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +94,35 @@ final class NodeLoop {
     } catch (Throwable e) {
       fail(e);
       return otherwise;
+    }
+  }
+
+  /// Queues an input handler. Called on any thread.
+  void submit(Runnable event) {
+    loop.execute(() -> take(event));
+  }
+
+  /// Asks a question on the loop and waits for the answer. Called outside the loop.
+  ///
+  /// An exception stops the node, and is thrown here too.
+  <T> T ask(Supplier<T> question, long seconds) throws InterruptedException, TimeoutException {
+    var answer = new CompletableFuture<T>();
+    loop.execute(() -> {
+      try {
+        answer.complete(question.get());
+        onInput();
+      } catch (Throwable e) {
+        answer.completeExceptionally(e);
+        fail(e);
+      }
+    });
+    try {
+      return answer.get(seconds, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      throw new IllegalStateException(e.getCause());
     }
   }
 

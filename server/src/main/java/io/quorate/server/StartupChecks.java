@@ -18,10 +18,10 @@ final class StartupChecks {
 
   private StartupChecks() {}
 
-  /// A node without data forms a new cluster with the members in its flags.
+  /// A node without data forms a new cluster with the members in its flags, or joins them.
   ///
-  /// @throws UsageException if the flags request something else
-  static void requireNewClusterAllowed(ServerConfig config) {
+  /// @throws UsageException if it can do neither
+  static void requireWayIntoCluster(ServerConfig config) {
     if (Files.exists(config.dataDir().resolve(Identity.FILE))) {
       return;
     }
@@ -31,11 +31,8 @@ final class StartupChecks {
               .formatted(config.dataDir().toAbsolutePath()));
     }
     if (config.existing()) {
-      throw new UsageException(
-          ("--initial-cluster-state=existing requires a node with data, and %s has none: check"
-               + " --data-dir, or start a new cluster with --initial-cluster-state=new; a new node"
-               + " cannot join a running cluster yet")
-              .formatted(config.dataDir().toAbsolutePath()));
+      requireAddressToJoin(config);
+      return;
     }
     try {
       config.firstEra().requireMayBegin(Members.of(config.token(), config.cluster()));
@@ -44,24 +41,41 @@ final class StartupChecks {
     }
   }
 
-  /// The consensus options are fixed when the cluster is created.
+  private static void requireAddressToJoin(ServerConfig config) {
+    if (config.cluster().size() == 1) {
+      throw new UsageException(
+          ("--initial-cluster-state=existing requires data or a cluster to join, but %s has no data"
+                  + " and --initial-cluster names no other node: check --data-dir, name a running"
+                  + " node in --initial-cluster, or start a new cluster with"
+                  + " --initial-cluster-state=new")
+              .formatted(config.dataDir().toAbsolutePath()));
+    }
+  }
+
+  /// The flags for protocol and options describe the first era of a cluster. They are ignored once
+  /// that era has ended, because they stay in manifests.
   ///
-  /// @param kept the stored options
-  /// @throws DiskException if the flags differ
+  /// @param kept the stored era
+  /// @throws DiskException if the flags differ from the first era
   static void requireSameOptions(ServerConfig config, Era kept) {
     var protocol = config.protocol().orElse(kept.protocol());
-    if (!protocol.equals(kept.protocol())) {
-      throw new DiskException(
-          "the cluster in %s uses the protocol %s, not %s: start it with --protocol %s or without the flag, or create a new cluster in another --data-dir"
-              .formatted(config.dataDir(), kept.protocol(), protocol, kept.protocol()));
-    }
     var options = config.options().orElse(kept.options());
-    if (!options.equals(kept.options())) {
+    if (protocol.equals(kept.protocol()) && options.equals(kept.options())) {
+      warnIfOutdated(kept);
+    } else if (kept.number() > 1) {
+      LOG.info(
+          "ignored the flags for protocol, quorums, leases and reads, which describe a new cluster:"
+              + " this one uses {}; quorate protocol switch changes that",
+          kept.agreement());
+    } else if (!protocol.equals(kept.protocol())) {
       throw new DiskException(
-          "the cluster in %s was created with %s, and the flags request \"%s\": start it without flags for quorums, leases and reads, or create a new cluster in another --data-dir"
+          "the cluster in %s uses the protocol %s, not %s: start it with --protocol %s or without the flag; quorate protocol switch changes the protocol of a running cluster"
+              .formatted(config.dataDir(), kept.protocol(), protocol, kept.protocol()));
+    } else {
+      throw new DiskException(
+          "the cluster in %s was created with %s, and the flags request \"%s\": start it without flags for quorums, leases and reads; quorate protocol switch changes them in a running cluster"
               .formatted(config.dataDir(), kept.agreement(), options.describe()));
     }
-    warnIfOutdated(kept);
   }
 
   /// An earlier version allowed options that are refused for new clusters.

@@ -1,5 +1,5 @@
-/// Runs a node as a process: sockets, files and threads. [Server] starts and stops everything, and
-/// [NodeLoop] runs the turns of the node.
+/// Runs a node as a process: sockets, files and threads. [Server] is the handle of a node. A [Life]
+/// starts its [Parts], [NodeLoop] runs its turns, and [Shutdown] ends it.
 ///
 /// | package | content |
 /// | --- | --- |

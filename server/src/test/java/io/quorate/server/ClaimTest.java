@@ -78,15 +78,17 @@ class ClaimTest {
   }
 
   @Test
-  void existingClusterRequiresData() throws Exception {
+  void existingClusterRequiresDataOrAnAddress() throws Exception {
     var config = config("--initial-cluster-state=existing");
     assertThatThrownBy(() -> Claim.take(config))
         .isInstanceOf(UsageException.class)
-        .hasMessageContaining(directory + " has none");
+        .hasMessageContaining(directory + " has no data");
     assertThatThrownBy(() -> Server.start(config, failure -> {}))
         .isInstanceOf(UsageException.class)
-        .hasMessageContaining("cannot join a running cluster yet");
+        .hasMessageContaining("name a running node in --initial-cluster");
     assertThat(directory).isEmptyDirectory();
+    Claim.take(config("--initial-cluster-state=existing", "--initial-cluster=n2=" + freeUrl()))
+        .close();
 
     var peer = config.listenPeer().getFirst().url();
     var begun = config("--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer);

@@ -14,9 +14,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerStartTest {
   private final List<Throwable> failures = new ArrayList<>();
@@ -120,11 +123,51 @@ class ServerStartTest {
   }
 
   @Test
+  void newLifeUsesTheSameDirectoryAndAddresses() throws Exception {
+    var server = Server.start(config(freeUrl(), freeUrl()), failures::add);
+    try {
+      server.ready().get(30, TimeUnit.SECONDS);
+      var ports = server.clientPorts();
+      long term = server.summary().term();
+      server.restart();
+      assertThat(server.isSafe()).isFalse();
+      assertThat(server.clientPorts()).isEqualTo(ports);
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+      while (server.summary().term() <= term && System.nanoTime() < end) {
+        Thread.sleep(10);
+      }
+      assertThat(server.summary().term()).isGreaterThan(term);
+    } finally {
+      server.stop();
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20, 100})
+  void stopDuringARestartLeavesNothingRunning(int delayMillis) throws Exception {
+    var config = config(freeUrl(), freeUrl());
+    var server = Server.start(config, failures::add);
+    var restart =
+        new FutureTask<>(() -> {
+          server.restart();
+          return true;
+        });
+    new Thread(restart).start();
+    Thread.sleep(delayMillis);
+    server.stop();
+    assertThat(server.isSafe()).isTrue();
+    restart.get(30, TimeUnit.SECONDS);
+    Claim.take(config).close();
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
   void portZeroChoosesAFreePort() throws Exception {
     var server = Server.start(config("http://127.0.0.1:0", freeUrl()), failures::add);
     try {
       server.ready().get(30, TimeUnit.SECONDS);
-      int port = server.clientListeners().ports().getFirst();
+      int port = server.clientPorts().getFirst();
       assertThat(port).isPositive();
       new Socket(InetAddress.getLoopbackAddress(), port).close();
     } finally {

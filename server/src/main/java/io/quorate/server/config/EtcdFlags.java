@@ -74,7 +74,6 @@ final class EtcdFlags {
           "pre-vote",
           "socket-reuse-address",
           "socket-reuse-port",
-          "strict-reconfig-check",
           "unsafe-no-fsync");
 
   private static final Set<String> VALUES =

@@ -34,6 +34,11 @@ final class Flags {
       return value.equals("URLS") || value.endsWith(",…");
     }
 
+    /// Whether the value is true or false. On the command line, the flag alone means true.
+    boolean isBoolean() {
+      return value.equals("true|false");
+    }
+
     /// Whether the value is a number, which has several notations in YAML.
     boolean isNumber() {
       return Set.of("BYTES", "MS", "N", "PPM", "TIME|N").contains(value);
@@ -133,7 +138,8 @@ final class Flags {
     int equals = text.indexOf('=');
     var name = equals < 0 ? text : text.substring(0, equals);
     var flag = flagOrNull(name);
-    boolean isSwitch = flag == null && EtcdFlags.isSwitch(name);
+    boolean isSwitch =
+        flag == null ? EtcdFlags.isSwitch(name) : flag.isBoolean() && !isValue(arguments, at + 1);
     if (flag == null && !EtcdFlags.isKnown(name)) {
       throw new UsageException(
           "flag provided but not defined: -%s%s; see quorate server --help"
@@ -158,6 +164,10 @@ final class Flags {
       withoutUse(name, bare(value), "--%s is an etcd flag".formatted(name), "");
     }
     return further;
+  }
+
+  private static boolean isValue(List<String> arguments, int at) {
+    return at < arguments.size() && !arguments.get(at).startsWith("-");
   }
 
   /// The flag with this name, or with its former experimental name in etcd.
@@ -304,11 +314,8 @@ final class Flags {
 
   // Values
 
-  /// Warns if a flag without effect has another value than its default.
-  void warnIfWithoutEffect(String name) {
-    if (isChanged(name)) {
-      warnings.add("--%s has no effect yet".formatted(name));
-    }
+  void warn(String sentence) {
+    warnings.add(sentence);
   }
 
   /// Whether a flag has another value than its default.

@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.Set;
 
 /// Parses `--initial-cluster`, the initial members (etcd-F11).
-final class InitialCluster {
-  private InitialCluster() {}
-
-  /// Returns the peer URLs of each node by name.
-  ///
+///
+/// @param nodes the peer URLs of each node by name, always with this node
+/// @param omitsSelf whether the flag lists only other nodes
+record InitialCluster(Map<String, List<String>> nodes, boolean omitsSelf) {
   /// @param text the value of the flag; blank for this node alone
   /// @param name the name of this node
   /// @param advertised its own peer URLs
   /// @param hasBegun whether the node has data: then its own entry may be missing or outdated
+  /// @param mayJoin whether the node may join a cluster: then its own entry may be missing
   /// @throws UsageException if the value is not valid or lacks this node
-  static Map<String, List<String>> parse(
-      String text, String name, List<Endpoint> advertised, boolean hasBegun) {
+  static InitialCluster parse(
+      String text, String name, List<Endpoint> advertised, boolean hasBegun, boolean mayJoin) {
     var urls = advertised.stream().map(Endpoint::url).sorted().toList();
     if (text.isBlank()) {
-      return Map.of(name, urls);
+      return new InitialCluster(Map.of(name, urls), false);
     }
     var nodes = new LinkedHashMap<String, List<String>>();
     var seen = new HashSet<String>();
@@ -44,18 +44,30 @@ final class InitialCluster {
       }
       nodes.computeIfAbsent(node, first -> new ArrayList<>()).add(url);
     }
+    var mine = nodes.get(name);
     if (hasBegun) {
       nodes.put(name, urls);
-      return nodes;
-    }
-    var mine = nodes.get(name);
-    if (mine == null) {
+    } else if (mine != null) {
+      requireSame(name, mine, urls);
+    } else if (mayJoin) {
+      requireOwn(name, urls, seen);
+      nodes.put(name, urls);
+    } else {
       throw new UsageException(
           "--initial-cluster names %s, but not this node, %s: add it, or correct --name"
               .formatted(String.join(", ", nodes.keySet()), name));
     }
-    requireSame(name, mine, urls);
-    return nodes;
+    return new InitialCluster(nodes, mine == null);
+  }
+
+  private static void requireOwn(String name, List<String> advertised, Set<String> ofOthers) {
+    for (var url : advertised) {
+      if (ofOthers.contains(url)) {
+        throw new UsageException(
+            "--initial-cluster has %s for another node than %s: correct --name or --initial-advertise-peer-urls"
+                .formatted(url, name));
+      }
+    }
   }
 
   private static void requireSame(String name, List<String> mine, List<String> advertised) {

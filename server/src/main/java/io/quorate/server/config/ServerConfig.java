@@ -21,9 +21,10 @@ import java.util.Optional;
 /// @param cluster the peer URLs of the initial members by name
 /// @param saysMembers whether the members were configured; otherwise a node with data uses the
 ///   stored ones
+/// @param hasInitialCluster whether `--initial-cluster` was given
 /// @param token distinguishes clusters whose nodes have the same addresses
-/// @param existing whether the cluster exists already, so that a node without data must not create
-///   it
+/// @param existing whether the cluster exists already, so that a node without data joins it
+/// @param autoJoin whether this node adds or replaces a node without data that asks to join
 /// @param protocol the consensus protocol, if configured
 /// @param options the consensus options, if configured
 /// @param heartbeatMillis heartbeat interval of the leader
@@ -38,6 +39,7 @@ import java.util.Optional;
 /// @param watchProgressNotifyInterval interval of progress notifications for idle watches; at least
 ///   100 ms
 /// @param maxLearners maximum number of learners
+/// @param catchUpRate bytes per second that the node receives as images
 /// @param warmUp duration of the warm-up; zero for none
 /// @param extensiveMetrics whether to measure durations by method
 public record ServerConfig(
@@ -48,8 +50,10 @@ public record ServerConfig(
     List<Endpoint> listenPeer,
     Map<String, List<String>> cluster,
     boolean saysMembers,
+    boolean hasInitialCluster,
     String token,
     boolean existing,
+    boolean autoJoin,
     Optional<String> protocol,
     Optional<Era.Options> options,
     long heartbeatMillis,
@@ -67,6 +71,7 @@ public record ServerConfig(
     Duration corruptCheckTime,
     Duration watchProgressNotifyInterval,
     int maxLearners,
+    long catchUpRate,
     Duration warmUp,
     boolean extensiveMetrics,
     String logLevel,
@@ -74,9 +79,6 @@ public record ServerConfig(
     List<String> warnings) {
 
   static final String DEFAULT_PROTOCOL = "raft";
-
-  /// Flags that are checked but have no effect yet.
-  private static final List<String> WITHOUT_EFFECT = List.of("max-learners");
 
   private static final long DEFAULT_QUOTA = 2L << 30;
   private static final int MOST_ELECTION_MILLIS = 50_000;
@@ -162,11 +164,23 @@ public record ServerConfig(
     long heartbeat = flags.number("heartbeat-interval", 1, MOST_ELECTION_MILLIS);
     long election = flags.number("election-timeout", 1, Integer.MAX_VALUE);
     requireElectable(heartbeat, election);
-    WITHOUT_EFFECT.forEach(flags::warnIfWithoutEffect);
+    if (!flags.isTrue("strict-reconfig-check")) {
+      flags.warn(
+          "--strict-reconfig-check=false has no effect here: a change of members that would lose"
+              + " the quorum is always refused");
+    }
     var dataDir = flags.text("data-dir");
     var directory =
         flags.as("data-dir", (_, _) -> dataDir(dataDir.isEmpty() ? name + ".quorate" : dataDir));
     boolean hasBegun = Files.exists(directory.resolve(Identity.FILE));
+    boolean existing =
+        flags.oneOf("initial-cluster-state", List.of("new", "existing")).equals("existing");
+    boolean autoJoin = flags.isTrue("auto-join");
+    var cluster =
+        flags.as(
+            "initial-cluster",
+            (_, text) ->
+                InitialCluster.parse(text, name, advertisePeer, hasBegun, existing || autoJoin));
     var config =
         new ServerConfig(
             name,
@@ -174,12 +188,12 @@ public record ServerConfig(
             listenClient,
             flags.as("advertise-client-urls", Endpoint::list),
             flags.as("listen-peer-urls", Endpoint::listToBind),
-            flags.as(
-                "initial-cluster",
-                (_, text) -> InitialCluster.parse(text, name, advertisePeer, hasBegun)),
+            cluster.nodes(),
             flags.isChanged("initial-cluster") || flags.isChanged("initial-advertise-peer-urls"),
+            !flags.text("initial-cluster").isBlank(),
             flags.text("initial-cluster-token"),
-            flags.oneOf("initial-cluster-state", List.of("new", "existing")).equals("existing"),
+            existing || (autoJoin && cluster.omitsSelf()),
+            autoJoin,
             protocol(flags),
             options(flags),
             heartbeat,
@@ -197,12 +211,13 @@ public record ServerConfig(
             corruptCheckTime(flags),
             flags.duration("watch-progress-notify-interval", LEAST_NOTIFY, DEFAULT_NOTIFY),
             (int) flags.number("max-learners", 0, 1_000),
+            flags.bytes("catch-up-rate", 4 << 20, 1L << 40),
             warmUp(flags),
             flags.oneOf("metrics", List.of("basic", "extensive")).equals("extensive"),
             logLevel(flags),
             logFormat(flags),
             List.copyOf(flags.warnings()));
-    if (!hasBegun) {
+    if (!hasBegun && !config.existing) {
       config.requirePossible();
     }
     return config;

@@ -47,13 +47,19 @@ final class ServerFlags {
               "initial-cluster-state",
               "new|existing",
               "new",
-              "state of the cluster; a node with data ignores it, and one without data cannot"
-                  + " join an existing cluster yet"),
+              "existing: a node without data joins the cluster at the addresses of"
+                  + " --initial-cluster, which then need not name this node"),
           flag(
               "initial-cluster-token",
               "TEXT",
               "etcd-cluster",
               "distinguishes clusters whose nodes have the same addresses"),
+          flag(
+              "auto-join",
+              "true|false",
+              "false",
+              "whether the running nodes add or replace a node without data that asks to join; this"
+                  + " trusts whoever reaches the peer port"),
           flag(
               "protocol",
               String.join("|", Protocols.names()),
@@ -95,6 +101,17 @@ final class ServerFlags {
               "1000",
               "time without a heartbeat after which a new leader is elected, in ms"),
           flag("max-learners", "N", "1", "maximum number of learners"),
+          flag(
+              "strict-reconfig-check",
+              "true|false",
+              "true",
+              "false only causes a warning: a change of members that would lose the quorum is"
+                  + " always refused"),
+          flag(
+              "catch-up-rate",
+              "BYTES",
+              "268435456",
+              "bytes per second that this node receives as images, at least 4MiB"),
           flag("max-request-bytes", "BYTES", "1572864", "maximum size of a request"),
           flag("max-txn-ops", "N", "128", "maximum number of operations in a transaction"),
           flag(

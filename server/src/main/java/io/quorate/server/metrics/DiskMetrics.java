@@ -6,10 +6,10 @@ import io.quorate.server.rocksdb.StorageTimes;
 /// Metrics of journal and storage (etcd-P2, P4). etcd's "wal" is the journal, its "backend" is the
 /// storage that receives batches of applied changes, and its "snapshot" is the flush that makes
 /// them durable.
-public final class DiskMetrics {
+final class DiskMetrics {
   private DiskMetrics() {}
 
-  public static void addTo(NodeMetrics metrics, FlushTimes journal, StorageTimes storage) {
+  static void addTo(NodeMetrics metrics, FlushTimes journal, StorageTimes storage) {
     metrics
         .histogram(
             "etcd_disk_wal_fsync_duration_seconds",

@@ -4,10 +4,10 @@ import io.quorate.server.http.HealthCounts;
 import java.util.List;
 
 /// Results of health probes (etcd-P2, P3).
-public final class HealthMetrics {
+final class HealthMetrics {
   private HealthMetrics() {}
 
-  public static void addTo(NodeMetrics metrics, HealthCounts probes) {
+  static void addTo(NodeMetrics metrics, HealthCounts probes) {
     metrics
         .gauge(
             "etcd_server_health_success", "Number of successful /health requests.", probes::healthy)

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /// Traffic between nodes (etcd-P2, P3, P4, P7).
-public final class LinkMetrics {
+final class LinkMetrics {
   private final NodeMetrics metrics;
   private final NettyNetwork network;
   private final String self;
@@ -18,7 +18,7 @@ public final class LinkMetrics {
   }
 
   /// @param self this node's id
-  public static void addTo(NodeMetrics metrics, NettyNetwork network, long self) {
+  static void addTo(NodeMetrics metrics, NettyNetwork network, long self) {
     new LinkMetrics(metrics, network, self).add();
   }
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.ToDoubleFunction;
 
 /// Metrics of client calls (etcd-P3, P4, P6).
-public final class RpcMetrics {
+final class RpcMetrics {
   private static final List<String> METHOD = List.of("grpc_type", "grpc_service", "grpc_method");
   private static final List<String> ENDED =
       List.of("grpc_type", "grpc_service", "grpc_method", "grpc_code");
@@ -16,7 +16,7 @@ public final class RpcMetrics {
   private RpcMetrics() {}
 
   /// @param extensive whether to add durations by method
-  public static void addTo(NodeMetrics metrics, RpcCounters calls, boolean extensive) {
+  static void addTo(NodeMetrics metrics, RpcCounters calls, boolean extensive) {
     perMethod(
         metrics,
         calls,

@@ -128,7 +128,6 @@ class FlagsTest {
         "experimental-initial-corrupt-check",
         "experimental-peer-skip-client-san-verification",
         "pre-vote",
-        "strict-reconfig-check",
       })
   void etcdSwitchTakesNoValue(String flag) {
     for (var written : List.of("--" + flag, "-" + flag, "--" + flag + "=false")) {

@@ -81,6 +81,7 @@ class ServerConfigTest {
               Map.of("default", List.of("http://localhost:2380"), "b", List.of("http://b:1"))),
           Example.of("--initial-cluster-state=existing", ServerConfig::existing, true),
           Example.of("--initial-cluster-token=t", ServerConfig::token, "t"),
+          Example.of("--auto-join=true", ServerConfig::autoJoin, true),
           Example.of("--protocol=raft", ServerConfig::protocol, Optional.of("raft")),
           new Example(
               List.of("--electing-quorum=1", "--deciding-quorum=1"),
@@ -105,6 +106,8 @@ class ServerConfigTest {
           Example.of("--heartbeat-interval=200", ServerConfig::heartbeatMillis, 200L),
           Example.of("--election-timeout=50000", ServerConfig::electionMillis, 50_000L),
           Example.of("--max-learners=2", ServerConfig::maxLearners, 2),
+          Example.of("--strict-reconfig-check=false", config -> config.warnings().size(), 1),
+          Example.of("--catch-up-rate=4MiB", ServerConfig::catchUpRate, 4L << 20),
           Example.of("--max-request-bytes=1024", ServerConfig::maxRequestBytes, 1024),
           Example.of("--max-txn-ops=1", ServerConfig::maxTxnOps, 1),
           Example.of("--max-concurrent-streams=7", ServerConfig::maxStreams, 7L),
@@ -245,6 +248,7 @@ class ServerConfigTest {
         "--quota-backend-bytes=2GB | --quota-backend-bytes must be a whole number from"
             + " -9223372036854775808 to 9223372036854775807, not \"2GB\"; write sizes like 8GiB"
             + " (8589934592 bytes); 8GB is ambiguous",
+        "--catch-up-rate=3MiB | --catch-up-rate must be from 4MiB to 1TiB, not \"3MiB\"",
         "--warm-up=61s | --warm-up must be at most 1m, not" + " \"61s\"",
         "--metrics=all | --metrics must be one of basic, extensive, not \"all\"",
         "--listen-metrics-urls=https://127.0.0.1:1 | --listen-metrics-urls: \"https://127.0.0.1:1\""
@@ -313,9 +317,38 @@ class ServerConfigTest {
   }
 
   @Test
-  void unsupportedFlagsGetAWarning() {
-    assertThat(parse("--auto-compaction-retention=1h", "--max-learners=2").warnings())
-        .containsExactly("--max-learners has no effect yet");
+  void quorumCheckCannotBeSkipped() {
+    assertThat(parse("--strict-reconfig-check", "--max-learners=2").warnings()).isEmpty();
+    assertThat(parse("--strict-reconfig-check=false").warnings())
+        .singleElement()
+        .asString()
+        .startsWith("--strict-reconfig-check=false has no effect here");
+  }
+
+  @Test
+  void booleanFlagAloneMeansTrue() {
+    assertThat(parse("--auto-join").autoJoin()).isTrue();
+    assertThat(parse("--auto-join", "--name", "n1").autoJoin()).isTrue();
+    assertThat(parse("--auto-join", "false").autoJoin()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--initial-cluster-state=existing", "--auto-join"})
+  void nodeThatJoinsNeedNotNameItself(String flag) {
+    var config = parse(flag, "--initial-cluster=b=http://b:1", "--deciding-quorum=3");
+    assertThat(config.existing()).isTrue();
+    assertThat(config.hasInitialCluster()).isTrue();
+    assertThat(config.cluster()).containsOnlyKeys("b", "default");
+    assertThatThrownBy(() -> parse(flag, "--initial-cluster=b=http://localhost:2380"))
+        .hasMessageContaining("has http://localhost:2380 for another node than default");
+  }
+
+  @Test
+  void founderWithAutoJoinBeginsACluster() {
+    var cluster = "--initial-cluster=default=http://localhost:2380,b=http://b:1";
+    assertThat(parse("--auto-join", cluster).existing()).isFalse();
+    assertThat(parse("--auto-join").existing()).isFalse();
+    assertThat(parse("--auto-join").hasInitialCluster()).isFalse();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.quorate.server;
+package io.quorate.server.metrics;
 
 import java.util.ArrayList;
 import java.util.List;

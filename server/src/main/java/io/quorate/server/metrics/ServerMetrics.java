@@ -1,35 +1,56 @@
-package io.quorate.server;
+package io.quorate.server.metrics;
 
 import io.netty.util.internal.PlatformDependent;
+import io.quorate.node.Node;
+import io.quorate.node.groups.ServedGroups;
+import io.quorate.server.Version;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.metrics.DiskMetrics;
-import io.quorate.server.metrics.HealthMetrics;
-import io.quorate.server.metrics.LinkMetrics;
-import io.quorate.server.metrics.NodeMetrics;
-import io.quorate.server.metrics.ProcessFacts;
-import io.quorate.server.metrics.RpcMetrics;
+import io.quorate.server.disk.FlushTimes;
+import io.quorate.server.http.HealthCounts;
+import io.quorate.server.net.NettyNetwork;
+import io.quorate.server.rocksdb.StorageTimes;
+import io.quorate.server.rpc.RpcCounters;
+import io.quorate.store.request.Outcome;
+import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.ToDoubleFunction;
 
 /// The metrics of a server at `/metrics`, under etcd's names where they mean the same (etcd-P1 to
 /// P7).
-final class ServerMetrics {
-  private final Server server;
+public final class ServerMetrics {
+  /// The parts of a node that the metrics read.
+  ///
+  /// @param groups empty if the node is out of service
+  /// @param clients the number of gRPC connections
+  public record Sources(
+      Node<Outcome> node,
+      Optional<ServedGroups> groups,
+      Measurements measurements,
+      FlushTimes journal,
+      StorageTimes storage,
+      NettyNetwork network,
+      RpcCounters calls,
+      HealthCounts probes,
+      IntSupplier clients) {}
+
+  private final Sources sources;
   private final NodeMetrics metrics = new NodeMetrics();
 
-  ServerMetrics(Server server, ServerConfig config) {
-    this.server = server;
+  public ServerMetrics(Sources sources, ServerConfig config) {
+    this.sources = sources;
     identity();
     node();
     reads();
-    StoreMetrics.addTo(metrics, server, config.quotaBackendBytes());
-    DiskMetrics.addTo(metrics, server.disk().times(), server.storageTimes());
-    LinkMetrics.addTo(metrics, server.network(), server.node().id());
-    RpcMetrics.addTo(metrics, server.clientListeners().calls(), config.extensiveMetrics());
-    HealthMetrics.addTo(metrics, server.clientListeners().probes());
+    StoreMetrics.addTo(metrics, sources, config.quotaBackendBytes());
+    DiskMetrics.addTo(metrics, sources.journal, sources.storage);
+    LinkMetrics.addTo(metrics, sources.network, sources.node.id());
+    RpcMetrics.addTo(metrics, sources.calls, config.extensiveMetrics());
+    HealthMetrics.addTo(metrics, sources.probes);
     process();
   }
 
-  String text() {
+  /// All metrics in the Prometheus format. Called on the node's loop.
+  public String text() {
     return metrics.text();
   }
 
@@ -38,51 +59,49 @@ final class ServerMetrics {
         .gauge(
             "etcd_server_has_leader",
             "Whether the node knows a leader (1 or 0).",
-            () -> inService(s -> s.node().group().leadership().leader() == null ? 0 : 1))
+            () -> inService(node -> node.group().leadership().leader() == null ? 0 : 1))
         .gauge(
             "etcd_server_is_leader",
             "Whether this node is the leader (1 or 0).",
-            () -> inService(s -> s.node().group().isLeader() ? 1 : 0))
+            () -> inService(node -> node.group().isLeader() ? 1 : 0))
         .gauge(
             "etcd_server_is_learner",
             "Whether this node is a learner (1 or 0).",
-            () -> inService(s -> s.node().group().replica().isLearner(s.node().id()) ? 1 : 0))
+            () -> inService(node -> node.group().replica().isLearner(node.id()) ? 1 : 0))
         .counter(
             "etcd_server_leader_changes_seen_total",
             "Number of leader changes seen.",
-            () -> inService(s -> s.node().group().leaderChanges()))
+            () -> inService(node -> node.group().leaderChanges()))
         .gauge(
             "etcd_server_proposals_committed_total",
             "Index of the last committed entry.",
-            () -> inService(s -> s.node().group().replica().decided()))
+            () -> inService(node -> node.group().replica().decided()))
         .gauge(
             "etcd_server_proposals_applied_total",
             "Index of the last applied entry.",
-            () -> inService(s -> s.node().group().replica().applied()))
+            () -> inService(node -> node.group().replica().applied()))
         .gauge(
             "etcd_server_proposals_pending",
             "Number of proposals that wait for their result.",
-            () -> inService(s -> s.node().group().pendingProposals()))
+            () -> inService(node -> node.group().pendingProposals()))
         .counter(
             "etcd_server_proposals_failed_total",
             "Number of failed proposals.",
-            () -> inService(s -> s.node().group().failedProposals()))
+            () -> inService(node -> node.group().failedProposals()))
         .gauge(
             "quorate_term",
             "Current term.",
-            () -> inService(s -> s.node().group().leadership().term()))
+            () -> inService(node -> node.group().leadership().term()))
         .counter(
             "quorate_damaged_frames_total",
             "Number of unreadable frames from other nodes.",
-            () -> inService(s -> s.node().damagedFrames()))
+            () -> inService(node -> node.damagedFrames()))
         .gauge(
-            "quorate_client_connections",
-            "Number of gRPC connections.",
-            server.clientListeners()::clients)
+            "quorate_client_connections", "Number of gRPC connections.", sources.clients::getAsInt)
         .gauge(
             "quorate_out_of_service",
             "Whether the node is permanently out of service (1 or 0).",
-            () -> server.outOfService() == null ? 0 : 1);
+            () -> sources.groups.isPresent() ? 0 : 1);
   }
 
   private void reads() {
@@ -90,23 +109,23 @@ final class ServerMetrics {
         .counter(
             "etcd_server_slow_read_indexes_total",
             "Number of repeated read index requests.",
-            () -> inService(s -> s.node().group().slowBarriers()))
+            () -> inService(node -> node.group().slowBarriers()))
         .counter(
             "etcd_server_read_indexes_failed_total",
             "Number of failed read index requests.",
-            () -> inService(s -> s.node().group().failedBarriers()))
+            () -> inService(node -> node.group().failedBarriers()))
         .gauge(
             "etcd_server_snapshot_apply_in_progress_total",
             "Whether a snapshot of another node is being installed (1 or 0).",
-            () -> inService(s -> s.node().group().replica().isInstalling() ? 1 : 0))
+            () -> inService(node -> node.group().replica().isInstalling() ? 1 : 0))
         .counter(
             "etcd_server_heartbeat_send_failures_total",
             "How often this node sent heartbeats late while it was the leader.",
-            server::late);
+            sources.measurements::lateHeartbeats);
   }
 
-  private double inService(ToDoubleFunction<Server> value) {
-    return server.outOfService() == null ? value.applyAsDouble(server) : 0;
+  private double inService(ToDoubleFunction<Node<Outcome>> value) {
+    return sources.groups.isPresent() ? value.applyAsDouble(sources.node) : 0;
   }
 
   private void identity() {
@@ -116,7 +135,7 @@ final class ServerMetrics {
             "etcd_server_id",
             "Id of this node.",
             "server_id",
-            () -> Long.toHexString(server.node().id()))
+            () -> Long.toHexString(sources.node.id()))
         .fact(
             "etcd_server_version",
             "Version of etcd whose API is implemented.",

@@ -1,4 +1,4 @@
-package io.quorate.server;
+package io.quorate.server.metrics;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.DurationHistogram;

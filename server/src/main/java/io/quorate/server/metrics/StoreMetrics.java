@@ -1,9 +1,9 @@
-package io.quorate.server;
+package io.quorate.server.metrics;
 
 import io.quorate.node.groups.GroupKeeper;
+import io.quorate.node.groups.ServedGroups;
 import io.quorate.node.lease.LeaseCounters;
 import io.quorate.node.watch.WatchHub;
-import io.quorate.server.metrics.NodeMetrics;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
@@ -14,16 +14,18 @@ import java.util.function.ToDoubleFunction;
 /// `default`, unless they count calls.
 final class StoreMetrics {
   private final NodeMetrics metrics;
-  private final Server server;
+  private final ServerMetrics.Sources sources;
+  private final Measurements measured;
 
-  private StoreMetrics(NodeMetrics metrics, Server server) {
+  private StoreMetrics(NodeMetrics metrics, ServerMetrics.Sources sources) {
     this.metrics = metrics;
-    this.server = server;
+    this.sources = sources;
+    this.measured = sources.measurements();
   }
 
   /// @param quota storage size in bytes from which writes are refused; negative for no limit
-  static void addTo(NodeMetrics metrics, Server server, long quota) {
-    var store = new StoreMetrics(metrics, server);
+  static void addTo(NodeMetrics metrics, ServerMetrics.Sources sources, long quota) {
+    var store = new StoreMetrics(metrics, sources);
     store.size(quota);
     store.alarms();
     store.commands();
@@ -65,14 +67,10 @@ final class StoreMetrics {
         "etcd_debugging_server_alarms",
         "Active alarms.",
         List.of("server_id", "alarm_type"),
-        values -> {
-          var store = server.store();
-          if (store != null) {
-            store
-                .alarms()
-                .forEach(alarm -> values.add(1, Long.toHexString(alarm.node()), typeOf(alarm)));
-          }
-        });
+        values ->
+            sources.groups().stream()
+                .flatMap(groups -> groups.ofDefault().store().alarms().stream())
+                .forEach(alarm -> values.add(1, Long.toHexString(alarm.node()), typeOf(alarm))));
   }
 
   /// The alarm's name or, as in etcd, the number of an unknown type. So the labels of a node's
@@ -114,11 +112,10 @@ final class StoreMetrics {
   }
 
   private void applied(NodeMetrics.Histograms histograms) {
-    var commands = server.commands();
-    if (commands != null) {
-      commands.forEachKind((type, success, times) ->
-          histograms.add(times, "v3", nameOf(type), Boolean.toString(success)));
-    }
+    CommandCounts.Visitor add =
+        (type, success, times) ->
+            histograms.add(times, "v3", nameOf(type), Boolean.toString(success));
+    measured.commands().ifPresent(commands -> commands.forEachKind(add));
   }
 
   /// The command's name in etcd, if etcd has it.
@@ -152,7 +149,7 @@ final class StoreMetrics {
   }
 
   private void reads() {
-    var times = server.readTimes();
+    var times = measured.reads();
     metrics
         .counter(
             "etcd_mvcc_range_total",
@@ -185,7 +182,7 @@ final class StoreMetrics {
         .gauge(
             "etcd_debugging_mvcc_watch_stream_total",
             "Number of watch streams.",
-            () -> server.clientListeners().calls().open("Watch"))
+            () -> sources.calls().open("Watch"))
         .gauge(
             "etcd_debugging_mvcc_slow_watcher_total",
             "Number of watchers that lag behind.",
@@ -218,13 +215,15 @@ final class StoreMetrics {
 
   private void locks() {
     metrics
-        .gauge("quorate_locks_held", "Number of locks that are held.", server.locks()::held)
+        .gauge("quorate_locks_held", "Number of locks that are held.", measured.locks()::held)
         .gauge(
-            "quorate_lock_waiters", "Number of keys that wait for a lock.", server.locks()::waiters)
+            "quorate_lock_waiters",
+            "Number of keys that wait for a lock.",
+            measured.locks()::waiters)
         .counter(
             "quorate_locks_lost_total",
             "Number of locks that ended because the lease of their holder expired.",
-            server.locks()::lost);
+            measured.locks()::lost);
   }
 
   private void transactions() {
@@ -238,8 +237,8 @@ final class StoreMetrics {
             "Time to commit a transaction across groups, in seconds.",
             List.of("committed"),
             histograms -> {
-              histograms.add(server.transactionTimes().of(true), "true");
-              histograms.add(server.transactionTimes().of(false), "false");
+              histograms.add(measured.transactions().of(true), "true");
+              histograms.add(measured.transactions().of(false), "false");
             });
   }
 
@@ -257,28 +256,27 @@ final class StoreMetrics {
             () -> ofGroups(GroupKeeper::withoutLeader));
   }
 
+  private double ofServed(ToDoubleFunction<ServedGroups> value) {
+    return sources.groups().map(value::applyAsDouble).orElse(0.0);
+  }
+
   private double ofGroups(ToDoubleFunction<GroupKeeper> value) {
-    var groups = server.groups();
-    return groups == null ? 0 : value.applyAsDouble(groups);
+    return ofServed(groups -> value.applyAsDouble(groups.keeper()));
   }
 
   private double ofLeases(ToDoubleFunction<LeaseCounters> value) {
-    var lessor = server.lessor();
-    return lessor == null ? 0 : value.applyAsDouble(lessor.counters());
+    return ofServed(groups -> value.applyAsDouble(groups.ofDefault().lessor().counters()));
   }
 
   private double ofStore(ToDoubleFunction<KvStore> value) {
-    var store = server.store();
-    return store == null ? 0 : value.applyAsDouble(store);
-  }
-
-  private double ofCommands(ToDoubleFunction<CommandCounts> value) {
-    var commands = server.commands();
-    return commands == null ? 0 : value.applyAsDouble(commands);
+    return ofServed(groups -> value.applyAsDouble(groups.ofDefault().store()));
   }
 
   private double ofWatches(ToDoubleFunction<WatchHub> value) {
-    var watches = server.watches();
-    return watches == null ? 0 : value.applyAsDouble(watches);
+    return ofServed(groups -> value.applyAsDouble(groups.ofDefault().watches()));
+  }
+
+  private double ofCommands(ToDoubleFunction<CommandCounts> value) {
+    return measured.commands().map(value::applyAsDouble).orElse(0.0);
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.server;
+package io.quorate.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,252 @@
+package io.quorate.server;
+
+import io.quorate.journal.DamageException;
+import io.quorate.journal.DiskException;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Members;
+import io.quorate.node.groups.ServedGroups;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.metrics.ServerMetrics;
+import io.quorate.server.rocksdb.RocksEngines;
+import io.quorate.store.engine.EngineException;
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One life of a node: from the opening of its data directory to its [Shutdown].
+final class Life {
+  /// Learns what happens to the node. Called on the loop, so no method may block.
+  interface Owner {
+    /// The node serves clients.
+    void onReady();
+
+    /// The node has joined a cluster, and needs a new life to use the ids that it has stored.
+    void onJoined();
+
+    /// The node was removed from the cluster, and must stop for good.
+    void onRemoved();
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+
+  private final ServerConfig config;
+  private final Parts parts;
+  private final Owner owner;
+  private final Shutdown shutdown;
+  private final Started started;
+
+  /// Starts the node and returns when it listens. See [Server#start] for the exceptions.
+  ///
+  /// @param failed called once if the node must stop
+  Life(ServerConfig config, Owner owner, Consumer<Throwable> failed)
+      throws IOException, InterruptedException {
+    this.config = config;
+    this.owner = owner;
+    parts = new Parts(config, failed);
+    shutdown = new Shutdown(parts, config.electionMillis());
+    try {
+      started = startNode();
+      listen();
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      shutdown.release();
+      throw e;
+    }
+  }
+
+  private Started startNode() throws InterruptedException {
+    try {
+      return parts.loop.ask(this::startOnLoop, 60).get();
+    } catch (TimeoutException e) {
+      throw new IllegalStateException("the journal was not read within a minute", e);
+    }
+  }
+
+  /// @return a result that throws the reason why the node cannot start. On the loop, an exception
+  ///   would count as a failure of a running node
+  private Supplier<Started> startOnLoop() {
+    try {
+      var result = startOrStayOut();
+      return () -> result;
+    } catch (RuntimeException e) {
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  private Started startOrStayOut() {
+    try {
+      return Started.serving(startGroups());
+    } catch (DamageException e) {
+      return Started.damaged(e);
+    } catch (EngineException e) {
+      if (RocksEngines.isDamage(e)) {
+        return Started.damaged(e);
+      }
+      throw new DiskException(
+          ("%s; this node did not start: check the free space, the number of open files"
+                  + " (ulimit -n) and the permissions there, then start it again")
+              .formatted(e.getMessage()),
+          e);
+    }
+  }
+
+  private ServedGroups startGroups() throws DamageException {
+    var node = parts.node;
+    node.start();
+    Membership.keep(parts.disk, node.members());
+    var replica = node.group().replica();
+    if (replica.hasBegun()) {
+      StartupChecks.requireSameOptions(config, replica.era());
+    }
+    // Must run before the first turn, which already calls the listeners.
+    var groups =
+        new ServedGroups(
+            node, parts.stores, GroupSettings.of(config), parts.measurements.reports(LOG::info));
+    parts.loop.start();
+    return groups;
+  }
+
+  private void listen() throws IOException, InterruptedException {
+    if (!started.isInService()) {
+      LOG.error(
+          "{}; this node stays out of the cluster, and the others continue without it; {}",
+          started.outOfService(),
+          Server.AFTER_DAMAGE);
+    }
+    parts.listeners.open(started.rpcs(), new NodeHealth(parts.node, started), metrics()::text);
+    if (started.isInService()) {
+      openPeerPort();
+      parts.loop.submit(this::awaitService);
+    }
+  }
+
+  private ServerMetrics metrics() {
+    return new ServerMetrics(
+        new ServerMetrics.Sources(
+            parts.node,
+            started.groups(),
+            parts.measurements,
+            parts.disk.times(),
+            parts.engines.times(),
+            parts.network,
+            parts.listeners.calls(),
+            parts.listeners.probes(),
+            parts.listeners::clients),
+        config);
+  }
+
+  private void openPeerPort() throws IOException, InterruptedException {
+    try {
+      var bound =
+          parts.network.start(
+              new LoopOwner(parts.loop, parts.node.networkOwner()),
+              Addresses.toBind(config.listenPeer()));
+      Addresses.chosenPorts("listen-peer-urls", config.listenPeer(), bound).ifPresent(LOG::info);
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      throw Addresses.cannotBind("peer", config.listenPeer(), e);
+    }
+  }
+
+  /// Repeats a read until it succeeds: then the node serves clients.
+  private void awaitService() {
+    parts
+        .node
+        .group()
+        .barrier(
+            new Callback<>() {
+              @Override
+              public void onResult(Long index) {
+                parts.listeners.serving();
+                LOG.info(
+                    "ready to serve client requests at {}",
+                    Addresses.urls(config.advertiseClient()));
+                owner.onReady();
+              }
+
+              @Override
+              public void onFailure(CallFailure why) {
+                if (why != CallFailure.STOPPED) {
+                  LOG.info("waiting for {}", missingRequirement());
+                  awaitService();
+                }
+              }
+            });
+    parts.loop.onInput();
+  }
+
+  private String missingRequirement() {
+    var node = parts.node;
+    var missing =
+        node.members().others(node.id()).stream()
+            .filter(other -> !parts.network.isConnected(other.id()))
+            .map(this::describeMissing)
+            .toList();
+    if (node.isAwaitingAdmission()) {
+      return "more than half of the other nodes, as every node's first start requires; missing: "
+          + String.join(", ", missing);
+    }
+    return missing.isEmpty() ? "a leader" : "a quorum; missing: " + String.join(", ", missing);
+  }
+
+  private String describeMissing(Members.Member other) {
+    var refusal = parts.node.refusedBy().get(other.id());
+    return "%s at %s%s"
+        .formatted(
+            other.name(),
+            String.join(" or ", other.peerUrls()),
+            refusal == null ? "" : " (it refuses this node: %s)".formatted(refusal));
+  }
+
+  /// See [Server#outOfService].
+  @Nullable String outOfService() {
+    return started.outOfService();
+  }
+
+  ClientListeners listeners() {
+    return parts.listeners;
+  }
+
+  Server.Summary summary() throws InterruptedException {
+    try {
+      return parts.loop.ask(this::summaryNow, 5);
+    } catch (TimeoutException | RejectedExecutionException e) {
+      return new Server.Summary(config.name(), "busy", "", 0, 0, 0);
+    }
+  }
+
+  private Server.Summary summaryNow() {
+    int clients = parts.listeners.clients();
+    if (!started.isInService()) {
+      return new Server.Summary(config.name(), "out of service", "", 0, 0, clients);
+    }
+    var group = parts.node.group();
+    var leader = group.leadership().leader();
+    var known = leader == null ? null : parts.node.members().nodes().get(leader.node());
+    return new Server.Summary(
+        config.name(),
+        group.replica().status().role(),
+        known == null ? "" : known.name(),
+        group.leadership().term(),
+        group.replica().decided(),
+        clients);
+  }
+
+  /// See [Server#stop]. Only the first call has an effect.
+  void end() throws InterruptedException {
+    shutdown.run(started.isInService());
+  }
+
+  /// See [Server#isSafe].
+  boolean isSafe() {
+    return shutdown.isSafe();
+  }
+}

@@ -1,0 +1,119 @@
+package io.quorate.server;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
+import io.quorate.consensus.Self;
+import io.quorate.journal.Journal;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.node.groups.KvStores;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.disk.DiskThread;
+import io.quorate.server.disk.FileDisk;
+import io.quorate.server.metrics.Measurements;
+import io.quorate.server.metrics.ProcessFacts;
+import io.quorate.server.net.NettyNetwork;
+import io.quorate.server.rocksdb.RocksEngines;
+import io.quorate.store.KvStore;
+import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.request.Outcome;
+import java.security.SecureRandom;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The threads, files and sockets of one [Life] of a node, and the node that uses them.
+final class Parts {
+  private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+  private static final long MILLISECOND = 1_000_000;
+  private static final int HELLO_MILLIS = 5_000;
+
+  final EventLoopGroup loops;
+  final NodeLoop loop;
+  final FileDisk disk;
+  final DiskThread storage;
+  final DiskThread reader;
+  final NettyNetwork network;
+  final RocksEngines engines;
+  final Measurements measurements = new Measurements();
+  final KvStores stores;
+  final Node<Outcome> node;
+  final ClientListeners listeners;
+
+  /// Locks the data directory and connects the parts. Nothing runs or listens yet.
+  ///
+  /// @param failed called if the node must stop
+  Parts(ServerConfig config, Consumer<Throwable> failed) {
+    var sockets = Sockets.ofThisMachine();
+    loops = sockets.newLoop("quorate-" + config.name());
+    var thread = (SingleThreadEventLoop) loops.next();
+    loop = new NodeLoop(thread, new NodeTurns(), failed);
+    disk = new FileDisk(config.dataDir(), loop::submit, failed);
+    storage = new DiskThread("storage", failed);
+    reader = new DiskThread("reader", failed);
+    network =
+        new NettyNetwork(
+            new NettyNetwork.Sockets(
+                thread, sockets.clientType(), sockets.serverType(), channel -> {}),
+            new NettyNetwork.Patience(HELLO_MILLIS, Math.toIntExact(2 * config.electionMillis())));
+    engines =
+        new RocksEngines(
+            config.dataDir().resolve("store"),
+            ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()));
+    var storageWorker = new ThreadWorker(storage, loop::submit);
+    var readerWorker = new ThreadWorker(reader, loop::submit);
+    stores =
+        new KvStores(
+            new KvStore.Ports(engines, storageWorker, readerWorker),
+            new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
+            KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory()),
+            measurements::observe);
+    node =
+        new Node<>(
+            settings(config, Membership.of(config, disk)),
+            new Node.Ports(
+                disk,
+                network,
+                storageWorker,
+                readerWorker,
+                System::nanoTime,
+                () -> MILLISECOND * System.currentTimeMillis(),
+                new SecureRandom(),
+                LOG::warn),
+            stores);
+    listeners = new ClientListeners(config, loops, loop);
+  }
+
+  private static Node.Settings settings(ServerConfig config, Membership membership) {
+    return new Node.Settings(
+        membership.self(),
+        membership.members(),
+        config.firstEra(),
+        Protocols::named,
+        Version.QUORATE,
+        new Self.Timing(
+            config.heartbeatMillis() * MILLISECOND, config.electionMillis() * MILLISECOND),
+        Self.Limits.DEFAULT,
+        new Journal.Options(config.segmentBytes()),
+        config.snapshotBytes());
+  }
+
+  private final class NodeTurns implements NodeLoop.Turns {
+    @Override
+    public boolean turn() {
+      return node.turn();
+    }
+
+    @Override
+    public long nextDeadline() {
+      return node.nextDeadline();
+    }
+
+    @Override
+    public void late() {
+      if (node.hasStarted() && node.group().isLeader()) {
+        measurements.onLateHeartbeats();
+      }
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.quorate.server;
+
+import io.quorate.node.Group;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ends one [Life] of a node, step by step and each with a time limit. Runs outside the loop.
+final class Shutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+  private static final long MILLISECOND = 1_000_000;
+
+  /// How long running calls may take when the node stops.
+  private static final long LAST_ANSWERS_MILLIS = 1_000;
+
+  /// How long a handover of leadership may take at a stop. It needs one round trip.
+  private static final long HAND_OVER_MILLIS = 1_000;
+
+  /// How long other nodes keep what they lead, instead of giving some of it to a stopping node.
+  private static final long LEADERS_STAY_MILLIS = 5_000;
+
+  /// How long a stop waits for reads whose callers have gone.
+  private static final long LAST_READ_MILLIS = 500;
+
+  private final Parts parts;
+  private final long electionMillis;
+  private boolean hasRun;
+  private volatile boolean isSafe;
+
+  Shutdown(Parts parts, long electionMillis) {
+    this.parts = parts;
+    this.electionMillis = electionMillis;
+  }
+
+  /// See [Server#stop]. Only the first call has an effect.
+  ///
+  /// @param isInService whether the node runs its groups
+  void run(boolean isInService) throws InterruptedException {
+    if (hasRun) {
+      return;
+    }
+    hasRun = true;
+    parts.listeners.shutDown();
+    if (isInService) {
+      handOver();
+      awaitAnswers();
+    }
+    try {
+      parts.loop.ask(
+          () -> {
+            if (isInService) {
+              parts.node.groups().forEach(Group::stop);
+            }
+            parts.listeners.endCalls();
+            return true;
+          },
+          5);
+    } catch (TimeoutException e) {
+      LOG.warn("the node is busy and is closed without waiting");
+    }
+    parts.listeners.close();
+    release();
+  }
+
+  /// See [Server#isSafe].
+  boolean isSafe() {
+    return isSafe;
+  }
+
+  private void awaitAnswers() throws InterruptedException {
+    long end = System.nanoTime() + LAST_ANSWERS_MILLIS * MILLISECOND;
+    try {
+      parts.loop.ask(
+          () -> {
+            parts.listeners.cancelWaiting();
+            return true;
+          },
+          5);
+      while (System.nanoTime() < end
+          && parts.loop.ask(parts.listeners.calls()::unanswered, 5) > 0) {
+        Thread.sleep(5);
+      }
+    } catch (TimeoutException e) {
+      LOG.warn("the node is busy: running calls are cancelled");
+    }
+  }
+
+  private void handOver() throws InterruptedException {
+    long end = System.nanoTime() + Math.min(electionMillis, HAND_OVER_MILLIS) * MILLISECOND;
+    try {
+      if (!parts.loop.ask(this::transferAll, 5)) {
+        return;
+      }
+      while (System.nanoTime() < end && parts.loop.ask(this::leads, 5)) {
+        Thread.sleep(5);
+      }
+    } catch (TimeoutException e) {
+      LOG.warn("leadership could not be handed over");
+    }
+  }
+
+  /// @return whether there is a leadership to wait for
+  private boolean transferAll() {
+    parts.node.keepLeaders(LEADERS_STAY_MILLIS * MILLISECOND);
+    boolean isUnderWay = false;
+    for (var group : parts.node.groups()) {
+      isUnderWay |= group.transferToMostUpToDate();
+    }
+    return isUnderWay;
+  }
+
+  private boolean leads() {
+    return parts.node.groups().stream().anyMatch(Group::isLeader);
+  }
+
+  /// Closes links, threads and files.
+  void release() {
+    boolean atRest = false;
+    try {
+      parts.loop.ask(
+          () -> {
+            parts.network.close();
+            parts.loop.stop();
+            return true;
+          },
+          5);
+      // Ignored: the part did not start or has failed.
+      if (parts.node.hasStarted() && !parts.loop.isBroken()) {
+        closeNode();
+      }
+      atRest = true;
+    } catch (TimeoutException e) {
+      LOG.warn("the node did not stop in time");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    endReader();
+    parts.storage.finish();
+    if (atRest) {
+      // Also closes the engines whose last task ended too late for the store to close them.
+      parts.engines.close();
+    }
+    parts.disk.close();
+    var ended = parts.loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    if (atRest) {
+      // The next life binds the same addresses, and the loop may still hold a closed socket.
+      ended.awaitUninterruptibly(1, TimeUnit.SECONDS);
+    }
+  }
+
+  private void endReader() {
+    try {
+      if (!parts.reader.finishWithin(LAST_READ_MILLIS)) {
+        LOG.info("the stop does not wait for a running read");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void closeNode() throws InterruptedException, TimeoutException {
+    long end = System.nanoTime() + 5_000 * MILLISECOND;
+    while (!parts.loop.ask(parts.node::close, 5)) {
+      if (System.nanoTime() > end) {
+        return;
+      }
+      Thread.sleep(1);
+    }
+    isSafe = true;
+  }
+}

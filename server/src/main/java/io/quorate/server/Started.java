@@ -1,0 +1,28 @@
+package io.quorate.server;
+
+import io.quorate.node.RpcMethods;
+import io.quorate.node.etcd.EtcdServices;
+import io.quorate.node.groups.ServedGroups;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// What the start of a node has produced.
+///
+/// @param rpcs the methods for clients
+/// @param groups empty if the node is out of service
+/// @param outOfService the reason why the node is permanently out of service, or null
+record Started(RpcMethods rpcs, Optional<ServedGroups> groups, @Nullable String outOfService) {
+  static Started serving(ServedGroups groups) {
+    return new Started(groups.rpcs(), Optional.of(groups), null);
+  }
+
+  /// The process keeps running, so that it does not restart in vain, but refuses all requests.
+  static Started damaged(Exception damage) {
+    var why = String.valueOf(damage.getMessage());
+    return new Started(EtcdServices.outOfService(why), Optional.empty(), why);
+  }
+
+  boolean isInService() {
+    return outOfService == null;
+  }
+}

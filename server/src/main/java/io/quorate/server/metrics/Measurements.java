@@ -1,0 +1,60 @@
+package io.quorate.server.metrics;
+
+import io.quorate.node.Node;
+import io.quorate.node.commit.TransactionLatencies;
+import io.quorate.node.etcd.ReadLatencies;
+import io.quorate.node.groups.ServedGroups;
+import io.quorate.store.KvStore;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// What a node counts and times only for its metrics. Used only on the node's loop.
+public final class Measurements {
+  private final ReadLatencies reads = new ReadLatencies();
+  private final TransactionLatencies transactions = new TransactionLatencies();
+  private final AllLocks locks = new AllLocks();
+  private Optional<CommandCounts> commands = Optional.empty();
+  private long lateHeartbeats;
+
+  /// Observes the store of a group, before it applies a command.
+  public void observe(int group, KvStore store) {
+    var counts = new CommandCounts(store, locks);
+    if (group == Node.DEFAULT_GROUP) {
+      commands = Optional.of(counts);
+    }
+  }
+
+  /// The node has sent heartbeats late while it was the leader.
+  public void onLateHeartbeats() {
+    lateHeartbeats++;
+  }
+
+  /// Where the groups report their durations.
+  ///
+  /// @param info takes log lines about normal operation
+  public ServedGroups.Reports reports(Consumer<String> info) {
+    return new ServedGroups.Reports(reads, transactions, info);
+  }
+
+  ReadLatencies reads() {
+    return reads;
+  }
+
+  TransactionLatencies transactions() {
+    return transactions;
+  }
+
+  /// The locks in all groups.
+  AllLocks locks() {
+    return locks;
+  }
+
+  /// The commands of the group `default`; empty if its store could not be opened.
+  Optional<CommandCounts> commands() {
+    return commands;
+  }
+
+  long lateHeartbeats() {
+    return lateHeartbeats;
+  }
+}
