@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings of a [QuorateClient]. Only the endpoints are required.
 public final class ClientBuilder {
+  private static final Duration FOLLOW_INTERVAL = Duration.ofSeconds(5);
+
   private List<String> endpoints = List.of();
   private Duration timeout = Duration.ofNanos(View.DEFAULT.timeout());
   private Duration retries = Duration.ZERO;
@@ -16,6 +18,7 @@ public final class ClientBuilder {
   private @Nullable String group;
   private @Nullable Consistency consistency;
   private boolean isWritingOnce;
+  private @Nullable Duration followInterval;
 
   ClientBuilder() {}
 
@@ -77,7 +80,26 @@ public final class ClientBuilder {
     return this;
   }
 
-  /// Creates the client. It connects on first use.
+  /// Lets the client follow changes of members. It lists them every five seconds, and soon after an
+  /// endpoint has failed. It adds the client URLs of voters to its endpoints, and drops those of
+  /// members that have left. Watches, leases and locks continue at other nodes.
+  ///
+  /// This is off by default, because the advertised URLs may be out of the client's reach. An
+  /// endpoint that no member has advertised, such as a load balancer, is never dropped.
+  public ClientBuilder followingMembers() {
+    return followingMembers(FOLLOW_INTERVAL);
+  }
+
+  /// The same with another time between two lists.
+  public ClientBuilder followingMembers(Duration interval) {
+    if (interval.isNegative() || interval.isZero()) {
+      throw new IllegalArgumentException("the interval must be positive: " + interval);
+    }
+    followInterval = interval;
+    return this;
+  }
+
+  /// Creates the client. It connects on first use, or at once if it follows the members.
   public QuorateClient build() {
     var view =
         View.DEFAULT
@@ -90,6 +112,9 @@ public final class ClientBuilder {
             .retryingFor(Shell.nanos(retries))
             .reading(consistency == null ? null : consistency.level());
     var shell = new Shell(Addresses.parse(endpoints));
+    if (followInterval != null) {
+      shell.followMembers(followInterval);
+    }
     return new QuorateClient(new Calls(shell, isWritingOnce ? view.writingOnce() : view), false);
   }
 }

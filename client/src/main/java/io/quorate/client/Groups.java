@@ -6,8 +6,8 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
 import java.util.List;
 
-/// Creates, deletes and lists the groups of a cluster. Each group has data of its own, replicated
-/// by a protocol of its own. [ClientBuilder#group] connects a client to one.
+/// Creates, changes, deletes and lists the groups of a cluster. Each group has data of its own,
+/// replicated by a protocol of its own. [ClientBuilder#group] connects a client to one.
 public final class Groups {
   private final Calls calls;
 
@@ -33,6 +33,33 @@ public final class Groups {
   public void delete(String name) {
     var request = DeleteGroupRequest.newBuilder().setName(name).build();
     calls.write(GroupsGrpc.getDeleteMethod(), request);
+  }
+
+  /// Deletes a group even if it has lost its quorum. Unfinished transactions that it coordinates
+  /// are aborted in the other groups, even if they were committed.
+  public void deleteByForce(String name) {
+    var request = DeleteGroupRequest.newBuilder().setName(name).setForce(true).build();
+    calls.write(GroupsGrpc.getDeleteMethod(), request);
+  }
+
+  /// Changes the protocol of a running group, and waits until the group uses it. Watches, leases,
+  /// locks, sessions and open transactions continue.
+  ///
+  /// The call waits 35 seconds longer than others. After [QuorateException.Unknown], a switch that
+  /// has begun continues, and the call can be repeated.
+  ///
+  /// @param protocol `raft`, `paxos` or `zab`
+  public SwitchResult switchProtocol(String name, String protocol) {
+    return switchProtocol(name, ProtocolSwitch.to(protocol));
+  }
+
+  /// The same with options. Refused with `INVALID_ARGUMENT` if they do not fit the protocol, and
+  /// with `FAILED_PRECONDITION` if the nodes that are up would be no quorum.
+  public SwitchResult switchProtocol(String name, ProtocolSwitch target) {
+    var request = target.requestFor(name);
+    var response = calls.run(task -> task.change(GroupsGrpc.getSwitchMethod(), request));
+    return new SwitchResult(
+        response.getEra(), response.getProtocol(), response.getOptions(), response.getChanged());
   }
 
   /// Returns all groups, with `default` first.

@@ -68,18 +68,10 @@ public final class Maintenance {
     calls.write(MaintenanceGrpc.getMoveLeaderMethod(), request);
   }
 
-  /// Returns the members of the cluster, as one node knows them.
+  /// Returns the members of the cluster, as one node knows them. [Membership] changes them.
   public List<Member> members() {
     var request = MemberListRequest.getDefaultInstance(); // also answered without a quorum
-    return calls.read(ClusterGrpc.getMemberListMethod(), request).getMembersList().stream()
-        .map(each ->
-            new Member(
-                each.getID(),
-                each.getName(),
-                List.copyOf(each.getPeerURLsList()),
-                List.copyOf(each.getClientURLsList()),
-                each.getIsLearner()))
-        .toList();
+    return Member.of(calls.read(ClusterGrpc.getMemberListMethod(), request).getMembersList());
   }
 
   /// Hashes a node's keys and values.

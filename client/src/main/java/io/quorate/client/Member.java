@@ -13,4 +13,17 @@ public record Member(
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);
   }
+
+  static Member of(io.quorate.api.Member member) {
+    return new Member(
+        member.getID(),
+        member.getName(),
+        member.getPeerURLsList(),
+        member.getClientURLsList(),
+        member.getIsLearner());
+  }
+
+  static List<Member> of(List<io.quorate.api.Member> members) {
+    return members.stream().map(Member::of).toList();
+  }
 }

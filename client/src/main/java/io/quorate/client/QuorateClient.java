@@ -5,6 +5,7 @@ import io.quorate.api.quorate.InspectStatusRequest;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.ConnectionMonitor;
 import io.quorate.client.core.KeyValueCalls;
+import io.quorate.client.core.Promise;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.BufferedTransaction;
 import io.quorate.client.core.recipes.LockQueue;
@@ -97,10 +98,19 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return calls.view().endpoint() == View.ANY_ENDPOINT ? with(calls.view().only(number)) : this;
   }
 
+  /// Returns the addresses that the client was created with. They never change.
   public List<String> addresses() {
     var all = calls.shell().addresses();
     int only = calls.view().endpoint();
     return only == View.ANY_ENDPOINT ? all : List.of(all.get(only));
+  }
+
+  /// Returns the addresses that calls try now. They differ from [#addresses()] only with
+  /// [ClientBuilder#followingMembers()].
+  public List<String> currentAddresses() {
+    return calls.view().endpoint() == View.ANY_ENDPOINT
+        ? calls.run(task -> Promise.of(task.core().addresses()))
+        : addresses();
   }
 
   @Override
@@ -287,7 +297,12 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return new Leases(calls);
   }
 
-  /// Returns the operations that create, delete and list groups.
+  /// Returns the operations that add, remove and replace members.
+  public Membership membership() {
+    return new Membership(calls);
+  }
+
+  /// Returns the operations that create, delete and list groups, and switch their protocols.
   public Groups groups() {
     return new Groups(calls);
   }

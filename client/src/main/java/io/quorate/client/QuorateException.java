@@ -3,7 +3,8 @@ package io.quorate.client;
 import io.grpc.Status;
 import io.quorate.client.core.CallError;
 
-/// A failed call. The subclass says whether the call may have taken effect.
+/// A failed call. The subclass says whether the call may have taken effect. If a node explains one
+/// of etcd's errors in the trailer `quorate-reason`, the message ends with that reason.
 public abstract class QuorateException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

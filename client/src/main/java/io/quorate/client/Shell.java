@@ -8,6 +8,7 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
+import io.quorate.client.shell.Addresses;
 import io.quorate.client.shell.CallbackThreads;
 import io.quorate.client.shell.GrpcTransport;
 import io.quorate.client.shell.NettyLoop;
@@ -89,6 +90,10 @@ final class Shell {
 
   List<String> addresses() {
     return addresses;
+  }
+
+  void followMembers(Duration interval) {
+    post(() -> core.followMembers(nanos(interval), Addresses::ofUrl));
   }
 
   Executor threads() {

@@ -61,7 +61,6 @@ public final class Call<Q, A> {
   /// One for each endpoint that was tried.
   private final List<Target> targets = new ArrayList<>(1);
 
-  private final int count;
   private final int first;
 
   /// The longest wait for a silent node before the next one is tried, and the longest pause.
@@ -95,7 +94,6 @@ public final class Call<Q, A> {
     this.kind = kind;
     this.method = method;
     this.request = request;
-    this.count = endpoints.count(task.view());
     this.first = endpoints.first(task.view());
     this.patience = MAX_PATIENCE;
     if (!task.view().group().equals(View.DEFAULT_GROUP)) {
@@ -120,7 +118,7 @@ public final class Call<Q, A> {
 
   /// Tries all endpoints within this time, even if they are silent.
   Call<Q, A> tryingAllWithin(long nanos) {
-    patience = Math.max(Loop.MILLISECOND, Math.min(patience, nanos / count));
+    patience = Math.max(Loop.MILLISECOND, Math.min(patience, nanos / endpoints.count(task.view())));
     return this;
   }
 
@@ -198,9 +196,9 @@ public final class Call<Q, A> {
       startNext(now);
     }
     long wake = now < nextStart ? nextStart : Loop.FOREVER;
-    boolean goesOn = targets.size() < count;
+    boolean goesOn = untried() != Endpoints.NONE;
     for (var target : targets) {
-      if (target.isRunning() || target.mayRetry) {
+      if (target.isRunning() || target.mayRetry()) {
         goesOn = true;
         wake = target.due > now ? Math.min(wake, target.due) : wake;
       }
@@ -219,16 +217,31 @@ public final class Call<Q, A> {
     if (!kind.mayOverlap && isAwaitingAnswer()) {
       return;
     }
-    if (targets.size() < count) {
-      var target = new Target(endpoints.following(first, targets.size()));
+    int untried = untried();
+    if (untried != Endpoints.NONE) {
+      var target = new Target(untried);
       targets.add(target);
       target.begin(now);
     } else {
       targets.stream()
-          .filter(each -> !each.isRunning() && each.mayRetry && each.due <= now)
+          .filter(each -> !each.isRunning() && each.mayRetry() && each.due <= now)
           .min(Comparator.comparingLong(each -> each.due))
           .ifPresent(each -> each.begin(now));
     }
+  }
+
+  /// The next endpoint without an attempt. It may have been added since the call began.
+  private int untried() {
+    return endpoints.find(task.view(), first, this::isUntried);
+  }
+
+  private boolean isUntried(int index) {
+    for (var target : targets) {
+      if (target.index == index) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isAwaitingAnswer() {
@@ -273,7 +286,7 @@ public final class Call<Q, A> {
     private @Nullable Promise<Transport.Connection> connecting;
     private @Nullable Exchange<Q, A> exchange;
     private int failures;
-    private boolean mayRetry = true;
+    private boolean hasTimeToRetry = true;
 
     /// The end of the running attempt, or the earliest start of the next one.
     private long due;
@@ -284,6 +297,10 @@ public final class Call<Q, A> {
 
     boolean isRunning() {
       return connecting != null || exchange != null;
+    }
+
+    boolean mayRetry() {
+      return hasTimeToRetry && endpoints.mayCall(task.view(), index);
     }
 
     CallError late() {
@@ -345,7 +362,7 @@ public final class Call<Q, A> {
       answered = from;
       exchange = null;
       stop();
-      if (hasMovedOn && count > 1) {
+      if (hasMovedOn && endpoints.count(task.view()) > 1) {
         endpoints.prefer(index);
       }
       result.complete(response);
@@ -370,7 +387,7 @@ public final class Call<Q, A> {
       long pause = Math.min(MIN_PAUSE << Math.min(++failures, 10), patience);
       long now = loop.nanos();
       due = now + pause - loop.random(pause / 2);
-      mayRetry = now < task.retryUntil();
+      hasTimeToRetry = now < task.retryUntil();
       if (equals(newest)) {
         nextStart = now;
       }

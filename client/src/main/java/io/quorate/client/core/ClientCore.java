@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The owner of all state of a client.
 public final class ClientCore {
@@ -39,12 +41,21 @@ public final class ClientCore {
   /// 0 until a node has answered.
   private long clusterId;
 
+  private Promise<Done> firstList = Promise.done();
   private boolean isExiting;
 
   /// Connects on first use.
   public ClientCore(Loop loop, Transport transport, List<String> addresses) {
     this.loop = loop;
     this.endpoints = new Endpoints(loop, transport, addresses);
+  }
+
+  /// Keeps the endpoints in step with the members from now on, as [MemberFollower] describes.
+  ///
+  /// @param interval nanoseconds between two lists of the members while no endpoint fails
+  /// @param addressOfUrl the address for a client URL; empty if the transport cannot use the URL
+  public void followMembers(long interval, Function<String, Optional<String>> addressOfUrl) {
+    firstList = new MemberFollower(this, interval, addressOfUrl).begin();
   }
 
   /// Begins a task with the time limits of a view.
@@ -65,14 +76,19 @@ public final class ClientCore {
     return endpoints;
   }
 
+  /// The addresses that calls try.
+  public List<String> addresses() {
+    return endpoints.addresses();
+  }
+
   public GroupState group(String name) {
     var known = groups.get(name);
     return known != null ? known : groups.computeIfAbsent(name, each -> new GroupState(this, each));
   }
 
-  /// Whether it has not tried to connect yet.
+  /// Whether it has not tried to connect yet, except for its first list of the members.
   public boolean isUnused() {
-    return endpoints.areUnused();
+    return endpoints.areUnused() || !firstList.hasEnded();
   }
 
   boolean wasAnswered() {

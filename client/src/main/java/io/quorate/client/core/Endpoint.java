@@ -98,6 +98,13 @@ final class Endpoint {
     return taken;
   }
 
+  /// Closes the connection, and lets the calls that wait for one move on.
+  void drop() {
+    close();
+    var why = Status.UNAVAILABLE.withDescription(address + " is no longer the address of a member");
+    takeWaiters().forEach(each -> each.fail(CallError.unavailable(why)));
+  }
+
   /// Closes the connection and ends all attempts to connect.
   void close() {
     timer.cancel();

@@ -1,42 +1,102 @@
 package io.quorate.client.core;
 
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.IntPredicate;
 
-/// All endpoints of a client, and the one that calls try first.
+/// The endpoints of a client, and the one that calls try first.
+///
+/// An endpoint keeps its index for good. One that is dropped is called only by a view that names
+/// it. At least one endpoint is always in use.
 final class Endpoints {
-  private final List<Endpoint> all;
+  static final int NONE = -1;
+
+  private final Loop loop;
+  private final Transport transport;
+  private final List<Endpoint> all = new ArrayList<>();
+  private final BitSet inUse = new BitSet();
   private int preferred;
+  private Runnable onFailure = () -> {};
 
   Endpoints(Loop loop, Transport transport, List<String> addresses) {
-    all = addresses.stream().map(each -> new Endpoint(loop, transport, each)).toList();
+    this.loop = loop;
+    this.transport = transport;
+    addresses.forEach(each -> all.add(new Endpoint(loop, transport, each)));
+    inUse.set(0, all.size());
   }
 
   Endpoint get(int index) {
     return all.get(index);
   }
 
+  /// The addresses that are in use.
+  List<String> addresses() {
+    return inUse.stream().mapToObj(index -> all.get(index).address()).toList();
+  }
+
   /// The number of endpoints that a view may call.
   int count(View view) {
-    return view.endpoint() == View.ANY_ENDPOINT ? all.size() : 1;
+    return view.endpoint() == View.ANY_ENDPOINT ? inUse.cardinality() : 1;
+  }
+
+  boolean mayCall(View view, int index) {
+    return view.endpoint() == View.ANY_ENDPOINT ? inUse.get(index) : view.endpoint() == index;
   }
 
   int first(View view) {
     return view.endpoint() == View.ANY_ENDPOINT ? preferred : view.endpoint();
   }
 
-  int following(int index, int steps) {
-    return (index + steps) % all.size();
+  /// The first wanted endpoint that a view may call, in circular order from `start`; or [#NONE].
+  int find(View view, int start, IntPredicate isWanted) {
+    for (int step = 0; step < all.size(); step++) {
+      int index = (start + step) % all.size();
+      if (mayCall(view, index) && isWanted.test(index)) {
+        return index;
+      }
+    }
+    return NONE;
   }
 
   void prefer(int index) {
-    preferred = index;
+    preferred = find(View.DEFAULT, index, any -> true);
   }
 
   /// Lets the next calls begin with another endpoint, because this one may be cut off.
   void avoid(int index) {
     if (preferred == index) {
-      preferred = following(index, 1);
+      prefer(index + 1);
     }
+    onFailure.run();
+  }
+
+  /// @param listener runs whenever an endpoint is avoided; it must not begin a call itself
+  void onFailure(Runnable listener) {
+    onFailure = listener;
+  }
+
+  /// Uses exactly these addresses from now on. Calls that were sent to others continue.
+  void use(Collection<String> addresses) {
+    if (addresses.isEmpty()) {
+      throw new IllegalArgumentException("a client needs at least one endpoint");
+    }
+    for (var address : addresses) {
+      if (all.stream().noneMatch(each -> each.address().equals(address))) {
+        all.add(new Endpoint(loop, transport, address));
+      }
+    }
+    var dropped = new ArrayList<Endpoint>();
+    for (int index = 0; index < all.size(); index++) {
+      boolean isKept = addresses.contains(all.get(index).address());
+      if (inUse.get(index) && !isKept) {
+        dropped.add(all.get(index));
+      }
+      inUse.set(index, isKept);
+    }
+    prefer(preferred);
+    dropped.forEach(Endpoint::drop);
   }
 
   boolean areUnused() {

@@ -245,7 +245,8 @@ public final class ResumingWatch {
 
     /// A healthy node may ignore a request for progress, so a read decides.
     private void probeNode() {
-      if (task.core().endpoints().count(task.view()) > 1) {
+      int other = task.core().endpoints().find(task.view(), 0, each -> each != exchange.endpoint());
+      if (other != Endpoints.NONE) {
         var view = task.view().inBackground().only(exchange.endpoint()).within(IDLE_CHECK);
         KeyValueCalls.range(
                 timers.with(view.reading(ReadLevel.EVENTUAL)).restarted(), GroupState.PROBE)

@@ -7,6 +7,9 @@ import java.util.function.Supplier;
 /// A piece of work with one deadline for all its steps. Cancelling it fails the present step and
 /// all later ones. Derived tasks are cancelled together, except for a [#child].
 public final class Task {
+  /// A node answers a change after 30 seconds at the latest.
+  private static final long CHANGE_WAIT = 35 * Loop.SECOND;
+
   private final ClientCore core;
   private final View view;
   private final Scope scope;
@@ -146,5 +149,14 @@ public final class Task {
   /// Makes a call that is repeated only if it certainly had no effect.
   public <Q, A> Promise<A> write(MethodDescriptor<Q, A> method, Q request) {
     return call(Call.Kind.WRITE, method, request).start();
+  }
+
+  /// Makes a call that may be repeated, and that a node answers when a group's era has changed. Its
+  /// deadline is later than that of this task.
+  public <Q, A> Promise<A> change(MethodDescriptor<Q, A> method, Q request) {
+    return until(deadline + CHANGE_WAIT)
+        .call(Call.Kind.IDEMPOTENT_WRITE, method, request)
+        .waitingAtNode(CHANGE_WAIT)
+        .start();
   }
 }

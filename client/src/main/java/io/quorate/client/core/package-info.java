@@ -6,7 +6,7 @@
 /// - [ClientCore] owns the [Endpoints] and a [GroupState] for each group.
 /// - A [View] holds only settings. A [Task] adds a deadline and can be cancelled.
 /// - [Call] makes the attempts of a request, and [CallError] classifies each failure.
-/// - [Session], [TrustedLease] and [ResumingWatch] are built on calls.
+/// - [Session], [TrustedLease], [ResumingWatch] and [MemberFollower] are built on calls.
 @NullMarked
 package io.quorate.client.core;
 

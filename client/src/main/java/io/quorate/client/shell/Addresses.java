@@ -2,6 +2,7 @@ package io.quorate.client.shell;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Parses the endpoints that a program names.
@@ -25,6 +26,15 @@ public final class Addresses {
       throw new IllegalArgumentException("a client needs at least one endpoint");
     }
     return all;
+  }
+
+  /// Returns a member's client URL as `HOST:PORT`; empty if the client cannot use it.
+  public static Optional<String> ofUrl(String url) {
+    try {
+      return Optional.of(hostAndPort(url));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private static String hostAndPort(String endpoint) {

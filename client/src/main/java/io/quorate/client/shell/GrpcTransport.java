@@ -31,6 +31,10 @@ public final class GrpcTransport implements Transport {
   /// The interval of keep-alive pings while a call is waiting, and the time to answer one.
   private static final int PING_SECONDS = 10;
 
+  /// Explains a failure whose description has to be etcd's.
+  private static final Metadata.Key<String> REASON =
+      Metadata.Key.of("quorate-reason", Metadata.ASCII_STRING_MARSHALLER);
+
   private final NettyLoop loop;
   private final Executor lookups;
   private final Map<String, Metadata.Key<String>> keys = new HashMap<>();
@@ -62,6 +66,13 @@ public final class GrpcTransport implements Transport {
   private Metadata.Key<String> key(String name) {
     return keys.computeIfAbsent(
         name, each -> Metadata.Key.of(each, Metadata.ASCII_STRING_MARSHALLER));
+  }
+
+  private static Status withReason(Status failure, Metadata trailers) {
+    var reason = trailers.get(REASON);
+    return reason == null || reason.isEmpty()
+        ? failure
+        : failure.withDescription(failure.getDescription() + ": " + reason);
   }
 
   @Override
@@ -181,7 +192,8 @@ public final class GrpcTransport implements Transport {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-              var described = status.isOk() ? status : Failures.describe(status, address);
+              var described =
+                  status.isOk() ? status : withReason(Failures.describe(status, address), trailers);
               loop.execute(
                   () -> receiver.onClose(described, name -> trailers.containsKey(key(name))));
             }

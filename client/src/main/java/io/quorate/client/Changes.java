@@ -1,0 +1,96 @@
+package io.quorate.client;
+
+import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.NodeState;
+import java.util.List;
+import java.util.Optional;
+
+/// The changes of members, protocols and options that are under way.
+///
+/// @param nodes all nodes, also those that do not change
+/// @param groups the groups that have not reached their target
+/// @param groupCount the number of all groups, with `default`
+public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
+  public Changes {
+    nodes = List.copyOf(nodes);
+    groups = List.copyOf(groups);
+  }
+
+  /// How far a node has joined or left.
+  public enum Stage {
+    /// It has its role in all groups.
+    MEMBER,
+    /// The member was added, and no node has joined as it yet.
+    ADDED,
+    /// It has joined, and still lacks replicas or votes.
+    CATCHING_UP,
+    /// It is being removed.
+    LEAVING
+  }
+
+  /// The state of a node. The last three numbers are 0 unless it is up.
+  ///
+  /// @param member an unstarted replacement has the name of the member that it replaces
+  /// @param version its version of Quorate; empty until it has published it
+  /// @param isUp whether it has answered the node that was asked
+  /// @param votingGroups the number of groups in which it votes
+  /// @param currentGroups the number of groups whose leader it follows
+  /// @param receivedBytes the bytes of images that it has received since its start
+  /// @param storedBytes an estimate of the size of its data in all groups
+  public record Node(
+      Member member,
+      String version,
+      Stage stage,
+      boolean isUp,
+      int votingGroups,
+      int currentGroups,
+      long receivedBytes,
+      long storedBytes) {}
+
+  /// A group that has not reached its target.
+  ///
+  /// @param era the number of its confirmed era
+  /// @param description the steps that remain, for people
+  public record Group(String name, long era, String description) {}
+
+  /// Empty if the node was removed, or is not known yet.
+  public Optional<Node> node(long nodeId) {
+    return nodes.stream().filter(each -> each.member().nodeId() == nodeId).findFirst();
+  }
+
+  /// Whether no change is under way.
+  public boolean isSettled() {
+    return groups.isEmpty() && nodes.stream().allMatch(each -> each.stage() == Stage.MEMBER);
+  }
+
+  static Changes of(ChangesResponse response) {
+    return new Changes(
+        response.getNodesList().stream().map(Changes::nodeOf).toList(),
+        response.getGroupsList().stream()
+            .map(each -> new Group(each.getGroup(), each.getEra(), each.getDescription()))
+            .toList(),
+        response.getGroupCount());
+  }
+
+  private static Node nodeOf(NodeState state) {
+    return new Node(
+        new Member(
+            state.getId(),
+            state.getName(),
+            state.getPeerUrlsList(),
+            state.getClientUrlsList(),
+            state.getIsLearner()),
+        state.getVersion(),
+        switch (state.getStage()) {
+          case MEMBER -> Stage.MEMBER;
+          case ADDED -> Stage.ADDED;
+          case CATCHING_UP, UNRECOGNIZED -> Stage.CATCHING_UP;
+          case LEAVING -> Stage.LEAVING;
+        },
+        state.getIsUp(),
+        state.getVotingGroups(),
+        state.getCurrentGroups(),
+        state.getReceivedBytes(),
+        state.getStoredBytes());
+  }
+}

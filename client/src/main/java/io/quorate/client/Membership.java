@@ -1,0 +1,108 @@
+package io.quorate.client;
+
+import io.grpc.Status;
+import io.quorate.api.ClusterGrpc;
+import io.quorate.api.MemberAddRequest;
+import io.quorate.api.MemberListRequest;
+import io.quorate.api.MemberPromoteRequest;
+import io.quorate.api.MemberRemoveRequest;
+import io.quorate.api.MemberUpdateRequest;
+import io.quorate.api.quorate.ChangesRequest;
+import io.quorate.api.quorate.MembersGrpc;
+import io.quorate.api.quorate.ReplaceMemberRequest;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Promise;
+import java.util.List;
+
+/// Changes the members of a running cluster. Calls fail like those of [QuorateClient]. A change
+/// that would lose the quorum is refused, and the message says why and what to do.
+///
+/// Nodes before version 0.3.0 refuse all changes with `UNIMPLEMENTED`. An etcd server lacks only
+/// [#replace] and [#changes].
+public final class Membership {
+  private final Calls calls;
+
+  Membership(Calls calls) {
+    this.calls = calls;
+  }
+
+  /// Returns the members after all changes so far. This needs a quorum, unlike
+  /// [Maintenance#members].
+  public List<Member> list() {
+    var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    return Member.of(calls.read(ClusterGrpc.getMemberListMethod(), request).getMembersList());
+  }
+
+  /// Adds a voter. Then start an empty node at these URLs with `--initial-cluster-state existing`.
+  /// It counts in no quorum until it has caught up.
+  ///
+  /// The call is not repeated. After [QuorateException.Unknown], look for the URLs in [#list].
+  public Member add(List<String> peerUrls) {
+    return add(peerUrls, false);
+  }
+
+  /// The same for a member that gets no vote until [#promote].
+  public Member addLearner(List<String> peerUrls) {
+    return add(peerUrls, true);
+  }
+
+  private Member add(List<String> peerUrls, boolean isLearner) {
+    var request =
+        MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(isLearner).build();
+    return Member.of(calls.write(ClusterGrpc.getMemberAddMethod(), request).getMember());
+  }
+
+  /// Makes a learner a voter. Refused with `FAILED_PRECONDITION` until it has caught up.
+  public void promote(long nodeId) {
+    var request = MemberPromoteRequest.newBuilder().setID(nodeId).build();
+    calls.write(ClusterGrpc.getMemberPromoteMethod(), request);
+  }
+
+  /// Removes a member, and waits until no group needs it any more. Its node then stops for good.
+  /// Refused with `NOT_FOUND` if there is no such member.
+  ///
+  /// The call waits 35 seconds longer than others. After [QuorateException.Unknown], a removal that
+  /// has begun continues, and the call can be repeated.
+  public void remove(long nodeId) {
+    var request = MemberRemoveRequest.newBuilder().setID(nodeId).build();
+    calls.run(task ->
+        task.change(ClusterGrpc.getMemberRemoveMethod(), request)
+            .then(
+                response -> Promise.done(),
+                why -> isRemovedByEarlierAttempt(why) ? Promise.done() : Promise.failed(why)));
+  }
+
+  private static boolean isRemovedByEarlierAttempt(CallError why) {
+    return why.is(Status.Code.NOT_FOUND) && why.effect() == CallError.Effect.UNKNOWN;
+  }
+
+  /// Changes the URLs at which the other nodes reach a member.
+  public void update(long nodeId, List<String> peerUrls) {
+    var request = MemberUpdateRequest.newBuilder().setID(nodeId).addAllPeerURLs(peerUrls).build();
+    calls.write(ClusterGrpc.getMemberUpdateMethod(), request);
+  }
+
+  /// Begins to replace a member whose data are lost. A new id gets its role and its peer URLs. The
+  /// change finishes by itself once an empty node runs there; [#changes] shows the progress. A
+  /// repeated call returns the replacement that is under way.
+  ///
+  /// @param member its name, or its id in hexadecimal
+  public Replacement replace(String member) {
+    return replace(member, List.of());
+  }
+
+  /// The same for a new node at other peer URLs.
+  public Replacement replace(String member, List<String> peerUrls) {
+    var request =
+        ReplaceMemberRequest.newBuilder().setMember(member).addAllPeerUrls(peerUrls).build();
+    var response = calls.write(MembersGrpc.getReplaceMethod(), request);
+    return new Replacement(response.getOldId(), response.getNewId());
+  }
+
+  /// Returns the state of each node and the changes under way, as one node knows them. It needs no
+  /// quorum, and may miss recent changes.
+  public Changes changes() {
+    var request = ChangesRequest.getDefaultInstance();
+    return Changes.of(calls.read(MembersGrpc.getChangesMethod(), request));
+  }
+}

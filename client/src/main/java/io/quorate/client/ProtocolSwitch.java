@@ -1,0 +1,63 @@
+package io.quorate.client;
+
+import io.quorate.api.quorate.SwitchGroupRequest;
+import java.time.Duration;
+
+/// The protocol and options for [Groups#switchProtocol]. An option that is not set stays as the
+/// group has it. The object is immutable.
+public final class ProtocolSwitch {
+  private final SwitchGroupRequest request;
+
+  private ProtocolSwitch(SwitchGroupRequest.Builder request) {
+    this.request = request.build();
+  }
+
+  /// @param protocol `raft`, `paxos` or `zab`; the present one changes only options
+  public static ProtocolSwitch to(String protocol) {
+    return new ProtocolSwitch(SwitchGroupRequest.newBuilder().setProtocol(protocol));
+  }
+
+  /// The votes that elect a leader; 0 for a majority. Both quorum sizes hold only while the group
+  /// has its present number of voters.
+  public ProtocolSwitch electingQuorum(int votes) {
+    return new ProtocolSwitch(
+        request.toBuilder().setElectingQuorum(checked("the electing quorum", votes)));
+  }
+
+  /// The nodes that decide a write; 0 for a majority.
+  public ProtocolSwitch decidingQuorum(int nodes) {
+    return new ProtocolSwitch(
+        request.toBuilder().setDecidingQuorum(checked("the deciding quorum", nodes)));
+  }
+
+  /// The time during which a Raft leader reads without asking the others; zero for no leases.
+  ///
+  /// @param lease in whole milliseconds
+  public ProtocolSwitch leaderLease(Duration lease) {
+    return new ProtocolSwitch(
+        request.toBuilder().setLeaderLeaseMillis(checked("the leader lease", lease.toMillis())));
+  }
+
+  /// The largest drift of clocks that leader leases allow for, in parts per million.
+  public ProtocolSwitch clockDrift(int ppm) {
+    return new ProtocolSwitch(
+        request.toBuilder().setClockDriftPpm(checked("the clock drift", ppm)));
+  }
+
+  /// Whether the nodes of a Multi-Paxos group read without asking the leader.
+  public ProtocolSwitch leaderlessReads(boolean isOn) {
+    return new ProtocolSwitch(request.toBuilder().setLeaderlessReads(isOn));
+  }
+
+  private static int checked(String option, long value) {
+    if (value < 0 || value > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "%s must be from 0 to %s, not %s".formatted(option, Integer.MAX_VALUE, value));
+    }
+    return (int) value;
+  }
+
+  SwitchGroupRequest requestFor(String group) {
+    return request.toBuilder().setName(group).build();
+  }
+}

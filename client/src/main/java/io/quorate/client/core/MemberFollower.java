@@ -1,0 +1,113 @@
+package io.quorate.client.core;
+
+import io.quorate.api.ClusterGrpc;
+import io.quorate.api.MemberListRequest;
+import io.quorate.api.MemberListResponse;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Keeps a client's endpoints in step with the voting members, until the client stops. It lists the
+/// members periodically, and soon after an endpoint has failed.
+///
+/// Only a linearizable list drops endpoints, because a node that is cut off may list members that
+/// have left. Its list can still add the address of a node that has a quorum.
+///
+/// A given address stays unless a member has advertised it. It may be that of a load balancer, or
+/// the only one within the client's reach.
+final class MemberFollower {
+  /// The shortest time between two lists that failures cause.
+  private static final long MIN_PAUSE = Loop.SECOND;
+
+  private static final long PATIENCE = 3 * Loop.SECOND;
+
+  private final Task task;
+  private final Endpoints endpoints;
+  private final long interval;
+  private final Function<String, Optional<String>> addressOfUrl;
+
+  /// The given addresses that no member has advertised.
+  private final Set<String> unadvertised;
+
+  private Loop.Timer timer = Loop.Timer.NONE;
+  private long lastStart;
+  private boolean isListing;
+
+  /// Whether an endpoint has failed since the last list began.
+  private boolean hasFailure;
+
+  MemberFollower(ClientCore core, long interval, Function<String, Optional<String>> addressOfUrl) {
+    this.task = core.begin(View.DEFAULT.within(PATIENCE));
+    this.endpoints = core.endpoints();
+    this.interval = interval;
+    this.addressOfUrl = addressOfUrl;
+    this.unadvertised = new LinkedHashSet<>(endpoints.addresses());
+  }
+
+  /// @return ends with the first list
+  Promise<Done> begin() {
+    endpoints.onFailure(this::onFailure);
+    return refresh();
+  }
+
+  private void onFailure() {
+    if (!hasFailure) {
+      hasFailure = true;
+      plan();
+    }
+  }
+
+  private void plan() {
+    if (!isListing) {
+      long pause = hasFailure ? Math.min(MIN_PAUSE, interval) : interval;
+      timer.cancel();
+      timer = task.after(lastStart + pause - task.now(), this::refresh);
+    }
+  }
+
+  private Promise<Done> refresh() {
+    isListing = true;
+    hasFailure = false;
+    lastStart = task.now();
+    var listed = list(true).then(this::adopt, why -> list(false).then(this::extend));
+    listed.whenEnded(() -> {
+      isListing = false;
+      plan();
+    });
+    return listed;
+  }
+
+  private Promise<Set<String>> list(boolean isLinearizable) {
+    var request = MemberListRequest.newBuilder().setLinearizable(isLinearizable).build();
+    return task.restarted().read(ClusterGrpc.getMemberListMethod(), request).map(this::addresses);
+  }
+
+  /// Leaves out learners, because they refuse most calls.
+  private Set<String> addresses(MemberListResponse response) {
+    Set<String> addresses = new LinkedHashSet<>();
+    for (var member : response.getMembersList()) {
+      if (!member.getIsLearner()) {
+        member
+            .getClientURLsList()
+            .forEach(url -> addressOfUrl.apply(url).ifPresent(addresses::add));
+      }
+    }
+    return addresses;
+  }
+
+  private Promise<Done> adopt(Set<String> advertised) {
+    if (!advertised.isEmpty()) {
+      unadvertised.removeAll(advertised);
+      advertised.addAll(unadvertised);
+      endpoints.use(advertised);
+    }
+    return Promise.done();
+  }
+
+  private Promise<Done> extend(Set<String> advertised) {
+    advertised.addAll(endpoints.addresses());
+    endpoints.use(advertised);
+    return Promise.done();
+  }
+}
