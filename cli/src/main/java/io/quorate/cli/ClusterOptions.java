@@ -69,20 +69,42 @@ final class ClusterOptions {
 
   /// Connects for a command that concerns all groups.
   QuorateClient connectToAllGroups() {
+    requireNoGroup();
+    return connectToDefaultGroup();
+  }
+
+  /// Connects to the group that holds the directory, whichever group the command names.
+  QuorateClient connectToDefaultGroup() {
+    return connect(givenEndpoints(), GroupEntry.DEFAULT);
+  }
+
+  /// Connects for a change of members. By default it can call all of them, because the change may
+  /// stop the node at the default endpoint.
+  QuorateClient connectToAnyMember() {
+    requireNoGroup();
+    var addresses = new ArrayList<>(givenEndpoints());
+    if (addresses.isEmpty()) {
+      addresses.add(DEFAULT_ENDPOINT);
+      addresses.addAll(memberAddresses());
+    }
+    return connect(addresses, GroupEntry.DEFAULT);
+  }
+
+  private void requireNoGroup() {
     if (!group.isEmpty()) {
       throw new UsageException("this command concerns all groups: leave out --group");
     }
-    return connect(givenEndpoints(), GroupEntry.DEFAULT);
   }
 
   /// Connects to each node: to the given endpoints, or by default to all members that have started.
   QuorateClient connectToEachNode() {
-    if (!givenEndpoints().isEmpty()) {
-      return connect();
-    }
+    return givenEndpoints().isEmpty() ? connect(memberAddresses(), groupName()) : connect();
+  }
+
+  /// Empty until a new cluster has a quorum.
+  private List<String> memberAddresses() {
     try (var one = QuorateClient.connect(DEFAULT_ENDPOINT).within(timeout())) {
-      var all = one.memberAddresses();
-      return connect(all, groupName()); // empty until a new cluster has a quorum
+      return one.memberAddresses();
     }
   }
 

@@ -28,9 +28,9 @@ final class DemoCommand extends CommandGroup {
       description = {
         "Moves money between accounts in three groups: one with Multi-Paxos, one with Raft and one"
             + " with Zab.",
-        "Each transfer is a transaction across two groups. In the middle, a node is killed, and"
-            + " later started again. All accounts are read regularly in one transaction, to check"
-            + " that their sum never changes."
+        "Each transfer is a transaction across two groups. First the group raft switches to Zab."
+            + " Then a node is killed, and later started again. All accounts are read regularly in"
+            + " one transaction, to check that their sum never changes."
       },
       exitCodeList = {
         "0:the sum was always correct",
@@ -110,10 +110,15 @@ final class DemoCommand extends CommandGroup {
       var screen = output.screen();
       long start = System.nanoTime();
       int killed = -1;
+      boolean isSwitched = false;
       boolean isBack = false;
       // A slow check can last until the end, but the node is always started again.
       for (double now = 0; now < seconds || !isBack; now = (System.nanoTime() - start) / 1e9) {
-        if (killed < 0 && now >= seconds / 3.0) {
+        if (!isSwitched && now >= seconds / 6.0) {
+          isSwitched = true;
+          bank.switchProtocol("raft", "zab");
+          event = String.format(Locale.ROOT, "group raft switched to Zab after %.0f s", now);
+        } else if (killed < 0 && now >= seconds / 3.0) {
           killed = cluster.awaitLeader();
           cluster.kill(killed);
           event = String.format(Locale.ROOT, "node n%d was killed after %.0f s", killed + 1, now);

@@ -5,10 +5,8 @@ import io.quorate.client.Alarm;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
-import io.quorate.node.Protocols;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.command.GroupEntry;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -74,12 +72,7 @@ final class GroupCommand extends CommandGroup {
     @Override
     public Integer call() {
       requireName(name);
-      var chosen = protocol.strip().toLowerCase(Locale.ROOT);
-      if (!chosen.isEmpty() && !Protocols.names().contains(chosen)) {
-        throw new UsageException(
-            "there is no protocol \"%s\": use one of %s"
-                .formatted(protocol, String.join(", ", Protocols.names())));
-      }
+      var chosen = protocol.isBlank() ? "" : ProtocolNames.parse(protocol);
       try (var client = cluster.connectToAllGroups()) {
         client.groups().create(name, chosen);
         print(output, name, "created");
@@ -185,11 +178,22 @@ final class GroupCommand extends CommandGroup {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
     String name = "";
 
+    @Option(
+        names = "--force",
+        description =
+            "Delete it even if it has lost its quorum. Unfinished transactions that it coordinates"
+                + " are aborted in the other groups, even if they were committed.")
+    boolean isForced;
+
     @Override
     public Integer call() {
       requireName(name);
       try (var client = cluster.connectToAllGroups()) {
-        client.groups().delete(name);
+        if (isForced) {
+          client.groups().deleteByForce(name);
+        } else {
+          client.groups().delete(name);
+        }
         print(output, name, "deleted");
         return 0;
       }

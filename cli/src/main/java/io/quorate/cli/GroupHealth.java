@@ -70,17 +70,23 @@ final class GroupHealth {
 
   private static String describe(GroupAlarm raised, LongFunction<String> nodes) {
     var option = GroupEntry.option(raised.group());
+    long node = raised.alarm().nodeId();
     var what =
         raised.alarm().type().equals("NOSPACE")
             ? ("storage has reached its quota, and writes are refused. Delete keys, then run"
                     + " quorate compact REVISION%s, quorate defrag%s and quorate alarm disarm%s")
                 .formatted(option, option, option)
-            : "%s, and writes are refused. What to do: see \"Corruption check\" in docs/reliability.md"
-                .formatted(difference(raised.alarm().nodeId(), option));
+            : ("%s, and writes are refused. Stop %s, and start it with an empty data directory."
+                    + " Then run quorate member replace %s and quorate alarm disarm%s")
+                .formatted(
+                    difference(node, option),
+                    node == 0 ? "each wrong node" : "it",
+                    node == 0 ? "NAME" : nodes.apply(node),
+                    option);
     return "alarm %s of %s%s: %s"
         .formatted(
             raised.alarm().type(),
-            nodes.apply(raised.alarm().nodeId()),
+            nodes.apply(node),
             raised.isOfDefault() ? "" : " in group " + raised.group(),
             what);
   }

@@ -50,8 +50,8 @@ final class HashKvCommand implements Callable<Integer> {
   enum Verdict {
     AGREE("all agree"),
     DIFFER(
-        "THEY DIFFER: compare their data, and restore a snapshot of a correct node into a new"
-            + " cluster"),
+        "THEY DIFFER: compare their data. Then stop each wrong node, empty its data directory, and"
+            + " run quorate member replace NAME"),
     INCOMPARABLE(
         "cannot be compared, because the nodes are compacted at different revisions: try again"
             + " later");

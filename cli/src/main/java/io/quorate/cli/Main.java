@@ -52,6 +52,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("member", MemberCommand.class);
     COMMANDS.put("move-leader", MoveLeaderCommand.class);
     COMMANDS.put("group", GroupCommand.class);
+    COMMANDS.put("protocol", ProtocolCommand.class);
     COMMANDS.put("demo", DemoCommand.class);
     COMMANDS.put("alarm", AlarmCommand.class);
     COMMANDS.put("defrag", DefragCommand.class);
@@ -243,6 +244,8 @@ public final class Main extends CommandGroup {
       return ". Is a node running there? See --endpoints.";
     } else if (message.endsWith(" did not answer in time")) {
       return ". Does the cluster have a leader? See quorate status.";
+    } else if (message.startsWith("Method not found")) {
+      return ". The node may run an older version: see quorate status.";
     } else if (message.endsWith("request is too large")
         || message.contains("exceeds maximum size")) {
       return ". The limit is the flag --max-request-bytes of quorate server.";
@@ -250,6 +253,23 @@ public final class Main extends CommandGroup {
     boolean isAlarm =
         message.endsWith("database space exceeded") || message.endsWith("corrupt cluster");
     return isAlarm ? ". What to do: see quorate status." : "";
+  }
+
+  private static String describe(QuorateException failure) {
+    // Errors that etcd does not have begin with the name of the program already.
+    var message = String.valueOf(failure.getMessage()).replaceFirst("^quorate: ", "");
+    return "quorate: " + message + remedy(message);
+  }
+
+  /// Prints why a command has stopped waiting for a change of members or protocols.
+  ///
+  /// @return the exit code
+  static int unfinished(QuorateException.Unknown failure, Output output) {
+    output.note(describe(failure));
+    output.note(
+        "If the change has begun, it finishes by itself. See quorate status, or repeat the"
+            + " command.");
+    return FAILURE;
   }
 
   /// Prints why a command failed.
@@ -262,9 +282,7 @@ public final class Main extends CommandGroup {
         yield USAGE;
       }
       case QuorateException failed -> {
-        // Errors that etcd does not have begin with the name of the program already.
-        var message = String.valueOf(failed.getMessage()).replaceFirst("^quorate: ", "");
-        err.println("quorate: " + message + remedy(message));
+        err.println(describe(failed));
         if (failed instanceof QuorateException.Unknown) {
           err.println("The write may or may not have taken effect.");
         }

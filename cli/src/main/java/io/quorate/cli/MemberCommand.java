@@ -3,17 +3,51 @@ package io.quorate.cli;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.quorate.client.Member;
+import io.quorate.client.QuorateException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
     name = "member",
-    description = "Shows the members of the cluster.",
-    subcommands = MemberCommand.ListAll.class,
+    description = "Lists, adds, removes and replaces the members of the cluster.",
+    subcommands = {
+      MemberCommand.ListAll.class,
+      MemberAddCommand.class,
+      MemberCommand.Promote.class,
+      MemberCommand.Remove.class,
+      MemberCommand.Update.class,
+      MemberReplaceCommand.class
+    },
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 final class MemberCommand extends CommandGroup {
+  static final String NAME_OR_ID = "Its name or hexadecimal ID. See quorate member list.";
+
+  static JsonObject json(Member member) {
+    var object = new JsonObject();
+    object.addProperty("node", Text.id(member.nodeId()));
+    object.addProperty("name", member.name());
+    object.addProperty("learner", member.isLearner());
+    object.add("clientUrls", Json.array(member.clientUrls(), JsonPrimitive::new));
+    object.add("peerUrls", Json.array(member.peerUrls(), JsonPrimitive::new));
+    return object;
+  }
+
+  private static void print(Output output, String done, Member member) {
+    if (output.isJson()) {
+      var object = new JsonObject();
+      object.addProperty("node", Text.id(member.nodeId()));
+      object.addProperty("name", member.name());
+      output.json(object);
+    } else {
+      output.line(done + " " + MemberNames.describe(member));
+    }
+  }
+
   @Command(
       name = "list",
       description = "Lists the members with their addresses.",
@@ -30,7 +64,7 @@ final class MemberCommand extends CommandGroup {
         var members = client.maintenance().members();
         if (output.isJson()) {
           var object = new JsonObject();
-          object.add("members", Json.array(members, ListAll::json));
+          object.add("members", Json.array(members, MemberCommand::json));
           output.json(object);
         } else {
           var table = new Table("ID", "NAME", "VOTES", "CLIENT URLS", "PEER URLS");
@@ -47,15 +81,99 @@ final class MemberCommand extends CommandGroup {
         return 0;
       }
     }
+  }
 
-    private static JsonObject json(Member member) {
-      var object = new JsonObject();
-      object.addProperty("node", Text.id(member.nodeId()));
-      object.addProperty("name", member.name());
-      object.addProperty("learner", member.isLearner());
-      object.add("clientUrls", Json.array(member.clientUrls(), JsonPrimitive::new));
-      object.add("peerUrls", Json.array(member.peerUrls(), JsonPrimitive::new));
-      return object;
+  @Command(
+      name = "promote",
+      description = "Gives a learner a vote, once it has caught up.",
+      exitCodeList = {
+        "0:promoted",
+        "1:failed, or the learner has not caught up",
+        "2:wrong usage, or there is no such member"
+      },
+      exitCodeListHeading = "Exit codes:%n",
+      mixinStandardHelpOptions = true)
+  static final class Promote implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+    @Mixin Output output = new Output();
+
+    @Parameters(index = "0", paramLabel = "MEMBER", description = NAME_OR_ID)
+    String member = "";
+
+    @Override
+    public Integer call() {
+      try (var client = cluster.connectToAnyMember()) {
+        var found = MemberNames.find(client.membership().list(), member);
+        client.membership().promote(found.nodeId());
+        print(output, "promoted", found);
+        return 0;
+      }
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Removes a member, and waits until no group needs it any more. Its node then stops for"
+            + " good.",
+        "A removal that has begun finishes by itself. Repeat the command to wait for it again."
+      },
+      exitCodeList = {
+        "0:removed",
+        "1:failed, or not finished yet",
+        "2:wrong usage, or there is no such member"
+      },
+      exitCodeListHeading = "Exit codes:%n",
+      mixinStandardHelpOptions = true)
+  static final class Remove implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+    @Mixin Output output = new Output();
+
+    @Parameters(index = "0", paramLabel = "MEMBER", description = NAME_OR_ID)
+    String member = "";
+
+    @Override
+    public Integer call() {
+      try (var client = cluster.connectToAnyMember()) {
+        var found = MemberNames.find(client.membership().list(), member);
+        client.membership().remove(found.nodeId());
+        print(output, "removed", found);
+        return 0;
+      } catch (QuorateException.Unknown e) {
+        return Main.unfinished(e, output);
+      }
+    }
+  }
+
+  @Command(
+      name = "update",
+      description = "Changes the URLs at which the other nodes reach a member.",
+      exitCodeList = {"0:updated", "1:failed", "2:wrong usage, or there is no such member"},
+      exitCodeListHeading = "Exit codes:%n",
+      mixinStandardHelpOptions = true)
+  static final class Update implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+    @Mixin Output output = new Output();
+
+    @Parameters(index = "0", paramLabel = "MEMBER", description = NAME_OR_ID)
+    String member = "";
+
+    @Option(
+        names = "--peer-urls",
+        required = true,
+        split = ",",
+        paramLabel = "URL",
+        description = "The new URLs, such as http://10.0.0.4:2380.")
+    List<String> peerUrls = List.of();
+
+    @Override
+    public Integer call() {
+      try (var client = cluster.connectToAnyMember()) {
+        var found = MemberNames.find(client.membership().list(), member);
+        client.membership().update(found.nodeId(), peerUrls);
+        print(output, "updated", found);
+        return 0;
+      }
     }
   }
 }

@@ -1,11 +1,8 @@
 package io.quorate.cli;
 
 import com.google.gson.JsonObject;
-import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.server.config.UsageException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +32,7 @@ final class MoveLeaderCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (var client = cluster.connectToEachNode()) {
-      var target = find(client.maintenance().members());
+      var target = MemberNames.find(client.maintenance().members(), node);
       leader(client).maintenance().moveLeader(target.nodeId());
       if (output.isJson()) {
         var object = new JsonObject();
@@ -46,15 +43,6 @@ final class MoveLeaderCommand implements Callable<Integer> {
       }
       return 0;
     }
-  }
-
-  private Member find(List<Member> members) {
-    return members.stream()
-        .filter(each -> each.name().equals(node) || Text.id(each.nodeId()).equals(node))
-        .findFirst()
-        .orElseThrow(() ->
-            new UsageException(
-                "no member has the name or ID \"%s\": see quorate member list".formatted(node)));
   }
 
   /// The endpoint that leads. Another one would refuse the request.

@@ -56,6 +56,11 @@ final class ShutdownHook {
 
   /// Removes the hook. If a signal has already arrived, the action still runs.
   void remove() {
+    remove(hook);
+  }
+
+  /// The same for a hook that leaves the exit code to the signal.
+  static void remove(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {

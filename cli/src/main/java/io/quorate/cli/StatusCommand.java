@@ -2,11 +2,13 @@ package io.quorate.cli;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,8 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Shows the role and progress of each node, and the problems of all groups. Asks all members"
-          + " unless --endpoints is given.",
+      "Shows the role, progress and version of each node, the changes under way, and the problems"
+          + " of all groups. Asks all members unless --endpoints is given.",
       "With --group, it shows only the replicas and problems of that group."
     },
     exitCodeList = {
@@ -32,6 +34,7 @@ final class StatusCommand implements Callable<Integer> {
   private static final String GREEN = "\u001b[32m";
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
+  private static final Changes NO_CHANGES = new Changes(List.of(), List.of(), 0);
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin Output output = new Output();
@@ -46,7 +49,7 @@ final class StatusCommand implements Callable<Integer> {
   boolean watch;
 
   /// What all nodes said at one time.
-  private record View(List<Row> rows, GroupHealth groups, List<String> problems) {}
+  private record View(List<Row> rows, GroupHealth groups, List<String> problems, Changes changes) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -61,6 +64,7 @@ final class StatusCommand implements Callable<Integer> {
         if (!view.rows.isEmpty()) {
           output.table(table(view.rows));
         }
+        changeLines(view).forEach(output::line);
         view.problems.forEach(output::note);
       }
       return view.problems.isEmpty() ? 0 : 1;
@@ -78,6 +82,7 @@ final class StatusCommand implements Callable<Integer> {
         screen.show(colored(view));
       } else {
         output.table(table(view.rows));
+        changeLines(view).forEach(output::line);
         view.problems.forEach(output::line);
       }
       if (output.isClosed()) {
@@ -88,7 +93,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /// Leaders are green, and problems are red.
-  private static List<String> colored(View view) {
+  private List<String> colored(View view) {
     boolean hasColor = System.getenv("NO_COLOR") == null;
     var lines = new ArrayList<String>();
     var table = table(view.rows).lines();
@@ -96,17 +101,37 @@ final class StatusCommand implements Callable<Integer> {
       boolean leads = i > 0 && view.rows.get(i - 1).leads();
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));
     }
+    lines.addAll(changeLines(view));
     view.problems.forEach(each -> lines.add(hasColor ? RED + each + PLAIN : each));
     return lines;
   }
 
   private View ask(QuorateClient client) {
-    var view = new View(new ArrayList<>(), new GroupHealth(), new ArrayList<>());
+    var view = new View(new ArrayList<>(), new GroupHealth(), new ArrayList<>(), NO_CHANGES);
     for (int i = 0; i < client.addresses().size(); i++) {
       ask(client.only(i), view);
     }
     view.problems.addAll(view.groups.describeAlarms(id -> nameOf(id, view.rows)));
-    return view;
+    return new View(view.rows, view.groups, view.problems, changes(client, view.rows));
+  }
+
+  /// Asks the node that has applied the most entries, because the others may miss changes.
+  private static Changes changes(QuorateClient client, List<Row> rows) {
+    var furthestFirst = Comparator.comparingLong((Row row) -> row.replica.applied()).reversed();
+    for (var row : rows.stream().sorted(furthestFirst).toList()) {
+      try {
+        return client.only(client.addresses().indexOf(row.endpoint)).membership().changes();
+      } catch (QuorateException e) {
+        // Nodes before version 0.3.0 lack the call. Another one may have it.
+      }
+    }
+    return NO_CHANGES;
+  }
+
+  private List<String> changeLines(View view) {
+    return ChangeReport.lines(view.changes, cluster::covers).stream()
+        .map(line -> "under way: " + line)
+        .toList();
   }
 
   private void ask(QuorateClient client, View view) {
@@ -172,7 +197,8 @@ final class StatusCommand implements Callable<Integer> {
             "INDEX",
             "REVISION",
             "SIZE",
-            "LAG");
+            "LAG",
+            "VERSION");
     for (var row : rows) {
       var replica = row.replica;
       table.row(
@@ -185,16 +211,20 @@ final class StatusCommand implements Callable<Integer> {
           replica.applied(),
           replica.revision(),
           Table.bytes(replica.sizeOnDisk()),
-          furthest - replica.applied());
+          furthest - replica.applied(),
+          row.node.version());
     }
     return table;
   }
 
-  private static JsonObject json(View view) {
+  private JsonObject json(View view) {
+    var changing = view.changes.groups().stream().filter(each -> cluster.covers(each.name()));
     var object = new JsonObject();
     object.add("replicas", Json.array(view.rows, StatusCommand::json));
     object.add("alarms", Json.array(view.groups.alarms(), GroupAlarm::json));
     object.add("leaderless", Json.array(view.groups.leaderless(), JsonPrimitive::new));
+    object.add("members", Json.array(view.changes.nodes(), ChangeReport::json));
+    object.add("changes", Json.array(changing.toList(), ChangeReport::json));
     object.add("problems", Json.array(view.problems, JsonPrimitive::new));
     return object;
   }

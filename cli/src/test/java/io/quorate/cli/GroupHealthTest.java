@@ -47,8 +47,8 @@ class GroupHealthTest {
     assertThat(alarms())
         .containsExactly(
             "alarm CORRUPT of n2 in group big: this node holds other data than the majority, and"
-                + " writes are refused. What to do: see \"Corruption check\" in"
-                + " docs/reliability.md");
+                + " writes are refused. Stop it, and start it with an empty data directory. Then"
+                + " run quorate member replace n2 and quorate alarm disarm --group big");
   }
 
   @Test
@@ -57,8 +57,9 @@ class GroupHealthTest {
     assertThat(alarms())
         .containsExactly(
             "alarm CORRUPT of n0 in group big: the nodes hold different data (compare them with"
-                + " quorate hashkv --group big), and writes are refused. What to do: see"
-                + " \"Corruption check\" in docs/reliability.md");
+                + " quorate hashkv --group big), and writes are refused. Stop each wrong node, and"
+                + " start it with an empty data directory. Then run quorate member replace NAME and"
+                + " quorate alarm disarm --group big");
   }
 
   @Test

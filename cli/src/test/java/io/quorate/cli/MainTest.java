@@ -148,6 +148,24 @@ class MainTest {
     assertThat(ran.err).startsWith("quorate: there is no protocol \"rafft\": use one of ");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          protocol switch rafft | there is no protocol "rafft"
+          protocol switch raft --leader-lease=-1 | the leader lease must be from 0 to
+          protocol switch --leaderless-reads paxos --clock-drift=-1 | the clock drift must be
+          member add n4 | --peer-urls
+          member add a=b --peer-urls=http://127.0.0.1:2 | "a=b" is not a valid name
+          member replace n1 --group=b | leave out --group
+          """)
+  void wrongChangeIsNotSent(String typed, String message) {
+    var ran = run((typed + " --endpoints=127.0.0.1:1").split(" "));
+    assertThat(ran.exit).isEqualTo(2);
+    assertThat(ran.err).contains(message);
+  }
+
   @Test
   void groupThatIsNotUsedIsRefused() {
     var ran = run("group", "delete", "a", "--group=b", "--endpoints=127.0.0.1:1");

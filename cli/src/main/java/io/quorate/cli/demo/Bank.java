@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Accounts in several groups, between which clients move money. Money is never created or lost.
 public final class Bank implements AutoCloseable {
-  /// Each group has the protocol of its name.
+  /// Each group begins with the protocol of its name.
   private static final List<String> GROUPS = List.of("paxos", "raft", "zab");
 
   private static final int ACCOUNTS = 10;
@@ -59,6 +59,11 @@ public final class Bank implements AutoCloseable {
       }
       return true;
     });
+  }
+
+  /// Lets a group continue with another protocol, while money is moved.
+  public void switchProtocol(String group, String protocol) {
+    client.groups().switchProtocol(group, protocol);
   }
 
   /// Moves money until [#stopWork].
