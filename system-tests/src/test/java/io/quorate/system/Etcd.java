@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 /// A real etcd server with data below `target/`. Closing it ends the process.
 public final class Etcd implements AutoCloseable {
   private final LocalMember member =
-      new LocalMember("default", "127.0.0.1", FreePorts.next(), FreePorts.next());
+      new LocalMember("etcd", "127.0.0.1", FreePorts.next(), FreePorts.next());
   private final Path directory;
   private final NodeProcess process;
 

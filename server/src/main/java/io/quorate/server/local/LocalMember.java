@@ -27,22 +27,37 @@ public record LocalMember(String name, String host, int clientPort, int peerPort
     return host + ":" + clientPort;
   }
 
-  private String peerUrl() {
+  public String peerUrl() {
     return "http://" + host + ":" + peerPort;
   }
 
   /// The flags that start this member, for Quorate and for etcd. The caller may add to the list.
+  ///
+  /// A sole member gets no `--initial-cluster`, which would delay its first start by two seconds.
   public List<String> flags(List<LocalMember> cluster, String token, Path data) {
     var peers = cluster.stream().map(each -> each.name + "=" + each.peerUrl()).toList();
-    return new ArrayList<>(
-        List.of(
-            "--name=" + name,
-            "--data-dir=" + data,
-            "--listen-client-urls=http://" + endpoint(),
-            "--advertise-client-urls=http://" + endpoint(),
-            "--listen-peer-urls=" + peerUrl(),
-            "--initial-advertise-peer-urls=" + peerUrl(),
-            "--initial-cluster=" + String.join(",", peers),
-            "--initial-cluster-token=" + token));
+    var flags =
+        new ArrayList<>(
+            List.of(
+                "--name=" + name,
+                "--data-dir=" + data,
+                "--listen-client-urls=http://" + endpoint(),
+                "--advertise-client-urls=http://" + endpoint(),
+                "--listen-peer-urls=" + peerUrl(),
+                "--initial-advertise-peer-urls=" + peerUrl(),
+                "--initial-cluster-token=" + token));
+    if (peers.size() > 1) {
+      flags.add("--initial-cluster=" + String.join(",", peers));
+    }
+    return flags;
+  }
+
+  /// The flags with which this member joins a running cluster.
+  ///
+  /// @param cluster includes this member
+  public List<String> joinFlags(List<LocalMember> cluster, String token, Path data) {
+    var flags = flags(cluster, token, data);
+    flags.add("--initial-cluster-state=existing");
+    return flags;
   }
 }
