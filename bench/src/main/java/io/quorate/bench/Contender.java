@@ -85,6 +85,24 @@ final class Contender implements AutoCloseable {
         .start(program, member.flags(members, "bench", directory.resolve(member.name())));
   }
 
+  String peerUrl(int node) {
+    return members.get(node).peerUrl();
+  }
+
+  /// Kills a node, and deletes its data.
+  void wipe(int node) throws IOException {
+    kill(node);
+    Trees.delete(directory.resolve(members.get(node).name()));
+  }
+
+  /// Starts an empty node that joins the others.
+  void join(int node) throws IOException {
+    var member = members.get(node);
+    processes
+        .get(node)
+        .start(program, member.joinFlags(members, "bench", directory.resolve(member.name())));
+  }
+
   long[] pids() {
     return processes.stream().mapToLong(each -> each.process().pid()).toArray();
   }

@@ -43,6 +43,8 @@ public final class Main implements Callable<Integer> {
     CROWD,
     /// The time without writes after the leader is killed.
     KILL,
+    /// Writes during a switch of protocol, and during the replacement of a node.
+    MEMBERS,
     /// The first minute of a new cluster.
     START,
     /// The memory of a new cluster with a million keys.
@@ -78,6 +80,13 @@ public final class Main implements Callable<Integer> {
       paramLabel = "N",
       description = "Duration of each row (default: 4, with --quick 2).")
   int seconds;
+
+  @Option(
+      names = "--megabytes",
+      paramLabel = "N",
+      description =
+          "Data of the node that the scene members replaces (default: 1000, with --quick 100).")
+  int megabytes;
 
   @Option(
       names = "--only",
@@ -181,6 +190,9 @@ public final class Main implements Callable<Integer> {
         new GroupLoad(contender, table, quick ? 10 : 20, seconds > 0 ? seconds : 5).measure();
       }
     }
+    if (scenes.contains(Scene.MEMBERS)) {
+      members(system, data, table);
+    }
     if (scenes.contains(Scene.START)) {
       ClientWarmUp.run();
       long start = System.nanoTime();
@@ -193,6 +205,23 @@ public final class Main implements Callable<Integer> {
       try (var contender = new Contender(system, program(system), data)) {
         new Scenes(contender, load, table, rows, sizes()).memory();
       }
+    }
+  }
+
+  /// Each part has a cluster of its own, so that all systems replace the same amount of data.
+  private void members(Product system, Path data, Table table) throws Exception {
+    int warmUp = quick ? 10 : 30;
+    int rowSeconds = seconds > 0 ? seconds : quick ? 5 : 15;
+    var program = new ArrayList<>(program(system));
+    program.add(MemberChanges.QUOTA_FLAG);
+    if (system != Product.ETCD) {
+      try (var contender = new Contender(system, program, data)) {
+        new MemberChanges(contender, table, warmUp, rowSeconds).switches();
+      }
+    }
+    try (var contender = new Contender(system, program, data)) {
+      new MemberChanges(contender, table, warmUp, rowSeconds)
+          .replacement(megabytes > 0 ? megabytes : quick ? 100 : 1_000);
     }
   }
 
