@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Decodes the output of a [WireWriter].
 public final class WireReader {
@@ -121,5 +123,14 @@ public final class WireReader {
     } catch (CharacterCodingException e) {
       throw new MalformedException("text that is not UTF-8: " + bytes);
     }
+  }
+
+  /// Reads a number and as many strings.
+  public List<String> strings() throws MalformedException {
+    var strings = new ArrayList<String>();
+    for (int left = size(1); left > 0; left--) {
+      strings.add(string());
+    }
+    return List.copyOf(strings);
   }
 }

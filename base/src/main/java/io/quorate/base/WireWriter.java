@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /// Encodes values into a growing array. It can be reused after [#clear()] when the array is no
 /// longer in use.
@@ -116,6 +117,12 @@ public final class WireWriter {
 
   public void string(String text) {
     bytes(Bytes.utf8(text));
+  }
+
+  /// Writes the number of strings, and each of them.
+  public void strings(List<String> strings) {
+    varint(strings.size());
+    strings.forEach(this::string);
   }
 
   public void zeros(int count) {

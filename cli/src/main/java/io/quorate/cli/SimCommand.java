@@ -3,9 +3,9 @@ package io.quorate.cli;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.Profile;
 import io.quorate.simulation.Shrinking;
-import io.quorate.simulation.Simulation;
 import io.quorate.simulation.Simulation.Plan;
 import io.quorate.simulation.Simulation.Report;
+import io.quorate.simulation.Simulator;
 import io.quorate.simulation.Trace;
 import java.io.PrintWriter;
 import java.util.List;
@@ -90,6 +90,13 @@ final class SimCommand implements Callable<Integer> {
       description = "Number of seeds to run in parallel (default: one per core).")
   int threads = Runtime.getRuntime().availableProcessors();
 
+  @Option(
+      names = "--changes",
+      description =
+          "Change members, protocols and options during each run. --protocol and --nodes then say"
+              + " how the cluster begins.")
+  boolean changes;
+
   @Option(names = "--trace", description = "Print a line per event. Needs --seed.")
   boolean trace;
 
@@ -104,7 +111,7 @@ final class SimCommand implements Callable<Integer> {
       return runOne(plan(single), out);
     }
     long first = from != null ? from : RandomGenerator.getDefault().nextLong(1L << 40);
-    var sweep = new SeedSweep(this::plan, first, seeds, threads);
+    var sweep = new SeedSweep(simulator(), this::plan, first, seeds, threads);
     var failed = sweep.run(spec.commandLine().getErr());
     sweep.totals().print(out);
     if (failed == null) {
@@ -135,6 +142,10 @@ final class SimCommand implements Callable<Integer> {
     }
     profile();
     kept();
+  }
+
+  private Simulator simulator() {
+    return changes ? Simulator.CHANGES : Simulator.FIXED;
   }
 
   private Profile profile() {
@@ -171,7 +182,7 @@ final class SimCommand implements Callable<Integer> {
 
   private int runOne(Plan plan, PrintWriter out) {
     var totals = new SimTotals();
-    var report = Simulation.run(plan, trace ? Trace.to(out::println) : Trace.NONE);
+    var report = simulator().run(plan, trace ? Trace.to(out::println) : Trace.NONE);
     totals.add(report);
     totals.print(out);
     if (report.violation() == null) {
@@ -199,9 +210,9 @@ final class SimCommand implements Callable<Integer> {
       violation.cause().printStackTrace(out);
     }
     out.flush();
-    var left = keep != null ? null : Shrinking.of(failed, SHRINKING_RUNS);
+    var left = keep != null ? null : Shrinking.of(simulator(), failed, SHRINKING_RUNS);
     if (left != null) {
-      var all = Simulation.faults(failed.plan());
+      var all = simulator().faults(failed.plan());
       out.printf("%n%s of its %s faults are enough to reproduce it:%n", left.size(), all.size());
       left.forEach(number -> out.printf(Locale.ROOT, "%5d %s%n", number, all.get(number)));
     }
@@ -214,6 +225,9 @@ final class SimCommand implements Callable<Integer> {
     var text =
         new StringBuilder(
             "--seed %s --protocol %s --faults %s".formatted(plan.seed(), protocol, faults));
+    if (changes) {
+      text.append(" --changes");
+    }
     if (nodes != 0) {
       text.append(" --nodes ").append(nodes);
     }

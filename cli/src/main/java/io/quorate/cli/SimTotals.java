@@ -88,6 +88,8 @@ final class SimTotals {
         decided,
         answered,
         unknown);
-    out.printf(Locale.ROOT, "%,d keys linearizable, %,d undecided%n", searched, undecided);
+    if (searched + undecided > 0) {
+      out.printf(Locale.ROOT, "%,d keys linearizable, %,d undecided%n", searched, undecided);
+    }
   }
 }

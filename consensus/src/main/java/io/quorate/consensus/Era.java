@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,11 @@ public record Era(
     public Options withLeases(int millis, int driftPpm) {
       return new Options(electing, deciding, millis, driftPpm, leaderlessReads);
     }
+
+    /// Returns these options with majorities as quorums.
+    public Options withMajorities() {
+      return new Options(0, 0, leaseMillis, leaseDriftPpm, leaderlessReads);
+    }
   }
 
   /// The highest feature level that this version supports. A node does not join an era, nor open a
@@ -99,7 +105,11 @@ public record Era(
   /// | 2 | groups beside `default` |
   /// | 3 | transactions across groups |
   /// | 4 | deletions of groups that finish after a crash |
-  public static final int UNDERSTOOD = 4;
+  /// | 5 | eras after the first: changes of members, protocols and options |
+  public static final int UNDERSTOOD = 5;
+
+  /// The feature level from which eras end.
+  public static final int LEVEL_OF_CHANGES = 5;
 
   private static final int MAX_MEMBERS = 1_000;
 
@@ -171,6 +181,49 @@ public record Era(
         from);
   }
 
+  /// The era that a stop-sign names to follow this one. Its base is unknown until the stop-sign is
+  /// decided: see [#withBase].
+  ///
+  /// @param leader one of the voters
+  public Era next(
+      String nextProtocol,
+      Options nextOptions,
+      Collection<ReplicaId> nextVoters,
+      Collection<ReplicaId> nextLearners,
+      ReplicaId leader) {
+    return new Era(
+        number + 1,
+        nextProtocol,
+        0,
+        nextVoters.stream().sorted().toList(),
+        nextLearners.stream().sorted().toList(),
+        leader,
+        1,
+        LEVEL_OF_CHANGES,
+        nextOptions,
+        origin);
+  }
+
+  /// Returns this era as it follows the stop-sign with this index.
+  public Era withBase(long stopSign) {
+    return new Era(
+        number,
+        protocol,
+        stopSign,
+        voters,
+        learners,
+        firstLeader,
+        firstTerm,
+        featureLevel,
+        options,
+        origin);
+  }
+
+  /// The term that clients see for a term of this era. It never decreases from one era to the next.
+  public long visibleTerm(long term) {
+    return ((number - 1) << Integer.SIZE) + term;
+  }
+
   /// Describes the protocol, the options that differ from the default, and the snapshot that the
   /// group was restored from.
   public String agreement() {
@@ -188,6 +241,20 @@ public record Era(
 
   public boolean isMember(ReplicaId id) {
     return voters.contains(id) || learners.contains(id);
+  }
+
+  /// The member on a node; null if there is none.
+  public @Nullable ReplicaId memberOn(long node) {
+    for (var member : members()) {
+      if (member.node() == node) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  public boolean hasVoterOn(long node) {
+    return voters.stream().anyMatch(voter -> voter.node() == node);
   }
 
   /// Options are encoded as numbered fields. A node refuses an era with a field that it does not

@@ -74,6 +74,11 @@ public final class Quorum {
     return count(holds) >= deciding;
   }
 
+  /// Whether these voters can both elect a leader and decide entries.
+  public boolean suffices(Predicate<ReplicaId> isUp) {
+    return elects(isUp) && decides(isUp);
+  }
+
   /// Whether these voters confirm a read: they still followed the leader after the read began, so
   /// no later leader can have decided anything before it.
   ///

@@ -13,6 +13,12 @@ public record DiskId(long high, long low) {
     return new DiskId(random.nextLong(), random.nextLong());
   }
 
+  /// @param bytes the result of [#bytes()]
+  public static DiskId of(Bytes bytes) {
+    var buffer = bytes.asByteBuffer();
+    return new DiskId(buffer.getLong(), buffer.getLong());
+  }
+
   public static final Codec<DiskId> CODEC =
       new Codec<>() {
         @Override

@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The owner of a data directory. Written once when the directory is created, and never changed.
+/// The owner of a data directory. Written when the directory is created. It changes only when an
+/// empty node joins a running cluster.
 ///
 /// @param disk the directory's own id
 /// @param node the node that owns the data
@@ -51,11 +52,7 @@ public record Identity(DiskId disk, long node, long cluster) {
   public static Identity create(
       Disk disk, long node, long cluster, RandomGenerator random, Journal.Options options) {
     var identity = new Identity(DiskId.random(random), node, cluster);
-    var bytes = identity.encode();
-    try (var file = disk.open(UNFINISHED)) {
-      file.write(0, bytes.array(), bytes.offset(), bytes.length());
-      file.force();
-    }
+    identity.writeUnfinished(disk);
     disk.forceDirectory("");
     for (var leftOver : disk.list(Segments.DIRECTORY)) {
       disk.delete(Segments.DIRECTORY + "/" + leftOver);
@@ -64,6 +61,24 @@ public record Identity(DiskId disk, long node, long cluster) {
     disk.rename(UNFINISHED, FILE);
     disk.forceDirectory("");
     return identity;
+  }
+
+  /// Gives the directory to another node or cluster, atomically and durably. Only allowed if its
+  /// node has never taken part in a group.
+  public Identity reassign(Disk files, long toNode, long toCluster) {
+    var next = new Identity(disk, toNode, toCluster);
+    next.writeUnfinished(files);
+    files.rename(UNFINISHED, FILE);
+    files.forceDirectory("");
+    return next;
+  }
+
+  private void writeUnfinished(Disk files) {
+    var bytes = encode();
+    try (var file = files.open(UNFINISHED)) {
+      file.write(0, bytes.array(), bytes.offset(), bytes.length());
+      file.force();
+    }
   }
 
   private Bytes encode() {

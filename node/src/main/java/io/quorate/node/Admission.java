@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Whether the other nodes admit this one: which of them have welcomed it since its start, and
 /// which refuse it and why.
@@ -16,12 +17,16 @@ final class Admission {
   private final Set<Long> unreachable = new TreeSet<>();
   private final Map<Long, String> refusedBy = new TreeMap<>();
 
+  /// The causes of those refusals that have one.
+  private final Map<Long, Hello.Answer.Cause> excludedBy = new TreeMap<>();
+
   /// @param replaces whether that node knew another disk of this node before
   /// @return whether it had not welcomed this node before, or had refused it since
   boolean onWelcome(long by, boolean replaces) {
     if (replaces) {
       knewOtherDisk.add(by);
     }
+    excludedBy.remove(by);
     boolean wasRefused = refusedBy.remove(by) != null;
     boolean isFirst = welcomedBy.add(by);
     return wasRefused || isFirst;
@@ -31,6 +36,36 @@ final class Admission {
   /// disk id.
   void onRefusal(long by, String reason) {
     refusedBy.put(by, reason);
+  }
+
+  void onExclusion(long by, Hello.Answer.Exclusion exclusion) {
+    if (exclusion.cause() == Hello.Answer.Cause.NOT_JOINED) {
+      onUnreachable(by);
+    } else {
+      onRefusal(by, exclusion.reason());
+      excludedBy.put(by, exclusion.cause());
+    }
+  }
+
+  /// The reason of a refusal with this cause that still stands; null if there is none.
+  @Nullable String exclusion(Hello.Answer.Cause cause) {
+    for (var each : excludedBy.entrySet()) {
+      if (each.getValue() == cause) {
+        return refusedBy.get(each.getKey());
+      }
+    }
+    return null;
+  }
+
+  /// Whether a running cluster refuses this node for its ids or its data directory.
+  boolean isExcluded() {
+    return !excludedBy.isEmpty();
+  }
+
+  /// A node is removed, so its refusal no longer matters.
+  void forget(long node) {
+    refusedBy.remove(node);
+    excludedBy.remove(node);
   }
 
   /// The reasons for which other nodes refuse this one, by node.
@@ -43,11 +78,13 @@ final class Admission {
     unreachable.add(node);
   }
 
+  boolean hasHeardFrom(long node) {
+    return welcomedBy.contains(node) || refusedBy.containsKey(node) || unreachable.contains(node);
+  }
+
   /// Whether each of these nodes has answered or is unreachable.
   boolean hasHeardFrom(Set<Long> others) {
-    return others.stream()
-        .allMatch(each ->
-            welcomedBy.contains(each) || refusedBy.containsKey(each) || unreachable.contains(each));
+    return others.stream().allMatch(this::hasHeardFrom);
   }
 
   /// Whether these nodes admit this one. Either more than half of them have welcomed it and knew no

@@ -6,6 +6,9 @@ public enum CallFailure {
   TOO_MANY_REQUESTS,
   /// No effect: no leader was found in time.
   NO_LEADER_IN_TIME,
+  /// No effect: the group exists, but this node has no replica of it, or an empty one.
+  NO_REPLICA,
+
   /// May have taken effect.
   UNKNOWN,
   /// May have taken effect; the leader changed at about the time of the call.

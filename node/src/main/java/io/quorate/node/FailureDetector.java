@@ -2,8 +2,6 @@ package io.quorate.node;
 
 import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.Self;
-import io.quorate.replica.Liveness;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -15,7 +13,7 @@ import java.util.function.LongPredicate;
 /// others.
 ///
 /// Version 0.2.0 sends no heartbeats. Its silence counts only after its link has broken.
-final class FailureDetector implements Liveness {
+final class FailureDetector {
   /// Takes the changes.
   interface Listener {
     void onChange(long node, boolean isDown);
@@ -33,12 +31,16 @@ final class FailureDetector implements Liveness {
   private final Listener listener;
 
   /// @param sendsHeartbeats whether the version of a node sends heartbeats
-  FailureDetector(
-      List<Long> others, Self.Timing timing, LongPredicate sendsHeartbeats, Listener listener) {
-    others.forEach(node -> peers.put(node, new Peer()));
+  FailureDetector(Self.Timing timing, LongPredicate sendsHeartbeats, Listener listener) {
+
     this.timing = timing;
     this.sendsHeartbeats = sendsHeartbeats;
     this.listener = listener;
+  }
+
+  /// Watches a node from now on.
+  void add(long node) {
+    peers.computeIfAbsent(node, first -> new Peer());
   }
 
   /// The time between two heartbeats of a node, and between two calls of [#tick].
@@ -78,14 +80,15 @@ final class FailureDetector implements Liveness {
     }
   }
 
-  @Override
-  public boolean isDown(long node) {
+  /// See [io.quorate.replica.Liveness#isDown].
+  boolean isDown(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isDown;
   }
 
-  @Override
-  public boolean sleepsThroughOutages(long node) {
-    return sendsHeartbeats.test(node);
+  /// See [io.quorate.replica.Liveness#isReachable].
+  boolean isReachable(long node) {
+    var peer = peers.get(node);
+    return peer != null && peer.isLinked && !peer.isDown;
   }
 }

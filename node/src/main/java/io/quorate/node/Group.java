@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.Payload;
@@ -67,6 +68,14 @@ public final class Group<R> {
     void onAnswer(ReplicaId from, StateHash hash);
   }
 
+  /// Exchanges the reports of nodes, in the group `default`.
+  public interface ReportHandler {
+    /// The report of this node.
+    NodeReport report();
+
+    void onReport(long node, long number, NodeReport report);
+  }
+
   /// The estimated memory of a waiting request, in addition to its command.
   static final long REQUEST_BYTES = 640;
 
@@ -107,6 +116,8 @@ public final class Group<R> {
   private final List<Runnable> progressListeners = new ArrayList<>();
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
+  private final List<Consumer<Era>> eraListeners = new ArrayList<>();
+  private @Nullable ReportHandler reportHandler;
   private long nextRead = 1;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
@@ -143,6 +154,15 @@ public final class Group<R> {
     this.lessorRequests =
         new LessorRequests(incarnation, timeoutNanos, leader, requests.part(), this::askLessor);
     this.replica = opener.open(new Listener());
+    stopIfLeft();
+  }
+
+  /// Calls fail once the replica has applied the stop-sign that removes it. No later one could
+  /// succeed.
+  private void stopIfLeft() {
+    if (!isStopped && replica.hasLeft() && replica.applied() >= replica.era().base()) {
+      stop();
+    }
   }
 
   /// Identifies the group in journals and messages.
@@ -222,6 +242,16 @@ public final class Group<R> {
     sender.send(to, new GroupMessage.HashAnswer(hash));
   }
 
+  /// Sets who exchanges reports with other nodes.
+  public void handleReports(ReportHandler handler) {
+    reportHandler = handler;
+  }
+
+  /// Asks the node of another replica for its report. Request and answer may be lost.
+  public void askForReport(ReplicaId of, long number) {
+    sender.send(of, new GroupMessage.AskReport(number));
+  }
+
   public Leadership leadership() {
     return leader.leadership();
   }
@@ -238,6 +268,11 @@ public final class Group<R> {
   /// Calls a listener whenever the leadership known here has changed.
   public void onLeadership(Consumer<Leadership> listener) {
     leadershipListeners.add(listener);
+  }
+
+  /// Calls a listener whenever the replica is in another era, also after its first image.
+  public void onEra(Consumer<Era> listener) {
+    eraListeners.add(listener);
   }
 
   /// Sets who logs changes of leadership and refused votes, with their reasons.
@@ -398,6 +433,16 @@ public final class Group<R> {
       case GroupMessage.HashAnswer(var hash) -> hashHandler.onAnswer(from, hash);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Ping _ -> replica.wake();
+      case GroupMessage.AskReport(long number) -> {
+        if (reportHandler != null) {
+          sender.send(from, new GroupMessage.Report(number, reportHandler.report()));
+        }
+      }
+      case GroupMessage.Report(long number, var report) -> {
+        if (reportHandler != null) {
+          reportHandler.onReport(from.node(), number, report);
+        }
+      }
     }
   }
 
@@ -499,6 +544,14 @@ public final class Group<R> {
     }
 
     @Override
+    public void onEra(Era era) {
+      for (long number : List.copyOf(openBarriers.keySet())) {
+        onReadLost(new ReadId(incarnation, number));
+      }
+      eraListeners.forEach(listener -> listener.accept(era));
+    }
+
+    @Override
     public void onElectionEvent(ElectionEvent event) {
       electionListener.accept(event);
     }
@@ -526,6 +579,7 @@ public final class Group<R> {
     public void onProgress() {
       barriers.onApplied(replica.applied());
       progressListeners.forEach(Runnable::run);
+      stopIfLeft();
     }
   }
 
@@ -560,7 +614,7 @@ public final class Group<R> {
     return isStopped;
   }
 
-  /// The node stops, or the group is deleted: all calls fail from now on.
+  /// The node stops, the group is deleted, or the replica has left it: all calls fail from now on.
   public void stop() {
     isStopped = true;
     proposals.stop();

@@ -13,7 +13,7 @@ import io.quorate.consensus.Refusal;
 sealed interface GroupMessage {
   /// The highest kind of message that this version supports. A node gets no higher kind than it
   /// named in its [Hello]: it would drop the link.
-  int KINDS = 12;
+  int KINDS = 14;
 
   /// The highest kind that version 0.1.0 supports. Its [Hello] names none.
   int KINDS_OF_0_1_0 = 8;
@@ -58,6 +58,13 @@ sealed interface GroupMessage {
   /// [FailureDetector].
   record Ping() implements GroupMessage {}
 
+  /// Asks a node about its replicas. Sent in the group `default`.
+  ///
+  /// @param number echoed by the answer
+  record AskReport(long number) implements GroupMessage {}
+
+  record Report(long number, NodeReport report) implements GroupMessage {}
+
   /// The number of the message's type on the wire.
   default int kind() {
     return switch (this) {
@@ -73,6 +80,8 @@ sealed interface GroupMessage {
       case HashAnswer _ -> 10;
       case KeepLeaders _ -> 11;
       case Ping _ -> 12;
+      case AskReport _ -> 13;
+      case Report _ -> 14;
     };
   }
 
@@ -111,6 +120,13 @@ sealed interface GroupMessage {
             case HashAnswer(var hash) -> StateHash.CODEC.write(hash, out);
             case KeepLeaders(long nanos) -> out.varint(nanos);
             case Ping _ -> {}
+            case AskReport(long number) -> out.varint(number);
+            case Report(long number, var report) -> {
+              out.varint(number);
+              out.varint(report.currentGroups());
+              out.varint(report.receivedBytes());
+              out.varint(report.storedBytes());
+            }
           }
         }
 
@@ -130,6 +146,8 @@ sealed interface GroupMessage {
             case 10 -> new HashAnswer(StateHash.CODEC.read(in));
             case 11 -> new KeepLeaders(in.count());
             case 12 -> new Ping();
+            case 13 -> new AskReport(in.count());
+            case 14 -> new Report(in.count(), new NodeReport(in.count(), in.count(), in.count()));
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

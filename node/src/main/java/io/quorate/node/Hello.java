@@ -4,8 +4,10 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.consensus.Era;
 import io.quorate.journal.DiskId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The first message on a link: who connects, and to whom. The answer has the same form.
 ///
@@ -18,6 +20,7 @@ import java.util.List;
 /// @param starts the sender's latest starts; empty from a version that does not remember them
 /// @param replaces in a welcome: whether the sender knew another disk of the welcomed node before
 /// @param kinds the highest kind of [GroupMessage] that the sender supports
+/// @param situation null from a version that cannot change members
 record Hello(
     long cluster,
     long from,
@@ -29,7 +32,21 @@ record Hello(
     long understands,
     List<StartHistory.Start> starts,
     boolean replaces,
-    int kinds) {
+    int kinds,
+    @Nullable Situation situation) {
+  /// What the sender knows of the members.
+  ///
+  /// @param peerUrls its own, so that a node that has never heard of it can connect
+  /// @param hasBegun whether it belongs to a running cluster
+  /// @param receiverDisk the data directory that its directory binds to the receiver's id; null if
+  ///   none
+  record Situation(List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk) {}
+
+  /// The start of the agreement of a group that is past its first era.
+  private static final String CHANGED = "a changed protocol";
+
+  private static final String ORIGIN = " from snapshot ";
+
   private static final int MAGIC = 0x51_48_49_21;
 
   /// Incremented when nodes with different numbers could no longer communicate.
@@ -57,6 +74,14 @@ record Hello(
             StartHistory.Start.LIST.write(hello.starts, added);
             added.bool(hello.replaces);
             added.u8(hello.kinds);
+          }
+          if (hello.situation instanceof Situation(var urls, boolean hasBegun, var receiverDisk)) {
+            added.strings(urls);
+            added.bool(hasBegun);
+            added.bool(receiverDisk != null);
+            if (receiverDisk != null) {
+              DiskId.CODEC.write(receiverDisk, added);
+            }
           }
           out.bytes(added.toBytes());
         }
@@ -93,13 +118,35 @@ record Hello(
               understands,
               isOld ? List.of() : StartHistory.Start.LIST.read(added),
               !isOld && added.bool(),
-              added.remaining() == 0 ? GroupMessage.KINDS_OF_0_1_0 : added.u8());
+              added.remaining() == 0 ? GroupMessage.KINDS_OF_0_1_0 : added.u8(),
+              added.remaining() == 0
+                  ? null
+                  : new Situation(
+                      added.strings(),
+                      added.bool(),
+                      added.bool() ? DiskId.CODEC.read(added) : null));
         }
       };
 
   /// The sender's latest starts.
   StartHistory history() {
     return new StartHistory(incarnation, starts);
+  }
+
+  /// What a node in an era says of its agreement. Protocol and options must match only in the first
+  /// era, which each founder takes from its own flags. Later eras come from the log.
+  static String agreementOf(Era era) {
+    return era.number() == 1 ? era.agreement() : CHANGED + originOf(era.agreement());
+  }
+
+  boolean agreesWith(String own) {
+    boolean isChanged = own.startsWith(CHANGED) || agreement.startsWith(CHANGED);
+    return isChanged ? originOf(own).equals(originOf(agreement)) : own.equals(agreement);
+  }
+
+  private static String originOf(String agreement) {
+    int at = agreement.indexOf(ORIGIN);
+    return at < 0 ? "" : agreement.substring(at);
   }
 
   /// The answer to a hello.
@@ -116,6 +163,25 @@ record Hello(
     /// @param reason a sentence for the operator of the refused node
     record Outdated(String reason) implements Answer {}
 
+    /// A refusal on which the node acts. Only sent to nodes whose hello has a [Situation].
+    ///
+    /// @param reason a sentence for the operator of the refused node
+    record Exclusion(Cause cause, String reason) implements Answer {}
+
+    /// The names are sent, so they must never change.
+    enum Cause {
+      /// The sender belongs to a running cluster with another id.
+      OTHER_CLUSTER,
+
+      /// The node's id belongs to another data directory.
+      OTHER_DISK,
+
+      REMOVED,
+
+      /// The sender is empty, and has not joined as the expected node yet.
+      NOT_JOINED
+    }
+
     Codec<Answer> CODEC =
         new Codec<>() {
           @Override
@@ -127,6 +193,11 @@ record Hello(
               }
               case Refusal(var reason) -> {
                 out.u8(2);
+                out.string(reason);
+              }
+              case Exclusion(var cause, var reason) -> {
+                out.u8(4);
+                out.string(cause.name());
                 out.string(reason);
               }
               case Outdated(var reason) -> {
@@ -143,8 +214,19 @@ record Hello(
               case 1 -> new Welcome(Hello.CODEC.read(in));
               case 2 -> new Refusal(in.string());
               case 3 -> new Outdated(in.string());
+              case 4 -> exclusion(in.string(), in.string());
               default -> throw new MalformedException("unknown kind of answer to a hello: " + kind);
             };
+          }
+
+          // A cause of a later version counts as a plain refusal.
+          private static Answer exclusion(String cause, String reason) {
+            for (var known : Cause.values()) {
+              if (known.name().equals(cause)) {
+                return new Exclusion(known, reason);
+              }
+            }
+            return new Refusal(reason);
           }
         };
   }

@@ -1,8 +1,9 @@
 package io.quorate.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Input.Suspicion;
-import io.quorate.consensus.ReplicaId;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeSet;
@@ -97,10 +98,11 @@ final class LeaderSpread<R> {
             .filter(each -> each.node() != node.id())
             .sorted(Comparator.comparingLong(each -> led(each.node(), false)))
             .toList();
-    for (var to : others) {
-      long there = led(to.node(), false);
-      var chosen = here - there < 2 ? null : choose(to);
+    for (var other : others) {
+      long there = led(other.node(), false);
+      var chosen = here - there < 2 ? null : choose(other.node());
       if (chosen != null) {
+        var to = requireNonNull(chosen.replica().era().memberOn(other.node()));
         handedOver = chosen;
         chosen.handOver(to, new ElectionEvent.HandedOver(to, there, here));
         return;
@@ -120,8 +122,8 @@ final class LeaderSpread<R> {
   }
 
   /// Chooses a group that is in use if this node leads more of those than the other one does.
-  private @Nullable Group<R> choose(ReplicaId to) {
-    boolean prefersAsleep = led(node.id(), true) <= led(to.node(), true);
+  private @Nullable Group<R> choose(long to) {
+    boolean prefersAsleep = led(node.id(), true) <= led(to, true);
     Group<R> found = null;
     for (var each : node.groups()) {
       if (each.number() != Node.DEFAULT_GROUP && each.isLeader() && canLead(each, to)) {
@@ -134,9 +136,11 @@ final class LeaderSpread<R> {
     return found;
   }
 
-  private boolean canLead(Group<R> group, ReplicaId to) {
+  private boolean canLead(Group<R> group, long other) {
+    var to = group.replica().era().memberOn(other);
     var status = group.replica().status();
-    return group.replica().voters().contains(to)
+    return to != null
+        && group.replica().voters().contains(to)
         && !group.replica().isDown(to)
         && status.peers().stream()
             .anyMatch(peer ->

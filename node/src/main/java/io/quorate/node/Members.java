@@ -11,17 +11,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The nodes that a cluster begins with, and their ids.
-///
-/// A node's id is the first 64 bits of SHA-256 over the cluster token and the node's sorted peer
-/// URLs. The cluster's id is the same over the token and all node ids, sorted. So all nodes with
-/// the same `--initial-cluster` compute the same ids.
+/// The nodes of a cluster, and their ids. A founder's id is the first 64 bits of SHA-256 over the
+/// cluster token and the node's sorted peer URLs. The cluster's id is the same over the token and
+/// all node ids, sorted. So all nodes with the same `--initial-cluster` compute the same ids. Later
+/// members get random ids.
 ///
 /// @param cluster the cluster's id
 /// @param nodes by id, in unsigned order
 public record Members(long cluster, Map<Long, Member> nodes) {
   /// @param peerUrls where other nodes connect to it
-  public record Member(long id, String name, List<String> peerUrls) {}
+  public record Member(long id, String name, List<String> peerUrls) {
+    /// Its name, or its id if the name is not known yet.
+    public String label() {
+      return name.isEmpty() ? Long.toHexString(id) : name;
+    }
+  }
 
   /// @param peerUrls the peer URLs of each node, by its name
   public static Members of(String token, Map<String, List<String>> peerUrls) {
@@ -78,6 +82,12 @@ public record Members(long cluster, Map<Long, Member> nodes) {
 
   public boolean contains(long node) {
     return nodes.containsKey(node);
+  }
+
+  /// The name of a node, or its id if the name is not known.
+  public String label(long node) {
+    var member = nodes.get(node);
+    return member == null ? Long.toHexString(node) : member.label();
   }
 
   /// All nodes but one.

@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -14,20 +14,17 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.DiskId;
-import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
-import io.quorate.replica.JournalHistory;
+import io.quorate.replica.Outbox;
 import io.quorate.replica.Replica;
-import io.quorate.replica.ReplicaListener;
-import io.quorate.replica.SharedBudget;
 import io.quorate.replica.StateMachine;
 import io.quorate.replica.Worker;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -52,36 +49,45 @@ public final class Node<R> implements Scheduler {
   /// A journal frame up to this size may be flushed within the turn, if nothing else waits.
   private static final int SMALL_FRAME_BYTES = 4000;
 
-  /// The memory of requests that wait for a group, and of their commands.
-  private static final long REQUEST_BYTES = 160 << 20;
-
-  /// The memory of entries that wait to be applied. Later ones are read back from the journal.
-  private static final long UNAPPLIED_BYTES = 32 << 20;
-
-  /// The undecided entries of all groups may take as much memory as those of this many full groups.
-  private static final int FULL_GROUPS = 4;
-
-  /// If more groups are awake, they share the memory for decided entries of this many.
-  private static final int FULL_WINDOWS = 32;
-
   /// What is fixed for the life of a node.
   ///
-  /// @param self this node's id
-  /// @param members the nodes that the cluster began with
+  /// @param self this node's id, unless it has joined with another one
+  /// @param members the nodes that the cluster began with, or those that an empty node asks to join
   /// @param firstEra the settings with which a new cluster begins
-  /// @param protocols finds a protocol by its name
+  /// @param protocols finds a protocol by the number of a group and by its name
   /// @param version the software version, for people
   /// @param snapshotBytes see [Replica.Settings]
+  /// @param catchUpBytesPerSecond the limit for the images that the node receives
   public record Settings(
       long self,
       Members members,
       FirstEra firstEra,
-      Function<String, Protocol> protocols,
+      IntFunction<Function<String, Protocol>> protocols,
       String version,
       Self.Timing timing,
       Self.Limits limits,
       Journal.Options journal,
-      long snapshotBytes) {}
+      long snapshotBytes,
+      Start start,
+      long catchUpBytesPerSecond) {}
+
+  /// How a node without data starts.
+  ///
+  /// @param joins whether it joins a running cluster instead of founding one
+  /// @param listenNanos how long a sole founder first waits for hellos, which would show that its
+  ///   cluster exists already
+  public record Start(boolean joins, long listenNanos) {
+    public static final Start FOUNDER = new Start(false, 0);
+  }
+
+  /// Why a life of the node ends by itself.
+  public enum End {
+    /// The node has joined a cluster. It must start again, with its new ids.
+    JOINED,
+
+    /// The node was removed from the cluster, and never takes part again.
+    REMOVED
+  }
 
   /// The environment of the node.
   ///
@@ -113,46 +119,25 @@ public final class Node<R> implements Scheduler {
 
   private final Settings settings;
   private final Ports ports;
-  private final StateMachines<R> stateMachines;
-  private final PeerDisks peerDisks;
-  private final PeerTransport transport;
-  private final FailureDetector detector;
-  private final SharedBudget requests = new SharedBudget(REQUEST_BYTES);
-  private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
-  private final SharedBudget undecided;
+  private final PeerDisks peerDisks = new PeerDisks();
+  private final Admission admission = new Admission();
   private final Timers timers = new Timers();
   private final LeaderSpread<R> leaderSpread = new LeaderSpread<>(this);
   private final Checkpoints<R> checkpoints = new Checkpoints<>(this);
-
-  /// What earlier lives of the node have journaled, by group. Empty after the start.
-  private final Map<Integer, JournalHistory> histories = new TreeMap<>();
-
-  /// The open groups, by number.
-  private final Map<Integer, Group<R>> byNumber = new TreeMap<>();
-
-  /// The same groups. Replaced by each change, so a callback may open a group during a turn.
-  private List<Group<R>> groups = List.of();
-
-  /// The groups that do not sleep. Rounds handle only these.
-  private List<Group<R>> awake = List.of();
-
-  private boolean isAwakeCurrent;
-
-  /// Deleted groups, which may still have data here.
-  private final Map<Integer, Group<R>> retired = new TreeMap<>();
-
+  private final List<Consumer<End>> endListeners = new ArrayList<>();
+  private final FailureDetector detector;
+  private final Peers peers;
+  private final Enrolment enrolment;
+  private final Handshake handshake;
+  private final PeerTransport transport;
+  private final GroupTable<R> groups;
+  private final Startup startup;
+  private Join.Handler joinHandler = join -> new Join.NotYet("");
   private @Nullable Journal journal;
-  private @Nullable Group<R> group;
-  private boolean isAwaitingAdmission;
-  private boolean isWithheld;
   private boolean sendsHeartbeats;
 
   /// The place of the group that applies its entries first in the next round.
   private int firstToApply;
-
-  /// Until then a node with data waits for other nodes to say whether its data directory is an
-  /// older copy.
-  private long listensUntil = Long.MAX_VALUE;
 
   private boolean hasNewDurable;
   private long lastRound;
@@ -160,27 +145,22 @@ public final class Node<R> implements Scheduler {
   public Node(Settings settings, Ports ports, StateMachines<R> stateMachines) {
     this.settings = settings;
     this.ports = ports;
-    this.stateMachines = stateMachines;
-    this.undecided = new SharedBudget(FULL_GROUPS * settings.limits().undecidedBytes());
-    this.peerDisks =
-        new PeerDisks(
-            settings.members(),
-            settings.firstEra()::isVoter,
-            settings.self(),
-            settings.version(),
-            this::agreement,
-            () -> group != null && group.replica().hasBegun(),
-            () -> group == null ? 0 : group.replica().featureLevel(),
-            ports.log());
+    this.detector = new FailureDetector(settings.timing(), this::sendsHeartbeats, this::onLiveness);
+    this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
+    this.enrolment = new Enrolment(settings, ports, peers, this, () -> end(End.JOINED));
+    this.handshake =
+        new Handshake(
+            new ForHandshake(), peers, peerDisks, admission, settings.version(), ports.log());
     this.transport =
         new PeerTransport(
-            settings.self(), ports.network(), peerDisks, new FromPeers(), ports.log());
-    this.detector =
-        new FailureDetector(
-            settings.members().others(settings.self()).stream().map(Members.Member::id).toList(),
-            settings.timing(),
-            node -> peerDisks.understands(node, new GroupMessage.Ping()),
-            this::onLiveness);
+            peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
+    this.groups = new GroupTable<>(new ForGroups(), settings, ports, stateMachines);
+    this.startup =
+        new Startup(
+            settings,
+            groups,
+            new Startup.Contacts(peers, enrolment, handshake, admission, peerDisks),
+            () -> end(End.REMOVED));
   }
 
   /// Opens the data directory, replays the journal and begins a new life. Links to other nodes may
@@ -190,7 +170,7 @@ public final class Node<R> implements Scheduler {
   ///   group
   /// @throws DiskException if the directory belongs to another node or cluster, or the disk fails
   public void start() throws DamageException {
-    var identity = identity();
+    var identity = enrolment.open();
     var opened =
         Journal.open(
             ports.disk(),
@@ -211,89 +191,45 @@ public final class Node<R> implements Scheduler {
             });
     journal = opened;
     peerDisks.begin(identity, opened, ports.random().nextLong());
-    settings
-        .members()
-        .others(settings.self())
-        .forEach(other -> ports.network().connect(other.id(), other.peerUrls()));
-    var firstEra = settings.firstEra().among(settings.members());
-    var made = openGroup(opened, historyOf(DEFAULT_GROUP), DEFAULT_GROUP, firstEra);
-    group = made;
-    openOthers(opened);
-    isAwaitingAdmission = !made.replica().hasBegun();
-    lastRound = ports.clock().getAsLong();
-    if (made.replica().hasBegun() && !peerDisks.hasHeardOthers()) {
-      withhold(true);
-      listensUntil = lastRound + settings.timing().electionNanos();
+    var accepted = enrolment.accepted();
+    if (accepted == null) {
+      groups.openAll(new ReplicaId(id(), 1), settings.firstEra().among(settings.members()));
+    } else {
+      groups.openAll(requireNonNull(accepted.era().memberOn(id())), accepted.era());
+    }
+    lastRound = now();
+    startup.begin(lastRound);
+  }
+
+  private void replay(long frame, int groupNumber, int type, Bytes content)
+      throws MalformedException {
+    if (groupNumber == PeerDisks.NODE_GROUP) {
+      peerDisks.add(frame, type, content);
+    } else {
+      groups.replay(frame, groupNumber, type, content);
     }
   }
 
-  /// Opens all groups in the journal. A new segment of the journal must contain a checkpoint of
-  /// each, so this cannot wait for the directory of groups.
-  private void openOthers(Journal opened) throws DamageException {
-    histories.remove(DEFAULT_GROUP);
-    for (var each : histories.entrySet()) {
-      int number = each.getKey();
-      var era = each.getValue().era();
-      if (era != null) {
-        openGroup(opened, each.getValue(), number, era);
-      }
-    }
-    histories.clear();
+  /// Calls a listener in the loop when this life of the node has to end.
+  public void onEnd(Consumer<End> listener) {
+    endListeners.add(listener);
   }
 
-  // Groups beside the default one
-
-  /// This node's replica of another group. It begins now unless the journal knows it.
-  ///
-  /// @param firstEra the same on all nodes
-  /// @throws DamageException if the store is damaged, or has another origin than the group
-  public Group<R> open(int number, Era firstEra) throws DamageException {
-    var known = byNumber.get(number);
-    if (known != null) {
-      return known;
-    }
-    var made = openGroup(journal(), new JournalHistory(settings.protocols()), number, firstEra);
-    made.replica().requireOrigin(firstEra.origin());
-    made.replica().withhold(isWithheld);
-    made.replica().begin();
-    return made;
+  private void end(End why) {
+    after(0, () -> endListeners.forEach(listener -> listener.accept(why)));
   }
 
-  /// Takes the replica of another group out of service. Its data stay until [#delete].
-  public void retire(int number) {
-    require(number != DEFAULT_GROUP, "the default group cannot be deleted");
-    var closed = byNumber.remove(number);
-    if (closed != null) {
-      groups = List.copyOf(byNumber.values());
-      isAwakeCurrent = false;
-      closed.replica().withhold(true); // its listeners learn that it has no leader any more
-      closed.stop();
-      retired.put(number, closed);
-    }
+  // Other nodes
+
+  /// Takes the nodes of the directory, once the cluster has been changed.
+  public void follow(Roster roster) {
+    peers.follow(roster);
+    roster.removed().forEach(admission::forget);
   }
 
-  /// Deletes the data of a retired group. Before this call, the directory of groups must be durable
-  /// without the group, because no start can open it afterwards.
-  public void delete(int number) {
-    var closed = retired.get(number);
-    if (closed != null) {
-      closed.replica().delete(() -> retired.remove(number));
-    }
-  }
-
-  /// Deletes the data of all groups up to a number that are neither open nor retired. A crash may
-  /// have undone their removal after the journal had forgotten them. All groups of the durable
-  /// directory must be open.
-  public void deleteRemains(int lastNumber) {
-    var kept = new TreeSet<>(byNumber.keySet());
-    kept.addAll(retired.keySet());
-    kept.add(lastNumber + 1);
-    for (int number : kept.headSet(lastNumber + 1)) {
-      int next = kept.tailSet(number + 1).first();
-      if (number + 1 < next) {
-        ports.storage().run(() -> stateMachines.deleteRemains(number + 1, next), () -> {});
-      }
-    }
+  /// Sets who answers empty nodes that ask to join.
+  public void handleJoins(Join.Handler handler) {
+    joinHandler = handler;
   }
 
   /// For this time, no node hands groups over just to spread their leaders. The request may not
@@ -302,71 +238,13 @@ public final class Node<R> implements Scheduler {
     group().keepLeaders(nanos);
   }
 
-  private String agreement() {
-    return group().replica().era().agreement();
-  }
-
-  private Identity identity() throws DamageException {
-    var members = settings.members();
-    var found = Identity.read(ports.disk());
-    if (found == null) {
-      return Identity.create(
-          ports.disk(), settings.self(), members.cluster(), ports.random(), settings.journal());
-    }
-    if (found.node() != settings.self() || found.cluster() != members.cluster()) {
-      throw new ForeignDiskException(
-          ("the data directory belongs to node %x of cluster %x, but this is node %x of cluster %x:"
-                  + " choose another --data-dir, or start with the --name, --initial-cluster and"
-                  + " --initial-cluster-token with which it was created")
-              .formatted(found.node(), found.cluster(), settings.self(), members.cluster()));
-    }
-    return found;
-  }
-
-  private void replay(long frame, int groupNumber, int type, Bytes content)
-      throws MalformedException {
-    if (groupNumber == PeerDisks.NODE_GROUP) {
-      peerDisks.add(frame, type, content);
-    } else {
-      historyOf(groupNumber).add(frame, type, content);
-    }
-  }
-
-  private JournalHistory historyOf(int groupNumber) {
-    return histories.computeIfAbsent(
-        groupNumber, number -> new JournalHistory(settings.protocols()));
-  }
-
-  private Group<R> openGroup(Journal opened, JournalHistory history, int number, Era firstEra)
-      throws DamageException {
-    var id = new ReplicaId(settings.self(), 1);
-    var self =
-        new Self(id, peerDisks.incarnation(), ports.random(), settings.timing(), settings.limits());
-    var made =
-        new Group<R>(
-            number,
-            id,
-            peerDisks.incarnation(),
-            settings.timing().electionNanos(),
-            ports.clock(),
-            ports.wallClock(),
-            requests,
-            new ToNodes(number, id),
-            listener -> openReplica(opened, number, self, history, firstEra, listener));
-    byNumber.put(number, made);
-    groups = List.copyOf(byNumber.values());
-    isAwakeCurrent = false;
-    if (number != DEFAULT_GROUP && !sendsHeartbeats) {
-      sendsHeartbeats = true;
-      after(0, this::heartbeat);
-      leaderSpread.begin();
-    }
-    return made;
+  private boolean sendsHeartbeats(long node) {
+    return handshake.understands(node, new GroupMessage.Ping());
   }
 
   private void heartbeat() {
     after(detector.intervalNanos(), this::heartbeat);
-    if (!isWithheld) {
+    if (!groups.isWithheld()) {
       group().sendToOthers(new GroupMessage.Ping());
     }
     detector.tick();
@@ -374,7 +252,7 @@ public final class Node<R> implements Scheduler {
 
   private void onLiveness(long node, boolean isDown) {
     leaderSpread.onLivenessChange();
-    for (var each : groups) {
+    for (var each : groups()) {
       if (isDown) {
         each.replica().onNodeDown(node);
       } else {
@@ -383,71 +261,95 @@ public final class Node<R> implements Scheduler {
     }
   }
 
-  private Replica<R> openReplica(
-      Journal opened,
-      int number,
-      Self self,
-      JournalHistory history,
-      Era firstEra,
-      ReplicaListener<R> listener)
-      throws DamageException {
-    var stateMachine = stateMachines.open(number, history.directory());
-    return new Replica<>(
-        new Replica.Settings(
-            number, self, settings.protocols(), settings.snapshotBytes(), number != DEFAULT_GROUP),
-        new Replica.Ports(
-            opened,
-            transport.outboxOf(number, self.id()),
-            ports.storage(),
-            ports.reader(),
-            ports.clock(),
-            detector,
-            new Replica.Memory(undecided.part(), unapplied.part(), this::windowBytes)),
-        history,
-        firstEra.withOrigin(stateMachine.origin()),
-        stateMachine,
-        listener);
-  }
-
-  private long windowBytes() {
-    long most = settings.limits().windowBytes();
-    return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
-  }
-
-  private List<Group<R>> awake() {
-    if (!isAwakeCurrent) {
-      isAwakeCurrent = true;
-      awake = groups.stream().filter(each -> !each.replica().isAsleep()).toList();
-    }
-    return awake;
-  }
-
-  private final class ToNodes implements Group.Sender {
-    private final int number;
-    private final ReplicaId from;
-
-    ToNodes(int number, ReplicaId from) {
-      this.number = number;
-      this.from = from;
+  private final class ForHandshake implements Handshake.Subject {
+    @Override
+    public Era era() {
+      return group().replica().era();
     }
 
     @Override
-    public void send(ReplicaId to, GroupMessage message) {
-      if (peerDisks.understands(to.node(), message)) {
+    public boolean hasBegun() {
+      return group().replica().hasBegun();
+    }
+
+    @Override
+    public boolean isFounder() {
+      return enrolment.isFounder();
+    }
+
+    @Override
+    public boolean isWithoutIds() {
+      return enrolment.isWithoutIds();
+    }
+
+    @Override
+    public long featureLevel() {
+      return group().replica().featureLevel();
+    }
+
+    @Override
+    public Join.Answer onJoin(Join join) {
+      return hasBegun() && outOfService() == null ? joinHandler.onJoin(join) : new Join.NotYet("");
+    }
+  }
+
+  private final class ForGroups implements GroupTable.Owner {
+    @Override
+    public long id() {
+      return peers.self();
+    }
+
+    @Override
+    public long incarnation() {
+      return peerDisks.incarnation();
+    }
+
+    @Override
+    public Journal journal() {
+      return Node.this.journal();
+    }
+
+    @Override
+    public Outbox outboxOf(int group, ReplicaId from) {
+      return transport.outboxOf(group, from);
+    }
+
+    @Override
+    public void send(int group, ReplicaId from, ReplicaId to, GroupMessage message) {
+      if (handshake.understands(to.node(), message)) {
         GroupMessage.CODEC.write(
-            message, transport.begin(number, PeerTransport.GROUP_LAYER, from, to));
+            message, transport.begin(group, PeerTransport.GROUP_LAYER, from, to));
         transport.end();
       }
     }
 
     @Override
-    public long roundTripNanos(ReplicaId to) {
-      return ports.network().roundTripNanos(to.node());
+    public void onOtherGroup() {
+      if (!sendsHeartbeats) {
+        sendsHeartbeats = true;
+        after(0, Node.this::heartbeat);
+        leaderSpread.begin();
+      }
     }
 
     @Override
-    public void onSleepChange() {
-      isAwakeCurrent = false;
+    public boolean isDown(long node) {
+      return detector.isDown(node);
+    }
+
+    @Override
+    public boolean sleepsThroughOutages(long node) {
+      return sendsHeartbeats(node);
+    }
+
+    @Override
+    public boolean isReachable(long node) {
+      return Node.this.isReachable(node);
+    }
+
+    @Override
+    public boolean hasAnswered(long node) {
+      return startup.hasAnswered(node);
     }
   }
 
@@ -456,7 +358,7 @@ public final class Node<R> implements Scheduler {
     public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException {
       detector.onHeard(from.node());
-      var receiver = byNumber.get(number);
+      var receiver = groups.get(number);
       if (receiver == null || !to.equals(receiver.replica().id())) {
         return; // the group may not have begun here yet, or is deleted
       }
@@ -470,14 +372,14 @@ public final class Node<R> implements Scheduler {
     @Override
     public void onSuspicion(long node, Suspicion suspicion) {
       if (suspicion == Suspicion.REFUSED) {
-        peerDisks.onUnreachable(node);
+        admission.onUnreachable(node);
       } else if (suspicion == Suspicion.BROKEN) {
         // Late, because a flush would delay the votes for the next leader.
         after(4 * settings.timing().electionNanos(), peerDisks::saveDurable);
       }
       detector.onSuspicion(node, suspicion);
       leaderSpread.onSuspicion(node, suspicion);
-      groups.forEach(each -> each.onSuspicion(node, suspicion));
+      groups().forEach(each -> each.onSuspicion(node, suspicion));
     }
   }
 
@@ -489,19 +391,21 @@ public final class Node<R> implements Scheduler {
   }
 
   public boolean hasStarted() {
-    return group != null;
+    return groups.hasStarted();
   }
 
   /// The group that etcd clients see.
   public Group<R> group() {
-    if (group == null) {
-      throw new IllegalStateException("the node has not started");
-    }
-    return group;
+    return groups.ofDefault();
   }
 
   /// All open groups, by number.
   public List<Group<R>> groups() {
+    return groups.all();
+  }
+
+  /// Opens and deletes the replicas of other groups.
+  public GroupTable<R> table() {
     return groups;
   }
 
@@ -511,11 +415,39 @@ public final class Node<R> implements Scheduler {
   }
 
   public long id() {
-    return settings.self();
+    return peers.self();
   }
 
+  /// The nodes of the directory, or the founders until the cluster has been changed.
   public Members members() {
-    return settings.members();
+    return peers.members();
+  }
+
+  /// Whether a node has the role of a learner. A voter that is still catching up has not.
+  public boolean isLearner(long node) {
+    var roster = peers.roster();
+    return roster == null ? group().replica().isLearner(node) : roster.learners().contains(node);
+  }
+
+  /// Whether a node is this one, or has an open link and is not known to be down.
+  public boolean isReachable(long node) {
+    return node == id() || (detector.isReachable(node) && !peers.isGone(node));
+  }
+
+  /// Whether a node supports a feature level, as its last hello said.
+  public boolean supports(long node, long level) {
+    return handshake.supports(node, level);
+  }
+
+  /// Whether the node was started to join a cluster, and has not joined yet. Its ids mean nothing
+  /// then.
+  public boolean isWithoutIds() {
+    return enrolment.isWithoutIds();
+  }
+
+  /// Why the node cannot serve clients, and what to do; null if it can.
+  public @Nullable String outOfService() {
+    return startup.outOfService();
   }
 
   public long incarnation() {
@@ -535,18 +467,19 @@ public final class Node<R> implements Scheduler {
   /// all do, and no earlier version can join after that. So other groups need not hear from a node
   /// that is down.
   public boolean allSupport(long level) {
-    return group().replica().featureLevel() >= level || peerDisks.allSupport(level);
+    return group().replica().featureLevel() >= level
+        || members().nodes().keySet().stream().allMatch(node -> supports(node, level));
   }
 
   /// The reasons for which other nodes refuse this one, by node.
   public Map<Long, String> refusedBy() {
-    return peerDisks.refusedBy();
+    return admission.refusedBy();
   }
 
   /// Whether this node waits until more than half of the other voters have admitted it. Only before
   /// it first takes part.
   public boolean isAwaitingAdmission() {
-    return isAwaitingAdmission;
+    return startup.isAwaitingAdmission();
   }
 
   @Override
@@ -607,9 +540,8 @@ public final class Node<R> implements Scheduler {
   private boolean round(long now) {
     timers.run(now);
     releaseDurable();
-    beginGroup();
-    listen(now);
-    for (var each : awake()) {
+    startup.turn(now);
+    for (var each : groups.awake()) {
       if (each.wantsTurn(now)) {
         each.turn(now);
       }
@@ -623,7 +555,7 @@ public final class Node<R> implements Scheduler {
     releaseDurable();
     applyEntries();
     transport.flush();
-    for (var each : awake()) {
+    for (var each : groups.awake()) {
       if (each.wantsTurn(now) || each.replica().wantsApply()) {
         return true;
       }
@@ -636,7 +568,7 @@ public final class Node<R> implements Scheduler {
   private void applyEntries() {
     long start = ports.clock().getAsLong();
     long left = APPLY_SLICE_NANOS;
-    var all = awake();
+    var all = groups.awake();
     int first = firstToApply;
     for (int i = 0; i < all.size() && left > 0; i++) {
       int place = (first + i) % all.size();
@@ -649,39 +581,12 @@ public final class Node<R> implements Scheduler {
     }
   }
 
-  /// Withholds the replica until it is safe. An older copy of a data directory lacks the latest
-  /// promises of its node, and another node may know that. So a node with data sends nothing before
-  /// all others have answered, are unreachable, or were silent for an election timeout. If one of
-  /// them says that it has an older copy, it stays withheld.
-  private void listen(long now) {
-    if (peerDisks.outdatedReason() != null) {
-      listensUntil = Long.MAX_VALUE;
-      withhold(true);
-    } else if (listensUntil != Long.MAX_VALUE
-        && (now >= listensUntil || peerDisks.hasHeardOthers())) {
-      listensUntil = Long.MAX_VALUE;
-      withhold(false);
-    }
-  }
-
-  private void withhold(boolean isWithheldNow) {
-    isWithheld = isWithheldNow;
-    groups.forEach(each -> each.replica().withhold(isWithheldNow));
-  }
-
-  private void beginGroup() {
-    if (isAwaitingAdmission && peerDisks.isAdmitted()) {
-      isAwaitingAdmission = false;
-      group().replica().begin();
-    }
-  }
-
   private boolean mayFlushInTurn() {
     if (journal().pendingBytes() > SMALL_FRAME_BYTES) {
       return false;
     }
     int pending = 0;
-    for (var each : awake()) {
+    for (var each : groups.awake()) {
       pending += each.pendingProposals();
     }
     return pending <= 1;
@@ -690,17 +595,16 @@ public final class Node<R> implements Scheduler {
   private void releaseDurable() {
     if (hasNewDurable) {
       hasNewDurable = false;
-      peerDisks.onDurable(journal().durable());
-      awake().forEach(each -> each.replica().onDurable());
-      List.copyOf(retired.values()).forEach(each -> each.replica().onDurable());
+      handshake.onDurable(journal().durable());
+      groups.onDurable();
     }
   }
 
   /// When to call [#turn] even if nothing comes in.
   public long nextDeadline() {
     long deadline = Math.min(journal().nextDeadline(), timers.nextDeadline());
-    deadline = Math.min(deadline, listensUntil);
-    for (var each : awake()) {
+    deadline = Math.min(deadline, startup.nextDeadline(lastRound));
+    for (var each : groups.awake()) {
       deadline = Math.min(deadline, each.nextDeadline());
     }
     return deadline;
@@ -714,8 +618,7 @@ public final class Node<R> implements Scheduler {
     if (journal != null && journal.isFlushing()) {
       return false;
     }
-    groups.forEach(each -> each.replica().close());
-    retired.values().forEach(each -> each.replica().close());
+    groups.close();
     if (journal != null) {
       journal.close();
     }

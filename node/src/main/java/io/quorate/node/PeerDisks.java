@@ -4,30 +4,21 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Which data directory belongs to which node. It is learnt at the first contact, journaled, and
 /// never changes once the group has begun.
 ///
-/// A node welcomes another one only once that node's disk id is durable in its own journal. It
-/// takes part in a group only once more than half of the *other* voters have welcomed it. So a node
-/// whose disk was wiped cannot rejoin under its old id: see
-/// `docs/decisions/0002-identity-follows-the-disk.md`.
+/// It also holds the starts of each node, by which an older copy of a data directory is recognized.
+/// [Handshake] decides with these facts.
 final class PeerDisks {
   /// The group number of the node's own journal items.
   static final int NODE_GROUP = 0;
@@ -35,8 +26,6 @@ final class PeerDisks {
   private static final int INCARNATION = 1;
   private static final int PEER_DISK = 2;
   private static final int CHECKPOINT = 3;
-
-  private static final int MAX_LOGGED = 64;
 
   /// Another node.
   ///
@@ -53,61 +42,14 @@ final class PeerDisks {
     }
   }
 
-  private record PendingWelcome(long frame, long from, Network.Greeting greeting) {}
-
-  private final Members members;
-  private final LongPredicate isVoter;
-  private final long self;
-  private final String version;
-  private final Supplier<String> agreement;
-  private final Consumer<String> log;
-  private final BooleanSupplier hasBegun;
-  private final LongSupplier featureLevel;
   private final Map<Long, Peer> peers = new TreeMap<>();
 
   /// The nodes whose [Peer#durable] is not journaled yet.
   private final Set<Long> unsaved = new TreeSet<>();
 
-  private final Admission admission = new Admission();
-
-  /// The highest kind of [GroupMessage] that each node supports.
-  private final Map<Long, Integer> kinds = new TreeMap<>();
-
-  /// The highest feature level that each node supports.
-  private final Map<Long, Long> levels = new TreeMap<>();
-
-  private final ArrayDeque<PendingWelcome> pendingWelcomes = new ArrayDeque<>();
-
-  /// The lines that were logged since the last welcome, so that each is logged once: refused nodes
-  /// try repeatedly.
-  private final Set<String> logged = new TreeSet<>();
-
   private @Nullable Identity identity;
   private @Nullable Journal journal;
   private StartHistory starts = StartHistory.NONE;
-  private @Nullable String outdatedReason;
-
-  /// @param agreement the agreement of this node's era: see [Era#agreement]
-  /// @param hasBegun whether this node's group has begun here, in this life or an earlier one
-  /// @param featureLevel the feature level of the group's state
-  PeerDisks(
-      Members members,
-      LongPredicate isVoter,
-      long self,
-      String version,
-      Supplier<String> agreement,
-      BooleanSupplier hasBegun,
-      LongSupplier featureLevel,
-      Consumer<String> log) {
-    this.members = members;
-    this.isVoter = isVoter;
-    this.self = self;
-    this.version = version;
-    this.agreement = agreement;
-    this.hasBegun = hasBegun;
-    this.featureLevel = featureLevel;
-    this.log = log;
-  }
 
   /// Adds an item that an earlier life of the node journaled.
   ///
@@ -183,40 +125,20 @@ final class PeerDisks {
     return starts.incarnation();
   }
 
-  /// Why another node says that this data directory is an older copy; null if none does.
-  @Nullable String outdatedReason() {
-    return outdatedReason;
+  List<StartHistory.Start> starts() {
+    return starts.starts();
   }
 
-  /// Whether enough other voters know this disk for the node to take part. Learners do not count,
-  /// because what they store may be lost without harm.
-  boolean isAdmitted() {
-    return admission.isAdmittedBy(otherVoters());
+  /// The data directory with which a node was met; null if it never was.
+  @Nullable DiskId diskOf(long node) {
+    var its = peers.get(node);
+    return its == null ? null : its.disk;
   }
 
-  /// Whether every other voter has answered since this node's start, or is unreachable.
-  boolean hasHeardOthers() {
-    return admission.hasHeardFrom(otherVoters());
-  }
-
-  private Set<Long> otherVoters() {
-    var others = new TreeSet<Long>();
-    for (long node : members.nodes().keySet()) {
-      if (node != self && isVoter.test(node)) {
-        others.add(node);
-      }
-    }
-    return others;
-  }
-
-  /// A node's address refuses connections.
-  void onUnreachable(long node) {
-    admission.onUnreachable(node);
-  }
-
-  /// The reasons for which other nodes refuse this one, by node.
-  Map<Long, String> refusedBy() {
-    return admission.refusedBy();
+  /// Whether a node had another disk before.
+  boolean isReplaced(long node) {
+    var its = peers.get(node);
+    return its != null && its.replaces;
   }
 
   Map<Long, DiskId> disks() {
@@ -243,145 +165,26 @@ final class PeerDisks {
     return identity().disk();
   }
 
-  private Hello helloTo(long node) {
-    var its = peers.get(node);
-    return new Hello(
-        members.cluster(),
-        self,
-        node,
-        identity().disk(),
-        starts.incarnation(),
-        version,
-        agreement.get(),
-        Era.UNDERSTOOD,
-        starts.starts(),
-        its != null && its.replaces,
-        GroupMessage.KINDS);
-  }
-
-  /// Whether another node supports a message, as its last hello said.
-  boolean understands(long node, GroupMessage message) {
-    return message.kind() <= kinds.getOrDefault(node, GroupMessage.KINDS_OF_0_1_0);
-  }
-
-  /// Whether every other member supports a feature level, as their last hellos said.
-  boolean allSupport(long level) {
-    return members.nodes().keySet().stream()
-        .allMatch(node -> node == self || levels.getOrDefault(node, 0L) >= level);
-  }
-
-  /// Whether another node does not support the feature level of the group.
-  boolean isOutgrown(long node) {
-    var supported = levels.get(node);
-    return supported != null && supported < featureLevel.getAsLong();
-  }
-
-  Bytes hello(long to) {
-    return Hello.CODEC.encode(helloTo(to));
-  }
-
   // Hellos from other nodes
 
-  void onHello(Bytes bytes, Network.Greeting greeting) {
-    Hello hello;
-    try {
-      hello = Hello.CODEC.decode(bytes);
-    } catch (MalformedException e) {
-      refuse(greeting, "node %x got an invalid hello: %s".formatted(self, e.getMessage()));
-      return;
-    }
-    var objection = objection(hello);
-    if (objection != null) {
-      refuse(greeting, objection);
-      return;
-    }
-    var copy = olderCopy(hello);
-    if (copy != null) {
-      logOnce("refused a peer: " + copy);
-      greeting.refuse(
-          Hello.Answer.CODEC.encode(
-              hello.starts().isEmpty()
-                  ? new Hello.Answer.Refusal(copy)
-                  : new Hello.Answer.Outdated(copy)));
-      return;
-    }
-    long frame = learn(hello);
-    pendingWelcomes.addLast(new PendingWelcome(frame, hello.from(), greeting));
-    onDurable(journal().durable());
-  }
-
-  private void refuse(Network.Greeting greeting, String reason) {
-    logOnce("refused a peer: " + reason);
-    greeting.refuse(Hello.Answer.CODEC.encode(new Hello.Answer.Refusal(reason)));
-  }
-
-  private void logOnce(String line) {
-    if (logged.size() >= MAX_LOGGED) {
-      logged.clear();
-    }
-    if (logged.add(line)) {
-      log.accept(line);
-    }
-  }
-
-  private @Nullable String objection(Hello hello) {
-    if (hello.cluster() != members.cluster()) {
-      return "cluster ID mismatch: node %x is in cluster %x, but node %x is in cluster %x: check"
-              .formatted(hello.from(), hello.cluster(), self, members.cluster())
-          + " --initial-cluster and --initial-cluster-token on both; a node of a restored cluster"
-          + " needs the data directory that was restored there";
-    }
-    if (hello.to() != self) {
-      return "expected node %x at this address, but it is node %x: check --initial-cluster"
-          .formatted(hello.to(), self);
-    }
-    if (!members.contains(hello.from()) || hello.from() == self) {
-      return "node %x is not another member of cluster %x: check --initial-cluster on both"
-          .formatted(hello.from(), members.cluster());
-    }
-    if (!hello.agreement().equals(agreement.get())) {
-      return "node %x uses %s, but node %x uses %s: start all nodes of a new cluster with the same --protocol and the same flags for quorums, leader leases and reads; if you restore a snapshot, restore the same one on every node"
-          .formatted(hello.from(), hello.agreement(), self, agreement.get());
-    }
-    if (hello.understands() < featureLevel.getAsLong()) {
-      return "node %x runs a version that supports feature levels up to %s, but the cluster has feature level %s: run the version that the node ran before, or a newer one"
-          .formatted(hello.from(), hello.understands(), featureLevel.getAsLong());
-    }
-    var its = peers.get(hello.from());
-    if (its != null && !its.disk.equals(hello.disk()) && hasBegun.getAsBoolean()) {
-      return ("node %x has data directory %s, but belongs to the cluster with data directory %s."
-              + " A node whose data directory was wiped or replaced cannot rejoin: put back the"
-              + " latest one, or restore a snapshot into a new cluster")
-          .formatted(hello.from(), hello.disk(), its.disk);
-    }
-    return null;
-  }
-
-  /// Says why a node's data directory is an older copy of the one that it had; null if it is not.
-  private @Nullable String olderCopy(Hello hello) {
+  /// Says what a node's data directory lacks if it is an older copy of the one that it had; null if
+  /// it is not.
+  @Nullable String missingFrom(Hello hello) {
     var its = peers.get(hello.from());
     if (its == null || !its.disk.equals(hello.disk())) {
       return null;
     }
     var history = hello.history();
-    String missing;
     if (!history.includes(its.incarnation, its.random)) {
-      missing = "start " + its.incarnation;
+      return "start " + its.incarnation;
     } else if (!history.includesFrame(its.incarnation, its.durable)) {
-      missing = "journal frame " + its.durable;
-    } else {
-      return null;
+      return "journal frame " + its.durable;
     }
-    return ("node %x has an older copy of its data directory: node %x knows its %s, which the"
-            + " copy lacks. The copy may lack acknowledged writes, so the node cannot take part:"
-            + " put back its latest data directory, or restore a snapshot into a new cluster")
-        .formatted(hello.from(), self, missing);
+    return null;
   }
 
   /// @return the journal frame that holds the node's disk and its latest start
-  private long learn(Hello hello) {
-    kinds.put(hello.from(), hello.kinds());
-    levels.put(hello.from(), hello.understands());
+  long learn(Hello hello) {
     var before = peers.get(hello.from());
     boolean isSame = before != null && before.disk.equals(hello.disk());
     long random = hello.history().random();
@@ -435,58 +238,6 @@ final class PeerDisks {
         save(node, its);
       }
     }
-  }
-
-  /// Journal frames up to this one are durable. Sends the welcomes that waited for them.
-  void onDurable(long frame) {
-    while (!pendingWelcomes.isEmpty() && pendingWelcomes.getFirst().frame <= frame) {
-      var next = pendingWelcomes.removeFirst();
-      var welcome = new Hello.Answer.Welcome(helloTo(next.from));
-      next.greeting.accept(next.from, Hello.Answer.CODEC.encode(welcome));
-    }
-  }
-
-  // Answers from other nodes
-
-  boolean onAnswer(long from, Bytes bytes) {
-    try {
-      return switch (Hello.Answer.CODEC.decode(bytes)) {
-        case Hello.Answer.Welcome(var hello) -> onWelcome(from, hello);
-        case Hello.Answer.Refusal(var reason) -> {
-          admission.onRefusal(from, reason);
-          logOnce("node %x refuses this node: %s".formatted(from, reason));
-          yield false;
-        }
-        case Hello.Answer.Outdated(var reason) -> {
-          admission.onRefusal(from, reason);
-          outdatedReason = reason;
-          logOnce("node %x refuses this node: %s".formatted(from, reason));
-          yield false;
-        }
-      };
-    } catch (MalformedException e) {
-      logOnce("node %x sent an invalid answer: %s".formatted(from, e.getMessage()));
-      return false;
-    }
-  }
-
-  private boolean onWelcome(long from, Hello hello) {
-    var objection =
-        hello.from() == from
-            ? objection(hello)
-            : "node %x answers for node %x".formatted(hello.from(), from);
-    if (objection == null) {
-      objection = olderCopy(hello);
-    }
-    if (objection != null) {
-      logOnce("refused a peer: " + objection);
-      return false;
-    }
-    learn(hello);
-    if (admission.onWelcome(from, hello.replaces())) {
-      logged.clear();
-    }
-    return true;
   }
 
   /// Writes everything again, at the head of a new journal segment.

@@ -10,6 +10,7 @@ import io.quorate.replica.Outbox;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 
 /// Sends messages to other nodes and receives theirs. The messages of all groups to the same node
@@ -43,9 +44,10 @@ final class PeerTransport implements Network.Owner {
     void onSuspicion(long node, Suspicion suspicion);
   }
 
-  private final long self;
+  private final LongSupplier self;
   private final Network network;
   private final PeerDisks peerDisks;
+  private final Handshake handshake;
   private final Owner owner;
   private final Consumer<String> log;
   private final Map<Long, WireWriter> frames = new TreeMap<>();
@@ -55,10 +57,16 @@ final class PeerTransport implements Network.Owner {
   private long receiver;
 
   PeerTransport(
-      long self, Network network, PeerDisks acquaintance, Owner owner, Consumer<String> log) {
+      LongSupplier self,
+      Network network,
+      PeerDisks peerDisks,
+      Handshake handshake,
+      Owner owner,
+      Consumer<String> log) {
     this.self = self;
     this.network = network;
-    this.peerDisks = acquaintance;
+    this.peerDisks = peerDisks;
+    this.handshake = handshake;
     this.owner = owner;
     this.log = log;
   }
@@ -128,7 +136,7 @@ final class PeerTransport implements Network.Owner {
   }
 
   private void send(long node, WireWriter frame) {
-    if (peerDisks.isOutgrown(node)) {
+    if (handshake.isOutgrown(node)) {
       // The feature level has risen since the node was welcomed. Its next hello will be refused.
       frame.clear();
       network.drop(node);
@@ -175,7 +183,7 @@ final class PeerTransport implements Network.Owner {
   private void message(long from, WireReader in) throws MalformedException {
     int group = (int) in.count();
     var sender = new ReplicaId(from, in.count());
-    var receiver = new ReplicaId(self, in.count());
+    var receiver = new ReplicaId(self.getAsLong(), in.count());
     int layer = in.u8();
     if (group == PeerDisks.NODE_GROUP && layer == NODE_LAYER) {
       peerDisks.onPeerDurable(from, in.count());
@@ -188,17 +196,17 @@ final class PeerTransport implements Network.Owner {
 
   @Override
   public Bytes hello(long to) {
-    return peerDisks.hello(to);
+    return handshake.hello(to);
   }
 
   @Override
   public void onHello(Bytes hello, Network.Greeting greeting) {
-    peerDisks.onHello(hello, greeting);
+    handshake.onHello(hello, greeting);
   }
 
   @Override
   public boolean onAnswer(long from, Bytes answer) {
-    boolean welcome = peerDisks.onAnswer(from, answer);
+    boolean welcome = handshake.onAnswer(from, answer);
     owner.onSuspicion(from, welcome ? Suspicion.WITHDRAWN : Suspicion.BROKEN);
     return welcome;
   }

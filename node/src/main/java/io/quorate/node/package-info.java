@@ -7,11 +7,15 @@
 /// | class | task |
 /// | --- | --- |
 /// | [Node] | the turn, the journal and the links |
+/// | [GroupTable] | opens and deletes the node's replicas |
 /// | [Group] | a node's part in one group |
 /// | [Proposals], [Barriers], [LessorRequests] | send writes, reads and lease requests to the leader |
 /// | [PeerTransport] | exchanges frames with other nodes |
 /// | [FailureDetector] | finds the nodes that are down, for the groups that sleep |
-/// | [PeerDisks], [Admission] | which data directory belongs to which node, and whether this node may take part |
+/// | [Peers] | the other nodes, and their addresses |
+/// | [Handshake], [PeerDisks] | whom this node welcomes, and which data directory belongs to which node |
+/// | [Startup], [Admission] | from when this node takes part |
+/// | [Enrolment], [Join] | how an empty node gets its ids from a running cluster |
 ///
 /// After a restart, a node takes no part before all other voters have answered, are unreachable, or
 /// were silent for an election timeout. They know whether its data directory is an older copy: see

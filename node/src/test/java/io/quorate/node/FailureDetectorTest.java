@@ -16,13 +16,14 @@ class FailureDetectorTest {
   private final List<String> changes = new ArrayList<>();
   private final FailureDetector detector =
       new FailureDetector(
-          List.of(CURRENT, EARLIER_VERSION),
           Self.Timing.DEFAULT,
           node -> node == CURRENT,
           (node, isDown) -> changes.add(node + (isDown ? " down" : " up")));
 
   @BeforeEach
   void link() {
+    detector.add(CURRENT);
+    detector.add(EARLIER_VERSION);
     detector.onSuspicion(CURRENT, Suspicion.WITHDRAWN);
     detector.onSuspicion(EARLIER_VERSION, Suspicion.WITHDRAWN);
   }

@@ -22,13 +22,26 @@ class PeerCodecTest {
   private static final List<StartHistory.Start> STARTS =
       List.of(new StartHistory.Start(7, 0), new StartHistory.Start(-8, 300));
   private static final Hello HELLO =
-      new Hello(-1, 2, 3, new DiskId(4, -5), 6, "0.1.0", "raft", 2, STARTS, true, 10);
+      new Hello(
+          -1,
+          2,
+          3,
+          new DiskId(4, -5),
+          6,
+          "0.1.0",
+          "raft",
+          2,
+          STARTS,
+          true,
+          10,
+          new Hello.Situation(List.of("http://a:1"), true, new DiskId(7, 8)));
   private static final BatchId BATCH = new BatchId(new ReplicaId(-7, 1), 8, 900);
 
   private static final List<Hello.Answer> ANSWERS =
       List.of(
           new Hello.Answer.Welcome(HELLO),
           new Hello.Answer.Refusal("its disk is another"),
+          new Hello.Answer.Exclusion(Hello.Answer.Cause.REMOVED, "it was removed"),
           new Hello.Answer.Outdated("a copy"));
 
   private static final List<GroupMessage> MESSAGES =
@@ -43,6 +56,8 @@ class PeerCodecTest {
                   new GroupMessage.LessorAnswer(300, new LeaseState(9_000_000_000L, -1)),
                   new GroupMessage.LessorAnswer(1, LeaseState.GONE),
                   new GroupMessage.NoLessor(5),
+                  new GroupMessage.AskReport(6),
+                  new GroupMessage.Report(6, new NodeReport(1, 2, 3)),
                   new GroupMessage.AskHash(-1),
                   new GroupMessage.HashAnswer(new StateHash(300, -1, -7)),
                   new GroupMessage.KeepLeaders(600_000_000_000L),
@@ -69,7 +84,8 @@ class PeerCodecTest {
   /// Has the form of version 0.1.0, without later fields.
   @Test
   void helloOfVersion010HasNoStarts() throws Exception {
-    var old = new Hello(-1, 2, 3, new DiskId(4, -5), 6, "0.1.0", "raft", 2, List.of(), false, 8);
+    var old =
+        new Hello(-1, 2, 3, new DiskId(4, -5), 6, "0.1.0", "raft", 2, List.of(), false, 8, null);
     var bytes = Hello.CODEC.encode(old);
     assertThat(bytes.at(bytes.length() - 1)).as("the length of what is added").isZero();
     comesBack(Hello.CODEC, old);

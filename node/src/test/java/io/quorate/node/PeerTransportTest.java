@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
@@ -23,40 +24,50 @@ class PeerTransportTest {
   private static final ReplicaId THERE = new ReplicaId(2, 1);
 
   private final List<Integer> frames = new ArrayList<>();
+  private final PeerDisks disks = new PeerDisks();
+  private final Network network =
+      new Network() {
+        @Override
+        public void send(long node, Bytes frame) {
+          frames.add(frame.length());
+        }
+
+        @Override
+        public long roundTripNanos(long node) {
+          return 0;
+        }
+
+        @Override
+        public void drop(long node) {}
+
+        @Override
+        public void connect(long node, List<String> urls) {}
+
+        @Override
+        public void disconnect(long node) {}
+
+        @Override
+        public void ask(String url, Bytes request, Consumer<Bytes> then) {}
+      };
   private final PeerTransport peers =
       new PeerTransport(
-          HERE.node(),
-          new Network() {
-            @Override
-            public void send(long node, Bytes frame) {
-              frames.add(frame.length());
-            }
-
-            @Override
-            public long roundTripNanos(long node) {
-              return 0;
-            }
-
-            @Override
-            public void drop(long node) {}
-
-            @Override
-            public void connect(long node, List<String> urls) {}
-
-            @Override
-            public void disconnect(long node) {}
-
-            @Override
-            public void ask(String url, Bytes request, Consumer<Bytes> then) {}
-          },
-          new PeerDisks(
-              Members.of("test", Map.of()),
-              node -> true,
-              HERE.node(),
+          HERE::node,
+          network,
+          disks,
+          new Handshake(
+              new Founder(),
+              new Peers(
+                  HERE.node(),
+                  Members.alone(
+                      "test",
+                      HERE.node(),
+                      "n1",
+                      Members.of("test", Map.of("n1", List.of("http://n1:1")))),
+                  network,
+                  node -> {}),
+              disks,
+              new Admission(),
               "test",
-              () -> "raft",
-              () -> true,
-              () -> 0,
               line -> {}),
           new PeerTransport.Owner() {
             @Override
@@ -94,5 +105,37 @@ class PeerTransportTest {
     assertThat(frames.getFirst())
         .isGreaterThan(Network.MAX_COMMAND_BYTES)
         .isLessThanOrEqualTo(Network.MAX_FRAME_BYTES);
+  }
+
+  private static final class Founder implements Handshake.Subject {
+    @Override
+    public Era era() {
+      return Era.first("raft", List.of(HERE));
+    }
+
+    @Override
+    public boolean hasBegun() {
+      return true;
+    }
+
+    @Override
+    public boolean isFounder() {
+      return true;
+    }
+
+    @Override
+    public boolean isWithoutIds() {
+      return false;
+    }
+
+    @Override
+    public long featureLevel() {
+      return 0;
+    }
+
+    @Override
+    public Join.Answer onJoin(Join join) {
+      return new Join.NotYet("");
+    }
   }
 }

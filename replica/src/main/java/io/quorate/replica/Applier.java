@@ -47,7 +47,10 @@ final class Applier<R> {
   private final StateMachine<R> machine;
   private final ReplicaId self;
   private final long incarnation;
+
+  /// The era of the next entry to apply.
   private final Supplier<Era> era;
+
   private final LongSupplier clock;
   private final ReplicaListener<R> listener;
 
@@ -208,6 +211,10 @@ final class Applier<R> {
     if (!(entry.payload() instanceof Payload.Batch(var id, var commands)) || !windows.admits(id)) {
       return new InProgress(null, false, List.of(), next);
     }
+    if (!era.get().isMember(id.origin())) {
+      // Its window is gone, so nobody knows whether the batch has taken effect before.
+      return new InProgress(null, false, List.of(), next);
+    }
     boolean isOwn = id.origin().equals(self) && id.incarnation() == incarnation;
     try {
       return new InProgress(id, isOwn, Commands.split(commands), next);
@@ -255,6 +262,9 @@ final class Applier<R> {
     if (done.batch != null) {
       // Only now: until then, metadata written with a part of the entry must still admit it.
       windows.add(done.batch);
+    }
+    if (entry.payload() instanceof Payload.StopSign(var next)) {
+      windows.keepMembersOf(next);
     }
     machine.onEntryApplied(applied, this::metadata);
     if (done.batch != null && done.isOwn) {

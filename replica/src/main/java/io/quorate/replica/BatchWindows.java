@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,6 +59,11 @@ final class BatchWindows {
       window.floor = window.above.pollFirst();
     }
     window.floor = Math.max(window.floor, lowest);
+  }
+
+  /// Forgets the origins that are not members of an era.
+  void keepMembersOf(Era era) {
+    windows.keySet().removeIf(origin -> !era.isMember(origin));
   }
 
   static final Codec<BatchWindows> CODEC =

@@ -3,18 +3,25 @@ package io.quorate.replica;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.ReplicaId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches decided entries that this replica lacks, from any member that still has them. If none
+/// Fetches decided entries that this replica lacks, from any replica that still has them. If none
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
 /// sent to another member.
-final class CatchUp {
+final class CatchUp implements ImageLimits.Receiver {
   /// The replica that catches up.
   interface Target extends ReplicaMessage.Sender {
     /// The index up to which this replica has all decided entries.
     long decided();
+
+    /// Whether the replica has no state yet, so that only an image helps.
+    boolean isEmpty();
+
+    /// Whether its image goes before those of other groups.
+    boolean isUrgent();
 
     /// @param entries the entries after the last one that this replica has
     void onFetched(List<Entry> entries);
@@ -33,9 +40,12 @@ final class CatchUp {
 
   private final Target replica;
   private final Worker storage;
-  private final List<ReplicaId> others;
+  private final ImageLimits limits;
   private final LongSupplier clock;
   private final long timeoutNanos;
+
+  /// The other members, and replicas of later eras that have reported a higher index.
+  private final List<ReplicaId> others;
 
   /// Entries up to this index are decided somewhere.
   private long target;
@@ -63,6 +73,12 @@ final class CatchUp {
   private long nextPiece;
   private boolean isStoring;
 
+  /// Whether the replica waits for its turn to receive an image.
+  private boolean isQueued;
+
+  /// Whether [#deadline] is the time to ask for the next piece.
+  private boolean isPaced;
+
   private boolean isStopped;
 
   /// @param others the other members; may be empty
@@ -70,12 +86,14 @@ final class CatchUp {
   CatchUp(
       Target replica,
       Worker storage,
+      ImageLimits limits,
       List<ReplicaId> others,
       LongSupplier clock,
       long timeoutNanos) {
     this.replica = replica;
     this.storage = storage;
-    this.others = others;
+    this.limits = limits;
+    this.others = new ArrayList<>(others);
     this.clock = clock;
     this.timeoutNanos = timeoutNanos;
   }
@@ -88,11 +106,41 @@ final class CatchUp {
   }
 
   boolean isIdle() {
-    return deadline == Long.MAX_VALUE && !isStoring;
+    return deadline == Long.MAX_VALUE && !isStoring && !isQueued;
   }
 
   long nextDeadline() {
     return deadline;
+  }
+
+  /// The highest index that another replica has reported as decided.
+  long target() {
+    return target;
+  }
+
+  /// The replica is in another era. A request that is under way goes on.
+  ///
+  /// @param members the other members of that era
+  void onEra(List<ReplicaId> members) {
+    var asked = isIdle() ? null : source();
+    others.clear();
+    others.addAll(members);
+    nextSource = -1;
+    source = asked == null ? 0 : placeOf(asked);
+  }
+
+  private int placeOf(ReplicaId other) {
+    if (!others.contains(other)) {
+      source = others.isEmpty() ? 0 : source % others.size();
+      others.add(other);
+    }
+    return others.indexOf(other);
+  }
+
+  /// A replica is in a later era, so it has the entries up to the base of that era.
+  void onLaterEra(ReplicaId other, long base) {
+    placeOf(other);
+    onBehind(other, base);
   }
 
   /// Decided entries up to at least `atLeast` are missing here.
@@ -124,7 +172,9 @@ final class CatchUp {
     if (now < deadline) {
       return;
     }
-    if (hasAnswered && retries < MAX_RETRIES) {
+    if (isPaced) {
+      askPiece();
+    } else if (hasAnswered && retries < MAX_RETRIES) {
       retries++;
       repeat();
     } else {
@@ -148,6 +198,7 @@ final class CatchUp {
     source = member;
     hasAnswered = false;
     dropInstallation();
+    endReceiving();
     pull();
   }
 
@@ -162,11 +213,33 @@ final class CatchUp {
   }
 
   private void askEntries() {
-    if (replica.decided() >= target) {
+    if (isStopped || replica.decided() >= target) {
       deadline = Long.MAX_VALUE;
-    } else {
+      endReceiving();
+    } else if (!replica.isEmpty()) {
       ask(new ReplicaMessage.Pull(request, replica.decided() + 1));
+    } else if (mayReceive()) {
+      ask(new ReplicaMessage.Pull(request, 0));
     }
+  }
+
+  private boolean mayReceive() {
+    isQueued = !limits.mayReceive(this, replica.isUrgent());
+    if (isQueued) {
+      deadline = Long.MAX_VALUE;
+    }
+    return !isQueued;
+  }
+
+  private void endReceiving() {
+    isQueued = false;
+    limits.endReceiving(this);
+  }
+
+  @Override
+  public void onTurn() {
+    isQueued = false;
+    pull();
   }
 
   /// Repeats the last request under the same number, so that a late answer to it counts.
@@ -179,6 +252,7 @@ final class CatchUp {
   }
 
   private void ask(ReplicaMessage question) {
+    isPaced = false;
     deadline = clock.getAsLong() + timeoutNanos;
     replica.send(source(), question);
   }
@@ -193,12 +267,16 @@ final class CatchUp {
   void onPulled(ReplicaId from, ReplicaMessage.Pulled answer) {
     if (!isAsked(from)
         || answer.request() != request
+        || isQueued
         || installation != null
         || isStoring
         || isIdle()) {
       return;
     }
     target = Math.max(target, answer.decided());
+    if (replica.isEmpty()) {
+      return; // the source has no state either: the request times out
+    }
     long next = replica.decided() + 1;
     var entries = answer.entries().stream().filter(entry -> entry.index() >= next).toList();
     for (int i = 0; i < entries.size(); i++) {
@@ -219,6 +297,7 @@ final class CatchUp {
     }
     emptyAnswers = 0;
     hasAnswered = true;
+    endReceiving();
     replica.onFetched(entries);
     pull();
   }
@@ -229,7 +308,8 @@ final class CatchUp {
         || installation != null
         || isStoring
         || isIdle()
-        || offer.at().index() <= replica.decided()) {
+        || offer.at().index() <= replica.decided()
+        || !mayReceive()) {
       return;
     }
     installation = replica.begin(offer);
@@ -264,8 +344,9 @@ final class CatchUp {
     isStoring = true;
     nextPiece++;
     retries = 0;
+    long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
     var stored = new StoredPiece(filling, piece);
-    storage.run(stored, () -> onStored(filling, stored));
+    storage.run(stored, () -> onStored(filling, stored, nextAt));
   }
 
   /// Whether the state of another replica is replacing the one here.
@@ -300,7 +381,8 @@ final class CatchUp {
     }
   }
 
-  private void onStored(StateMachine.Installation filled, StoredPiece result) {
+  /// @param nextAt the earliest time to ask for the next piece
+  private void onStored(StateMachine.Installation filled, StoredPiece result, long nextAt) {
     if (isStopped) {
       dropInstallation();
       return;
@@ -313,6 +395,9 @@ final class CatchUp {
     isStoring = false;
     if (result.isDamaged) {
       askElsewhere();
+    } else if (result.state == null && clock.getAsLong() < nextAt) {
+      isPaced = true;
+      deadline = nextAt;
     } else if (result.state == null) {
       askPiece();
     } else {
@@ -324,18 +409,21 @@ final class CatchUp {
   /// The installed state has replaced the one before.
   void onSwitched() {
     isStoring = false;
+    endReceiving();
     pull();
   }
 
   /// The group is deleted. Drops an unfinished installation as soon as no worker fills it.
   void stop() {
     isStopped = true;
+    endReceiving();
     if (!isStoring) {
       dropInstallation();
     }
   }
 
   private void dropInstallation() {
+    isPaced = false;
     if (installation != null) {
       installation.abandon();
       installation = null;

@@ -13,13 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Answers replicas that catch up: with entries from the journal, or with an image of the state.
-final class CatchUpSource {
+final class CatchUpSource implements ImageLimits.Sender {
   /// Bytes of an image in one answer.
   private static final int PIECE_BYTES = 1 << 20;
-
-  /// Images that may be open at a time, each for another replica. An open image keeps old data in
-  /// the storage.
-  private static final int MAX_IMAGES = 2;
 
   /// An image is closed this long after the last request for a piece of it.
   private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
@@ -62,10 +58,10 @@ final class CatchUpSource {
 
     /// Closes the image, once the worker no longer reads it.
     void close() {
-      isClosed = true;
-      if (!isReading) {
+      if (!isClosed && !isReading) {
         image.close();
       }
+      isClosed = true;
     }
   }
 
@@ -75,6 +71,7 @@ final class CatchUpSource {
   private final Worker worker;
   private final LongSupplier clock;
   private final CatchUpReaders readers;
+  private final ImageLimits limits;
   private final Map<Long, OpenImage> images = new TreeMap<>();
 
   /// Replicas for which an image is being taken, with the number of their latest request.
@@ -91,6 +88,7 @@ final class CatchUpSource {
       Worker worker,
       LongSupplier clock,
       CatchUpReaders readers,
+      ImageLimits limits,
       long incarnation) {
     this.index = index;
     this.entries = entries;
@@ -98,6 +96,7 @@ final class CatchUpSource {
     this.worker = worker;
     this.clock = clock;
     this.readers = readers;
+    this.limits = limits;
     this.nextImage = incarnation << 32;
   }
 
@@ -116,7 +115,6 @@ final class CatchUpSource {
     } else if (index.holds(pull.from())) {
       readers.onEntries(from, pull.from());
       entries.read(
-          era,
           pull.from(),
           Math.min(decided, index.last()),
           read -> {
@@ -156,14 +154,22 @@ final class CatchUpSource {
         });
   }
 
+  @Override
+  public int openImages() {
+    return pendingOffers.size()
+        + (int) images.values().stream().filter(open -> !open.isLast).count();
+  }
+
+  @Override
+  public void closeIdleImages() {
+    long now = clock.getAsLong();
+    closeIf(open -> !open.isReading() && now - open.lastRequest > CROWDED_TIMEOUT_NANOS);
+  }
+
   /// Offers a new image, unless too many are open. Requests that are repeated while the image is
   /// taken get this one offer.
   private void offerNew(long era, ReplicaId to, ReplicaMessage.Sender answers) {
-    if (images.size() + pendingOffers.size() > MAX_IMAGES) {
-      long now = clock.getAsLong();
-      closeIf(open -> now - open.lastRequest > CROWDED_TIMEOUT_NANOS);
-    }
-    if (images.size() + pendingOffers.size() > MAX_IMAGES) {
+    if (!limits.maySend(this)) {
       pendingOffers.remove(to);
       return;
     }
@@ -212,6 +218,9 @@ final class CatchUpSource {
           open.endReading();
           open.number++;
           open.isLast = next.piece == null;
+          if (open.isLast) {
+            open.close(); // only the last answer may be needed again
+          }
           open.piece = next.piece == null ? Bytes.EMPTY : next.piece;
           readers.onPiece(from, open.piece.length());
           answer(from, id, open, answers);

@@ -66,6 +66,12 @@ final class DurabilityGate {
     return stepFrame <= journal.durable();
   }
 
+  /// The era has ended, so its messages are never sent.
+  void dropMessages() {
+    notices.clear();
+    messages.clear();
+  }
+
   /// More frames are durable.
   ///
   /// @param isWithheld whether messages stay held, because the replica takes no part

@@ -7,29 +7,40 @@ import java.util.List;
 /// Keeps protocol messages of an era that this replica has not entered yet, so that entering it
 /// does not cost the others a timeout.
 final class EarlyMessages {
-  /// Beyond this the oldest messages are dropped, as if the network had lost them.
-  private static final long MAX_BYTES = 1 << 20;
+
+  /// The estimated memory of a message in addition to its bytes.
+  private static final long OVERHEAD_BYTES = 128;
 
   record EarlyMessage(ReplicaId from, ReplicaMessage.OfMachine content) {}
 
   private final ArrayDeque<EarlyMessage> messages = new ArrayDeque<>();
-  private long bytes;
+
+  /// If there is no room, the oldest messages are dropped, as if the network had lost them.
+  private final SharedBudget.Part room;
+
+  EarlyMessages(SharedBudget.Part room) {
+    this.room = room;
+  }
 
   void add(ReplicaId from, ReplicaMessage.OfMachine message) {
     // Compacted, so that a small message does not keep a large network frame in memory.
     var compact = new ReplicaMessage.OfMachine(message.era(), message.message().compact());
     messages.addLast(new EarlyMessage(from, compact));
-    bytes += compact.message().length();
-    while (bytes > MAX_BYTES) {
-      bytes -= messages.removeFirst().content.message().length();
+    room.add(size(compact));
+    while (!room.fits(0)) {
+      room.add(-size(messages.removeFirst().content));
     }
+  }
+
+  private static long size(ReplicaMessage.OfMachine message) {
+    return OVERHEAD_BYTES + message.message().length();
   }
 
   /// Removes and returns all messages, oldest first.
   List<EarlyMessage> takeAll() {
     var taken = List.copyOf(messages);
     messages.clear();
-    bytes = 0;
+    room.releaseAll();
     return taken;
   }
 }

@@ -82,6 +82,11 @@ final class EntryIndex {
     last = Math.max(last, first - 1);
   }
 
+  /// Forgets all entries above `index`.
+  void truncateAfter(long index) {
+    last = Math.max(first - 1, Math.min(last, index));
+  }
+
   private int slot(long index) {
     return (int) (index & (frames.length - 1));
   }

@@ -28,6 +28,7 @@ final class EntryReader {
   private final Journal journal;
   private final int group;
   private final EntryIndex index;
+  private final Eras eras;
   private final Function<String, Protocol> protocols;
   private final Worker worker;
 
@@ -40,11 +41,13 @@ final class EntryReader {
       Journal journal,
       int group,
       EntryIndex index,
+      Eras eras,
       Function<String, Protocol> protocols,
       Worker worker) {
     this.journal = journal;
     this.group = group;
     this.index = index;
+    this.eras = eras;
     this.protocols = protocols;
     this.worker = worker;
   }
@@ -60,7 +63,7 @@ final class EntryReader {
 
   /// Reads durable entries from `from` to at most `to`, and passes them on in the loop: in order,
   /// without a gap, as many as fit into one read.
-  void read(Era era, long from, long to, Consumer<List<Entry>> then) {
+  void read(long from, long to, Consumer<List<Entry>> then) {
     var places = new TreeMap<Long, Journal.Place>();
     long last = from - 1;
     long durable = journal.durable();
@@ -78,7 +81,7 @@ final class EntryReader {
     for (int i = 0; i < frames.length; i++) {
       frames[i] = index.frameOf(from + i);
     }
-    var read = new Read(era, from, frames, places);
+    var read = new Read(eras.all(), from, frames, places);
     worker.run(
         read,
         () -> {
@@ -90,9 +93,9 @@ final class EntryReader {
   /// Reads one entry within this call.
   ///
   /// @throws DamageException if the frame is damaged
-  Entry readNow(Era era, long at) throws DamageException {
+  Entry readNow(long at) throws DamageException {
     try {
-      var entry = entries(era, journal.locate(index.frameOf(at))).get(at);
+      var entry = entries(eras.all(), journal.locate(index.frameOf(at))).get(at);
       if (entry == null) {
         throw new InvariantException("journal frame lacks entry %s".formatted(at));
       }
@@ -104,12 +107,12 @@ final class EntryReader {
 
   /// The group's entries in a frame, by index. Where several items carry an index, the last one
   /// counts.
-  private Map<Long, Entry> entries(Era era, Journal.Place place)
+  private Map<Long, Entry> entries(List<Era> known, Journal.Place place)
       throws DamageException, MalformedException {
     var entries = new TreeMap<Long, Entry>();
     for (var item : place.read()) {
       if (item.group() == group) {
-        for (var entry : JournalItems.entries(item.type(), item.content(), protocols, era)) {
+        for (var entry : JournalItems.entries(item.type(), item.content(), protocols, known)) {
           entries.put(entry.index(), entry);
         }
       }
@@ -119,14 +122,14 @@ final class EntryReader {
 
   /// The worker's part of a read.
   private final class Read implements Runnable {
-    private final Era era;
+    private final List<Era> known;
     private final long from;
     private final long[] frames;
     private final Map<Long, Journal.Place> places;
     private final List<Entry> entries = new ArrayList<>();
 
-    Read(Era era, long from, long[] frames, Map<Long, Journal.Place> places) {
-      this.era = era;
+    Read(List<Era> known, long from, long[] frames, Map<Long, Journal.Place> places) {
+      this.known = known;
       this.from = from;
       this.frames = frames;
       this.places = places;
@@ -141,7 +144,7 @@ final class EntryReader {
         for (int i = 0; i < frames.length && (bytes < MAX_BYTES || i == 0); i++) {
           if (frames[i] != loaded) {
             loaded = frames[i];
-            inFrame = entries(era, requireNonNull(places.get(loaded)));
+            inFrame = entries(known, requireNonNull(places.get(loaded)));
           }
           var entry = inFrame.get(from + i);
           if (entry == null) {

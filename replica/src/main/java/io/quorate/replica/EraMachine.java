@@ -105,9 +105,20 @@ final class EraMachine {
     return consensus != NOT_ENTERED;
   }
 
-  /// Takes part in the era for the first time.
-  void enter() {
-    consensus = protocol.enter(era, self);
+  boolean isMember() {
+    return era.isMember(self.id());
+  }
+
+  /// Takes part in the era for the first time. Only at the era's base may its first leader lead
+  /// without an election.
+  ///
+  /// @param decided the last entry that is decided and held here
+  void enter(Point decided) {
+    if (decided.index() == era.base()) {
+      consensus = protocol.enter(era, self);
+    } else {
+      restore(decided, List.of());
+    }
   }
 
   /// Takes part again after a restart.
@@ -115,7 +126,9 @@ final class EraMachine {
   /// @param decided the last entry that is decided and held here
   /// @param records the machine's journal records since its last checkpoint
   void restore(Point decided, List<JournalRecord> records) {
-    consensus = protocol.restore(era, self, decided, records);
+    // Terms of different eras are never compared, so the stop-sign's term counts as 0.
+    var point = decided.index() == era.base() ? new Point(era.base(), 0) : decided;
+    consensus = protocol.restore(era, self, point, records);
   }
 
   void add(Input input) {
@@ -147,7 +160,7 @@ final class EraMachine {
   /// Entries up to this one were fetched from another replica, and are durable when the next step
   /// takes place.
   void onCaughtUp(Point decided) {
-    caughtUp = decided;
+    caughtUp = hasEntered() ? decided : null;
   }
 
   /// Whether the machine currently treats this replica's disk or storage as hanging.

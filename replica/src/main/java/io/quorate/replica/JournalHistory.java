@@ -23,7 +23,9 @@ public final class JournalHistory {
   private final EntryIndex index = new EntryIndex();
   private final ArrayList<JournalRecord> records = new ArrayList<>();
 
+  private final Eras eras = new Eras();
   private @Nullable Era era;
+  private long addedIn = 1;
   private long decided;
   private long checkpointFrame = Long.MAX_VALUE;
   private String directory = FIRST_DIRECTORY;
@@ -48,32 +50,19 @@ public final class JournalHistory {
       }
       case JournalItems.ERA_START -> {
         era = Era.CODEC.decode(content);
+        eras.add(era);
         checkpointFrame = frame;
         records.clear();
         raiseDecided(era.base());
       }
       case JournalItems.INSTALLED -> {
         var installed = JournalItems.readInstalled(content);
-        if (era == null || installed.era().number() != era.number()) {
-          throw new MalformedException(
-              "the group is in era " + era + ", but installed " + installed);
-        }
+
         directory = installed.directory();
         index.trimTo(installed.point().index() + 1);
         raiseDecided(installed.point().index());
       }
-      case JournalItems.CHECKPOINT -> {
-        var checkpoint = JournalItems.readCheckpoint(content, protocols);
-        era = checkpoint.era();
-        directory = checkpoint.directory();
-        checkpointFrame = frame;
-        records.clear();
-        records.addAll(checkpoint.records());
-        for (var record : checkpoint.records()) {
-          index.put(JournalItems.undecided(record, checkpoint.decided()), frame);
-        }
-        raiseDecided(checkpoint.decided().index());
-      }
+      case JournalItems.CHECKPOINT -> add(frame, JournalItems.readCheckpoint(content, protocols));
       case JournalItems.DELETED -> {
         era = null;
         records.clear();
@@ -82,12 +71,34 @@ public final class JournalHistory {
     }
   }
 
+  private void add(long frame, JournalItems.Checkpoint checkpoint) {
+    era = checkpoint.era();
+    eras.add(era);
+    checkpoint.earlier().forEach(eras::add);
+    addedIn = checkpoint.addedIn();
+    directory = checkpoint.directory();
+    checkpointFrame = frame;
+    records.clear();
+    records.addAll(checkpoint.records());
+    if (records.isEmpty()) {
+      index.truncateAfter(checkpoint.decided().index()); // entries behind a stop-sign are void
+    }
+    for (var record : checkpoint.records()) {
+      index.put(JournalItems.undecided(record, checkpoint.decided()), frame);
+    }
+    raiseDecided(checkpoint.decided().index());
+  }
+
   private void addRecord(long frame, Bytes content) throws MalformedException {
     var in = new WireReader(content);
     long number = in.count();
-    if (era == null || number != era.number()) {
+    if (era == null || number > era.number()) {
       throw new MalformedException(
           "a record of era " + number + ", but the group is in era " + era);
+    } else if (number < era.number()) {
+      // The checkpoint at the head of a segment precedes the items that were waiting for it.
+      index.put(JournalItems.entries(JournalItems.RECORD, content, protocols, eras.all()), frame);
+      return;
     }
     var record = protocols.apply(era.protocol()).records().read(in);
     in.expectEnd();
@@ -117,6 +128,15 @@ public final class JournalHistory {
   /// The era in which the group was last; null if it has not begun, or is deleted.
   public @Nullable Era era() {
     return era;
+  }
+
+  /// The number of the era that added the replica.
+  public long addedIn() {
+    return addedIn;
+  }
+
+  Eras eras() {
+    return eras;
   }
 
   long decided() {

@@ -24,13 +24,14 @@ final class JournalItems {
   /// Decided entries that were fetched from another replica: entries.
   static final int FETCHED = 3;
 
-  /// The replica takes part in an era from here on: era.
+  /// The replica takes part in the first era from here on: era.
   static final int ERA_START = 4;
 
   /// The state machine was replaced by another replica's image: see [Installed].
   static final int INSTALLED = 5;
 
-  /// Everything before this item is needed only for its decided entries: see [Checkpoint].
+  /// Everything before this item is needed only for its decided entries: see [Checkpoint]. Each era
+  /// after the first begins with one.
   static final int CHECKPOINT = 6;
 
   /// The group is deleted. It has no later items.
@@ -40,8 +41,16 @@ final class JournalItems {
 
   /// @param decided the last decided entry
   /// @param directory the state machine's directory
-  /// @param records the consensus machine's own checkpoint
-  record Checkpoint(Era era, Point decided, String directory, List<JournalRecord> records) {}
+  /// @param records the consensus machine's own checkpoint; empty if it has not taken a step
+  /// @param addedIn the number of the era that added this replica
+  /// @param earlier the eras before, as far as the journal may hold their records
+  record Checkpoint(
+      Era era,
+      Point decided,
+      String directory,
+      List<JournalRecord> records,
+      long addedIn,
+      List<Era> earlier) {}
 
   /// @param point the last entry that the state holds
   /// @param era the era of that entry
@@ -74,6 +83,12 @@ final class JournalItems {
     for (var record : checkpoint.records) {
       protocol.records().write(record, out);
     }
+    // Below the feature level of changes the item ends here, as earlier versions expect.
+    if (checkpoint.era.number() > 1 || checkpoint.addedIn > 1) {
+      out.varint(checkpoint.addedIn);
+      out.varint(checkpoint.earlier.size());
+      checkpoint.earlier.forEach(era -> Era.CODEC.write(era, out));
+    }
   }
 
   static Checkpoint readCheckpoint(Bytes content, Function<String, Protocol> protocols)
@@ -88,8 +103,16 @@ final class JournalItems {
     for (int i = 0; i < count; i++) {
       records.add(codec.read(in));
     }
+    long addedIn = 1;
+    var earlier = new ArrayList<Era>();
+    if (in.remaining() > 0) {
+      addedIn = in.count();
+      for (int left = in.size(1); left > 0; left--) {
+        earlier.add(Era.CODEC.read(in));
+      }
+    }
     in.expectEnd();
-    return new Checkpoint(era, decided, directory, records);
+    return new Checkpoint(era, decided, directory, records, addedIn, earlier);
   }
 
   /// The undecided entries of a checkpoint's record. Decided entries are left out: each is in the
@@ -100,16 +123,20 @@ final class JournalItems {
 
   /// The entries in an item; empty if its type holds none.
   ///
-  /// @param era the era in which the item was written
-  static List<Entry> entries(int type, Bytes content, Function<String, Protocol> protocols, Era era)
+  /// @param eras the records of other eras count as empty
+  static List<Entry> entries(
+      int type, Bytes content, Function<String, Protocol> protocols, List<Era> eras)
       throws MalformedException {
     return switch (type) {
       case RECORD -> {
         var in = new WireReader(content);
         long number = in.count();
-        yield number == era.number()
-            ? protocols.apply(era.protocol()).records().read(in).entries()
-            : List.of();
+        for (var era : eras) {
+          if (era.number() == number) {
+            yield protocols.apply(era.protocol()).records().read(in).entries();
+          }
+        }
+        yield List.of();
       }
       case FETCHED -> Entry.LIST_CODEC.decode(content);
       case CHECKPOINT -> {

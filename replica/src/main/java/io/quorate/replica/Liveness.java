@@ -9,4 +9,11 @@ public interface Liveness {
   /// Whether the replicas on a node stay asleep while another node is down. Those of version 0.2.0
   /// wake up, and would miss the heartbeats of a sleeping leader.
   boolean sleepsThroughOutages(long node);
+
+  /// Whether a link to a node is open, and the node is not down.
+  boolean isReachable(long node);
+
+  /// Whether a node has answered a hello since this node's start, or refuses connections. Until
+  /// then it may know that this node's data directory is an older copy.
+  boolean hasAnswered(long node);
 }

@@ -22,13 +22,17 @@ import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// One replica of one group. Steps the era's consensus machine, journals its records, sends its
 /// messages once their records are durable, applies decided entries, and catches up when the
-/// machine is left behind.
+/// machine is left behind. A decided stop-sign replaces the machine by that of the next era.
 ///
 /// Belongs to one loop, which calls [#step], then flushes the journal, then calls [#onDurable] as
 /// frames become durable, then [#apply]. All other methods only queue.
@@ -40,13 +44,13 @@ public final class Replica<R> {
   /// @param protocols finds a protocol by its name
   /// @param snapshotBytes the state machine is made durable after this many journaled bytes, which
   ///   bounds how much a start replays
-  /// @param sleeps whether the replica may sleep while its group has nothing to do
+  /// @param isDefault whether the group holds the directory: it never sleeps, and catches up first
   public record Settings(
       int group,
       Self self,
       Function<String, Protocol> protocols,
       long snapshotBytes,
-      boolean sleeps) {}
+      boolean isDefault) {}
 
   /// The environment of the replica.
   ///
@@ -54,6 +58,7 @@ public final class Replica<R> {
   /// @param reader reads journal and images
   /// @param clock monotonic nanoseconds
   /// @param memory what the replica may hold in memory
+  /// @param images the limits that it shares with the other replicas of the node
   public record Ports(
       Journal journal,
       Outbox outbox,
@@ -61,16 +66,21 @@ public final class Replica<R> {
       Worker reader,
       LongSupplier clock,
       Liveness liveness,
-      Memory memory) {}
+      Memory memory,
+      ImageLimits images) {}
 
   /// The memory of a replica for entries, in bytes.
   ///
   /// @param undecided undecided entries; if there is no room, new batches are refused
   /// @param unapplied entries that wait to be applied; later ones are read back from the journal
+  /// @param early messages of an era that the replica has not entered yet
   /// @param window the present limit for decided entries, which are kept for replicas that lag a
   ///   little
   public record Memory(
-      SharedBudget.Part undecided, SharedBudget.Part unapplied, LongSupplier window) {}
+      SharedBudget.Part undecided,
+      SharedBudget.Part unapplied,
+      SharedBudget.Part early,
+      LongSupplier window) {}
 
   /// Nanoseconds that applied commands may wait before they are written to the storage. With few
   /// writes per second, a shorter delay costs more than the writes themselves.
@@ -80,12 +90,16 @@ public final class Replica<R> {
   /// counts as hanging.
   private static final int PREPARATION_TIMEOUTS = 10;
 
+  /// Decided entries that a member may lack and still be in step.
+  private static final long MAX_LAG = 256;
+
   private final Settings settings;
   private final Ports ports;
   private final Journal journal;
   private final StateMachine<R> stateMachine;
   private final ReplicaListener<R> listener;
   private final EntryIndex index;
+  private final Eras eras;
   private final EntryReader reader;
   private final Applier<R> applier;
   private final CatchUpReaders readers;
@@ -94,28 +108,36 @@ public final class Replica<R> {
   private final CatchUp catchUp;
   private final CatchUpSource catchUpSource;
   private final Sleeper sleeper;
-  private final EarlyMessages early = new EarlyMessages();
+  private final EraAnnouncer announcer;
+  private final EarlyMessages early;
   private final Effects effects = new MachineEffects();
 
   private EraMachine machine;
+
+  /// The frame that holds the start of the era.
+  private long eraFrame;
+
+  /// The era that a stop-sign names, between its decision and the end of that step.
+  private @Nullable Era nextEra;
+
+  /// The voters that the era has added. Until [#listensUntil], the replica enters it only when they
+  /// have answered this node, because they may know that its data directory is an older copy.
+  private List<ReplicaId> newVoters = List.of();
+
+  private long listensUntil;
+  private long lastStep;
   private boolean hasBegun;
+  private boolean isJoining;
   private boolean isWithheld;
   private Leadership leadership = Leadership.NONE;
   private boolean isReadingBack;
-
-  /// Whether the group has no checkpoint in the present journal segment. It must be the group's
-  /// first item there.
-  private boolean isCheckpointDue;
-
-  /// Whether older segments may still be kept for this group.
-  private boolean keepsOlder;
 
   private long flushAt = Long.MAX_VALUE;
 
   /// Restores a replica from its journal. If its group has begun, it takes part from its first step
   /// on.
   ///
-  /// @param firstEra begins with [#begin()] if the group has not begun yet
+  /// @param firstEra the era for [#begin()] or [#join()], if the group has not begun here yet
   /// @throws DamageException if the journal lacks decided entries that are needed
   public Replica(
       Settings settings,
@@ -131,31 +153,37 @@ public final class Replica<R> {
     this.stateMachine = stateMachine;
     this.listener = listener;
     this.index = history.index();
+    this.eras = history.eras();
     var self = settings.self();
     var restored = history.era();
     this.hasBegun = restored != null;
-    this.sleeper = new Sleeper(self, ports.clock(), ports.liveness());
+    var parts = new Parts();
+    this.sleeper = new Sleeper(parts, !settings.isDefault(), self, ports.clock(), ports.liveness());
+    this.announcer = new EraAnnouncer(parts, self);
+    this.early = new EarlyMessages(ports.memory().early());
     this.machine =
         new EraMachine(restored == null ? firstEra : restored, settings.protocols(), self);
     this.reader =
-        new EntryReader(journal, settings.group(), index, settings.protocols(), ports.reader());
+        new EntryReader(
+            journal, settings.group(), index, eras, settings.protocols(), ports.reader());
     this.applier =
         new Applier<>(
             stateMachine,
             self.id(),
             self.incarnation(),
-            this::era,
+            () -> eras.after(applied()),
             ports.clock(),
             ports.memory().unapplied(),
             listener);
     if (hasBegun) {
-      restore(history);
+      restoreDecided(history);
     }
     this.readers = new CatchUpReaders(index, journal, ports.clock());
     this.log =
         new ReplicaLog(
             journal,
             settings.group(),
+            self.id().era(),
             history,
             reader,
             readers,
@@ -165,9 +193,10 @@ public final class Replica<R> {
     this.gate = new DurabilityGate(journal, this::deliver);
     this.catchUp =
         new CatchUp(
-            new CatchUpTarget(),
+            parts,
             ports.storage(),
-            era().members().stream().filter(member -> !member.equals(id())).toList(),
+            ports.images(),
+            others(),
             ports.clock(),
             self.timing().electionNanos());
     this.catchUpSource =
@@ -178,12 +207,14 @@ public final class Replica<R> {
             ports.reader(),
             ports.clock(),
             readers,
+            ports.images(),
             self.incarnation());
+    if (hasBegun) {
+      restoreMachine(history);
+    }
   }
 
-  private void restore(JournalHistory history) throws DamageException {
-    journal.hold(settings.group());
-    isCheckpointDue = history.checkpointFrame() < journal.segmentStart();
+  private void restoreDecided(JournalHistory history) throws DamageException {
     requireOrigin(era().origin());
     var applied = applier.applied();
     long decided = Math.max(history.decided(), decidedByState(applied));
@@ -197,10 +228,25 @@ public final class Replica<R> {
                   .formatted(i, decided, applied, index.first()));
         }
       }
-      applier.onRestored(reader.readNow(era(), decided).point());
+      applier.onRestored(reader.readNow(decided).point());
     }
     stateMachine.deleteRemains();
-    machine.restore(applier.decided(), history.records());
+  }
+
+  private void restoreMachine(JournalHistory history) {
+    var records = history.records();
+    var state = stateMachine.durableState();
+    var ofState = state.metadata().isEmpty() ? era() : ReplicaMetadata.of(state).era();
+    if (ofState.number() > era().number()) {
+      // The state has applied the stop-sign, but the start of the next era was not durable.
+      records = List.of();
+      replaceMachine(ofState);
+      eraFrame = log.writeCheckpoint(machine, applier.decided());
+      gate.stepAfter(eraFrame);
+    }
+    if (machine.isMember()) {
+      machine.restore(applier.decided(), records);
+    }
   }
 
   /// Checks that the state machine began with the same snapshot as the group.
@@ -228,13 +274,46 @@ public final class Replica<R> {
 
   /// Begins the group's first era. The replica takes part once that is durable.
   public void begin() {
-    require(!hasBegun, "era %s begun twice", era());
+    require(!hasBegun && !isJoining, "era %s begun twice", era());
     hasBegun = true;
-    journal.hold(settings.group());
+    eras.add(era());
     gate.stepAfter(log.writeEraStart(era()));
   }
 
-  /// Whether the group's first era has begun here, in this life or an earlier one.
+  /// Begins a replica that a later era has added. It starts from the image of another replica,
+  /// because the log of a restored group lacks the initial state.
+  public void join() {
+    require(!hasBegun && !isJoining && era().number() > 1, "cannot join era %s", era());
+    isJoining = true;
+    stateMachine.deleteRemains();
+    catchUp.onBehind(firstSource(), era().base());
+  }
+
+  /// A voter that is up, and if possible not the leader, which has more to do than the others.
+  private ReplicaId firstSource() {
+    return others().stream()
+        .max(
+            Comparator.comparing((ReplicaId each) -> ports.liveness().isReachable(each.node()))
+                .thenComparing(each -> era().voters().contains(each))
+                .thenComparing(each -> !each.equals(era().firstLeader())))
+        .orElseThrow();
+  }
+
+  private List<ReplicaId> others() {
+    return era().members().stream().filter(member -> !member.equals(id())).toList();
+  }
+
+  /// Whether the replica waits for its first image.
+  public boolean isJoining() {
+    return isJoining;
+  }
+
+  /// Whether an era has removed this replica. It still serves replicas that catch up.
+  public boolean hasLeft() {
+    return hasBegun && era().number() >= id().era() && !machine.isMember();
+  }
+
+  /// Whether the replica has a state: its group has begun here, in this life or an earlier one.
   public boolean hasBegun() {
     return hasBegun;
   }
@@ -258,6 +337,10 @@ public final class Replica<R> {
   /// Orders a batch if this replica leads. Otherwise the batch is refused.
   public void propose(Payload.Batch batch) {
     wake();
+    if (!machine.isMember() || isJoining) {
+      listener.onRefused(batch.id(), Refusal.NOT_LEADER);
+      return;
+    }
     boolean hasRoom =
         machine.undecidedBytes() == 0 || ports.memory().undecided().fits(batch.size());
     if (!hasRoom || applier.isFull() || !machine.propose(batch)) {
@@ -268,7 +351,11 @@ public final class Replica<R> {
   /// Asks for a read index. The listener gets the answer.
   public void barrier(ReadId id) {
     wake();
-    machine.add(new Input.ReadBarrier(id));
+    if (machine.isMember() && !isJoining) {
+      machine.add(new Input.ReadBarrier(id));
+    } else {
+      listener.onReadLost(id);
+    }
   }
 
   /// Hands leadership over if this replica leads.
@@ -277,9 +364,24 @@ public final class Replica<R> {
     machine.add(new Input.Transfer(to));
   }
 
+  /// Decides an entry without an effect, if this replica leads.
+  public void proposeNoOp() {
+    wake();
+    machine.add(new Input.Propose(new Payload.NoOp()));
+  }
+
+  /// Proposes a stop-sign, if this replica leads. [#era()] shows whether it was decided.
+  ///
+  /// @param next see [Era#next]
+  public void proposeStopSign(Era next) {
+    require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
+    wake();
+    machine.add(new Input.Propose(new Payload.StopSign(next)));
+  }
+
   /// The network suspects a node, or no longer does.
   public void onSuspicion(long node, Input.Suspicion suspicion) {
-    if (!hasBegun) {
+    if (!hasBegun && !isJoining) {
       return;
     }
     for (var member : era().members()) {
@@ -288,7 +390,7 @@ public final class Replica<R> {
         if (!isDown(member) || leadership.isLedBy(member)) {
           wake();
         }
-        if (!sleeper.isAsleep()) {
+        if (!sleeper.isAsleep() && hasBegun && machine.isMember()) {
           machine.add(new Input.Suspect(member, suspicion));
         }
         if (suspicion == Input.Suspicion.REFUSED) {
@@ -304,7 +406,9 @@ public final class Replica<R> {
   public void onMessage(ReplicaId from, WireReader in) throws MalformedException {
     var received = ReplicaMessage.CODEC.read(in);
     if (received instanceof ReplicaMessage.Sleep sleep) {
-      onSleep(from, sleep);
+      sleeper.onSleep(from, sleep);
+      return;
+    } else if (received instanceof ReplicaMessage.InEra(long era, _) && era == era().number()) {
       return;
     }
     if (sleeper.isAsleep()) {
@@ -313,17 +417,14 @@ public final class Replica<R> {
     switch (received) {
       case ReplicaMessage.OfMachine message -> onMachineMessage(from, message);
       case ReplicaMessage.Pull pull -> {
-        if (machine.hasEntered() && era().isMember(from)) {
+        if (hasBegun) {
           catchUpSource.onPull(era(), from, pull, applier.decided().index(), this::send);
         }
       }
       case ReplicaMessage.PullPiece pull -> catchUpSource.onPullPiece(from, pull, this::send);
       case ReplicaMessage.Pulled answer -> catchUp.onPulled(from, answer);
-      case ReplicaMessage.Offer offer -> {
-        if (offer.era() == era().number()) {
-          catchUp.onOffer(from, offer);
-        }
-      }
+      case ReplicaMessage.Offer offer -> catchUp.onOffer(from, offer);
+      case ReplicaMessage.InEra(long era, long base) -> onOtherEra(from, era, base);
       case ReplicaMessage.Piece piece -> catchUp.onPiece(from, piece);
       case ReplicaMessage.ImageGone gone -> catchUp.onImageGone(from, gone);
       case ReplicaMessage.Sleep sleep -> throw new AssertionError(sleep);
@@ -332,10 +433,24 @@ public final class Replica<R> {
 
   private void onMachineMessage(ReplicaId from, ReplicaMessage.OfMachine message)
       throws MalformedException {
-    if (!machine.hasEntered() || message.era() > era().number()) {
+    if (message.era() != era().number()) {
+      onOtherEra(from, message.era(), decided() + 1);
+    }
+    if (message.era() < era().number() || hasLeft()) {
+      return;
+    } else if (!machine.hasEntered() || message.era() > era().number()) {
       early.add(from, message);
-    } else if (message.era() == era().number()) {
+    } else {
       machine.receive(from, message.message());
+    }
+  }
+
+  /// @param base the sender holds the entries up to this index, if its era is the later one
+  private void onOtherEra(ReplicaId from, long era, long base) {
+    if (era < era().number()) {
+      announcer.tell(from);
+    } else if ((hasBegun || isJoining) && !hasLeft()) {
+      catchUp.onLaterEra(from, base);
     }
   }
 
@@ -347,25 +462,7 @@ public final class Replica<R> {
 
   /// The group has work, or may have.
   public void wake() {
-    if (sleeper.isAsleep()) {
-      wakeUp(0);
-    } else {
-      sleeper.onInput();
-    }
-  }
-
-  /// @param countedNanos how much of the sleep counts for the timers of the consensus machine
-  private void wakeUp(long countedNanos) {
-    machine.onSlept(Math.max(0, sleeper.wake() - countedNanos));
-    listener.onSleepChange();
-    wakeLeader();
-  }
-
-  private void wakeLeader() {
-    var leader = leadership.leader();
-    if (leader != null && !leader.equals(id())) {
-      listener.onMemberNeeded(leader);
-    }
+    sleeper.wake();
   }
 
   /// See [Liveness#isDown]. Unlike [#status], this is also current while the replica sleeps.
@@ -375,82 +472,12 @@ public final class Replica<R> {
 
   /// A node has been silent for an election timeout.
   public void onNodeDown(long node) {
-    var leader = leadership.leader();
-    if (!sleeper.isAsleep() || leader == null) {
-      return;
-    }
-    if (leader.node() == node) {
-      wakeUp(settings.self().timing().electionNanos());
-    } else if (leader.equals(id()) && !sleeper.hasQuorum(era())) {
-      wake();
-    }
+    sleeper.onNodeDown(node);
   }
 
   /// A node that was down is heard again.
   public void onNodeUp() {
-    if (settings.sleeps() && leadership.isLedBy(id())) {
-      wakeLagging();
-    }
-  }
-
-  /// A member that has slept through an election does not know this leader. A leader of Zab waits
-  /// for its followers to come, so no message of the protocol would wake that member.
-  private void wakeLagging() {
-    for (var member : sleeper.othersUp(era())) {
-      if (!sleeper.isCurrent(member.node(), status())) {
-        wake(); // also delays the next attempt
-        listener.onMemberNeeded(member);
-      }
-    }
-  }
-
-  private boolean maySleep() {
-    return settings.sleeps()
-        && canStep()
-        && machine.hasEntered()
-        && !machine.isImpaired()
-        && era().options().leaseMillis() == 0
-        && stateMachine.maySleep()
-        && stateMachine.isFlushed()
-        && flushAt == Long.MAX_VALUE
-        && applier.decided().index() == applied()
-        && catchUpSource.isIdle()
-        && readers.isIdle()
-        && !catchUp.isInstalling()
-        && listener.isIdle();
-  }
-
-  private void sleepIfIdle(long now) {
-    if (!settings.sleeps() || sleeper.isPatient(now) || !leadership.isLedBy(id()) || !maySleep()) {
-      return;
-    }
-    if (!sleeper.isComplete(status(), applied(), era())) {
-      wakeLagging();
-      return;
-    }
-    for (var member : era().members()) {
-      if (!member.equals(id())) {
-        send(member, new ReplicaMessage.Sleep(era().number(), leadership.term(), applied()));
-      }
-    }
-    sleep();
-  }
-
-  private void onSleep(ReplicaId from, ReplicaMessage.Sleep sleep) {
-    if (sleeper.isAsleep() || sleep.era() != era().number()) {
-      return;
-    }
-    if (maySleep() && Sleeper.matches(sleep, from, leadership, applied())) {
-      sleep();
-    } else {
-      wakeLeader();
-    }
-  }
-
-  private void sleep() {
-    sleeper.sleep();
-    machine.limitWindow(0); // a replica that is down will catch up from the journal
-    listener.onSleepChange();
+    sleeper.onNodeUp();
   }
 
   // Stepping the consensus machine
@@ -461,7 +488,16 @@ public final class Replica<R> {
   }
 
   private boolean canStep() {
-    return hasBegun && !isWithheld && !sleeper.isAsleep() && gate.allowsStep();
+    return hasBegun
+        && !isWithheld
+        && !sleeper.isAsleep()
+        && gate.allowsStep()
+        && (machine.hasEntered() || (machine.isMember() && !isListening()));
+  }
+
+  private boolean isListening() {
+    return !newVoters.stream().allMatch(voter -> ports.liveness().hasAnswered(voter.node()))
+        && ports.clock().getAsLong() < listensUntil;
   }
 
   /// Withholds the replica, or lets it take part again. While withheld it takes no steps and sends
@@ -507,7 +543,7 @@ public final class Replica<R> {
     }
     writeCheckpointIfDue();
     if (!machine.hasEntered()) {
-      machine.enter();
+      machine.enter(applier.decided());
       takeEarlyMessages();
     }
     if (isHanging(now) != machine.isImpaired()) {
@@ -515,8 +551,108 @@ public final class Replica<R> {
     }
     machine.limitWindow(ports.memory().window().getAsLong());
     machine.step(now, effects);
+    lastStep = now;
     ports.memory().undecided().set(machine.undecidedBytes());
     log.writeDecidedBesideRecords(applier.decided().index());
+    var before = era();
+    if (enterNextEra()) {
+      gate.runAfter(eraFrame, () -> announcer.tellAll(before));
+    }
+  }
+
+  // From one era to the next
+
+  /// Passes decided entries on, and notes a stop-sign at their end.
+  private void onDecided(List<Entry> entries) {
+    for (var entry : entries) {
+      require(nextEra == null, "entry %d is decided behind a stop-sign", entry.index());
+      if (entry.payload() instanceof Payload.StopSign(var next)) {
+        require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
+        nextEra = next.withBase(entry.index());
+      }
+    }
+    applier.onDecided(entries);
+  }
+
+  /// Begins the next era if a stop-sign is decided. The replica takes part once that is durable,
+  /// and so is everything before.
+  private boolean enterNextEra() {
+    var next = nextEra;
+    if (next == null) {
+      return false;
+    }
+    nextEra = null;
+    replaceMachine(next);
+    eraFrame = log.writeCheckpoint(machine, applier.decided());
+    gate.stepAfter(eraFrame);
+    reportEra();
+    return true;
+  }
+
+  private void replaceMachine(Era next) {
+    var known = hasBegun ? era().voters() : List.<ReplicaId>of();
+    newVoters =
+        next.voters().stream()
+            .filter(voter -> !known.contains(voter) && !voter.equals(id()))
+            .toList();
+    listensUntil = ports.clock().getAsLong() + settings.self().timing().electionNanos();
+    eras.add(next);
+    machine = new EraMachine(next, settings.protocols(), settings.self());
+    gate.dropMessages();
+    ports.memory().undecided().releaseAll();
+    catchUp.onEra(others());
+    if (hasLeft()) {
+      early.takeAll();
+    }
+  }
+
+  /// At the base of an era, callers turn to its first leader at once. Its machine then orders what
+  /// they have sent.
+  private void reportEra() {
+    var era = era();
+    listener.onEra(era);
+    if (!isWithheld) {
+      boolean isAtBase = machine.isMember() && decided() == era.base();
+      onLeadership(new Leadership(isAtBase ? era.firstLeader() : null, era.firstTerm()));
+    }
+  }
+
+  private void onLeadership(Leadership inEra) {
+    var now = new Leadership(inEra.leader(), era().visibleTerm(inEra.term()));
+    if (!now.equals(leadership)) {
+      leadership = now;
+      listener.onLeadership(now);
+    }
+  }
+
+  /// The members that have just answered this leader and lack few entries, and the leader itself.
+  /// Empty if this replica does not lead. Answers from before a sleep do not count.
+  public Set<ReplicaId> membersInStep() {
+    var inStep = new TreeSet<ReplicaId>();
+    var status = status();
+    if (status.leadership().isLedBy(id()) && !sleeper.isAsleep()) {
+      inStep.add(id());
+      long lately =
+          Math.min(settings.self().timing().electionNanos() / 2, lastStep - sleeper.awakeSince());
+      for (var peer : status.peers()) {
+        if (peer.silenceNanos() < lately
+            && peer.matched() > Math.max(era().base(), status.decided() - MAX_LAG)) {
+          inStep.add(peer.id());
+        }
+      }
+    }
+    return inStep;
+  }
+
+  /// Whether the replica follows a leader of an era that names it, and has applied nearly
+  /// everything.
+  public boolean isCurrent() {
+    return hasBegun
+        && machine.isMember()
+        && leadership.leader() != null
+        && !catchUp.isInstalling()
+        && catchUp.target() - applied() <= MAX_LAG
+        && decided() - applied() <= MAX_LAG;
   }
 
   private void takeEarlyMessages() {
@@ -548,7 +684,7 @@ public final class Replica<R> {
 
     @Override
     public void decided(List<Entry> next) {
-      applier.onDecided(next);
+      onDecided(next);
     }
 
     @Override
@@ -575,13 +711,16 @@ public final class Replica<R> {
 
     @Override
     public void leadership(Leadership now) {
-      leadership = now;
-      listener.onLeadership(now);
+      if (nextEra == null) {
+        onLeadership(now);
+      }
     }
 
     @Override
     public void report(ElectionEvent event) {
-      listener.onElectionEvent(event);
+      if (nextEra == null) {
+        listener.onElectionEvent(event);
+      }
     }
   }
 
@@ -632,7 +771,6 @@ public final class Replica<R> {
     }
     isReadingBack = true;
     reader.read(
-        era(),
         applier.missing(),
         applier.decided().index(),
         entries -> {
@@ -646,8 +784,7 @@ public final class Replica<R> {
   /// A new journal segment begins. A group with items that wait for it writes its checkpoint before
   /// them. All others may do it later, but before their next item.
   public void onNewSegment() {
-    isCheckpointDue = hasBegun;
-    if (log.hasPendingItems()) {
+    if (log.onNewSegment()) {
       writeCheckpointIfDue();
     }
   }
@@ -657,39 +794,96 @@ public final class Replica<R> {
   ///
   /// @return whether the segment lacked it
   public boolean writeCheckpointIfDue() {
-    if (!isCheckpointDue) {
-      return false;
-    }
-    isCheckpointDue = false;
-    keepsOlder = true;
-    if (machine.hasEntered()) {
+    boolean isDue = log.isCheckpointDue();
+    if (isDue) {
       log.writeCheckpoint(machine, applier.decided());
-    } else {
-      log.writeEraStart(era());
     }
-    return true;
+    return isDue;
   }
 
   /// Lets the journal delete the segments before a new checkpoint, once that is durable.
   ///
   /// @return whether there was a new checkpoint
   public boolean releaseOlder() {
-    boolean releases = keepsOlder && log.isCheckpointDurable();
-    if (releases) {
-      keepsOlder = false;
-      log.releaseOlder(applier.decided());
-    }
-    return releases;
+    return log.releaseOlder(applier.decided());
   }
 
   /// Whether the group has no checkpoint in the present segment, or still keeps older ones.
   public boolean needsCheckpoint() {
-    return isCheckpointDue || keepsOlder;
+    return log.needsCheckpoint();
   }
 
   // Catching up
 
-  private final class CatchUpTarget implements CatchUp.Target {
+  /// The replica as its parts see it.
+  private final class Parts implements CatchUp.Target, Sleeper.Subject, EraAnnouncer.Subject {
+    @Override
+    public Era era() {
+      return Replica.this.era();
+    }
+
+    @Override
+    public Status status() {
+      return Replica.this.status();
+    }
+
+    @Override
+    public Leadership leadership() {
+      return leadership;
+    }
+
+    @Override
+    public long applied() {
+      return Replica.this.applied();
+    }
+
+    @Override
+    public boolean mayAnnounce() {
+      return hasBegun && !isWithheld && eraFrame <= journal.durable();
+    }
+
+    @Override
+    public boolean isAtRest() {
+      return canStep()
+          && machine.hasEntered()
+          && !machine.isImpaired()
+          && stateMachine.maySleep()
+          && stateMachine.isFlushed()
+          && flushAt == Long.MAX_VALUE
+          && decided() == applied()
+          && catchUpSource.isIdle()
+          && readers.isIdle()
+          && !catchUp.isInstalling()
+          && listener.isIdle();
+    }
+
+    @Override
+    public void onAsleep() {
+      machine.limitWindow(0); // a replica that is down will catch up from the journal
+      listener.onSleepChange();
+    }
+
+    @Override
+    public void onAwake(long pausedNanos) {
+      machine.onSlept(pausedNanos);
+      listener.onSleepChange();
+    }
+
+    @Override
+    public void wake(ReplicaId member) {
+      listener.onMemberNeeded(member);
+    }
+
+    @Override
+    public boolean isEmpty() {
+      return !hasBegun;
+    }
+
+    @Override
+    public boolean isUrgent() {
+      return settings.isDefault();
+    }
+
     @Override
     public void send(ReplicaId to, ReplicaMessage message) {
       Replica.this.send(to, message);
@@ -700,12 +894,21 @@ public final class Replica<R> {
       return applier.decided().index();
     }
 
+    /// Entries behind a stop-sign are left for the next request, because they belong to another
+    /// era.
     @Override
-    public void onFetched(List<Entry> entries) {
+    public void onFetched(List<Entry> fetched) {
+      int count = 1;
+      while (count < fetched.size()
+          && !(fetched.get(count - 1).payload() instanceof Payload.StopSign)) {
+        count++;
+      }
+      var entries = fetched.subList(0, count);
       writeCheckpointIfDue();
       gate.stepAfter(log.writeFetched(entries));
       machine.onCaughtUp(entries.getLast().point());
-      applier.onDecided(entries);
+      onDecided(entries);
+      enterNextEra();
     }
 
     @Override
@@ -717,13 +920,19 @@ public final class Replica<R> {
     @Override
     public void onInstalled(StateMachine.Installation installation, StateMachine.Durable state) {
       writeCheckpointIfDue();
-      long frame =
-          log.writeInstalled(
-              new JournalItems.Installed(
-                  state.applied(), ReplicaMetadata.of(state).era(), installation.directory()));
+      var its = ReplicaMetadata.of(state).era();
+      var installed = new JournalItems.Installed(state.applied(), its, installation.directory());
+      long frame = log.writeInstalled(installed);
+      if (isOtherEra(its)) {
+        log.writeEraOf(installed, settings.protocols().apply(its.protocol()));
+      }
       gate.stepAfter(frame);
       gate.runAfter(frame, () -> switchState(installation, state));
     }
+  }
+
+  private boolean isOtherEra(Era ofImage) {
+    return !hasBegun || ofImage.number() != era().number();
   }
 
   private void switchState(StateMachine.Installation installation, StateMachine.Durable state) {
@@ -735,8 +944,18 @@ public final class Replica<R> {
         applier.decided());
     stateMachine.switchTo(installation);
     log.onInstalled(point, installation.directory());
+    var its = ReplicaMetadata.of(state).era();
+    boolean isOtherEra = isOtherEra(its);
+    if (isOtherEra) {
+      replaceMachine(its);
+      hasBegun = true;
+      isJoining = false;
+    }
     applier.onInstalled(state);
     machine.onCaughtUp(point);
+    if (isOtherEra) {
+      reportEra();
+    }
     catchUp.onSwitched();
   }
 
@@ -749,7 +968,10 @@ public final class Replica<R> {
     if (canStep()) {
       deadline = Math.min(deadline, machine.nextDeadline());
       deadline = Math.min(deadline, machine.isImpaired() ? Long.MAX_VALUE : hangDeadline());
+    } else if (!machine.hasEntered() && isListening()) {
+      deadline = Math.min(deadline, listensUntil);
     }
+    deadline = Math.min(deadline, announcer.nextDeadline());
     return Math.min(deadline, catchUp.nextDeadline());
   }
 
@@ -764,7 +986,8 @@ public final class Replica<R> {
       stateMachine.flush();
     }
     catchUp.tick(now);
-    sleepIfIdle(now);
+    announcer.tick(now);
+    sleeper.tick(now);
   }
 
   // State, for others
@@ -784,7 +1007,7 @@ public final class Replica<R> {
     return applier.decided().index();
   }
 
-  /// The consensus machine's own view. Its role is `waiting` until the first era is entered.
+  /// The consensus machine's own view. Its role is `waiting` until the era is entered.
   public Status status() {
     return machine.status();
   }
@@ -805,8 +1028,8 @@ public final class Replica<R> {
 
   @Override
   public String toString() {
-    return "applied %s, decided %s, log from %s, %s, catching up: %s"
-        .formatted(applied(), decided(), index.first(), status(), catchUp);
+    return "era %s, applied %s, decided %s, log from %s, %s, catching up: %s"
+        .formatted(era().number(), applied(), decided(), index.first(), status(), catchUp);
   }
 
   public void close() {
@@ -816,7 +1039,7 @@ public final class Replica<R> {
 
   /// Deletes the replica's data, after the journal has recorded the deletion. No step may follow.
   public void delete(Runnable then) {
-    isCheckpointDue = false; // it would undo the deletion
+
     catchUp.stop();
     gate.runAfter(
         log.writeDeleted(),
@@ -825,6 +1048,7 @@ public final class Replica<R> {
           catchUpSource.stop();
           ports.memory().undecided().releaseAll();
           ports.memory().unapplied().releaseAll();
+          early.takeAll();
           stateMachine.delete();
           then.run();
         });

@@ -2,6 +2,7 @@ package io.quorate.replica;
 
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
@@ -30,6 +31,9 @@ public interface ReplicaListener<R> {
   void onReadLost(ReadId id);
 
   void onLeadership(Leadership now);
+
+  /// The replica is in another era now. Barriers that were asked for before get no answer.
+  void onEra(Era era);
 
   /// An event for the operator's log.
   void onElectionEvent(ElectionEvent event);

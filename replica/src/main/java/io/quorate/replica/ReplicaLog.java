@@ -6,6 +6,7 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
+import io.quorate.consensus.Protocol;
 import io.quorate.journal.Journal;
 import java.util.List;
 
@@ -14,7 +15,9 @@ import java.util.List;
 final class ReplicaLog {
   private final Journal journal;
   private final int group;
+  private final long addedIn;
   private final EntryIndex index;
+  private final Eras eras;
   private final EntryReader reader;
   private final CatchUpReaders readers;
   private final StateMachine<?> stateMachine;
@@ -40,12 +43,23 @@ final class ReplicaLog {
   private long bytesSinceFlush;
   private boolean isFlushing;
 
+  /// Whether the group has no checkpoint in the present journal segment. It must be the group's
+  /// first item there.
+  private boolean isCheckpointDue;
+
+  /// Whether older segments may still be kept for this group.
+  private boolean keepsOlder;
+
+  /// Whether the journal holds the group: it has begun, and is not deleted.
+  private boolean isHeld;
+
   /// @param flushBytes the state machine is flushed after this many journaled bytes, which bounds
   ///   how much a start replays
   /// @param decided the index up to which a start knows that entries are decided
   ReplicaLog(
       Journal journal,
       int group,
+      long addedIn,
       JournalHistory history,
       EntryReader reader,
       CatchUpReaders readers,
@@ -54,7 +68,9 @@ final class ReplicaLog {
       long decided) {
     this.journal = journal;
     this.group = group;
+    this.addedIn = addedIn;
     this.index = history.index();
+    this.eras = history.eras();
     this.directory = history.directory();
     this.checkpointFrame = history.checkpointFrame();
     this.reader = reader;
@@ -62,6 +78,15 @@ final class ReplicaLog {
     this.stateMachine = stateMachine;
     this.flushBytes = flushBytes;
     this.journaledDecided = decided;
+    if (history.era() != null) {
+      hold();
+      isCheckpointDue = checkpointFrame < journal.segmentStart();
+    }
+  }
+
+  private void hold() {
+    isHeld = true;
+    journal.hold(group);
   }
 
   /// The frame of the newest record. Messages that promise something wait until it is durable.
@@ -78,6 +103,7 @@ final class ReplicaLog {
   // Writing. What a method returns is the frame that will make the item durable.
 
   long writeEraStart(Era era) {
+    hold();
     Era.CODEC.write(era, journal.begin(group, JournalItems.ERA_START));
     checkpointFrame = end();
     return checkpointFrame;
@@ -126,8 +152,25 @@ final class ReplicaLog {
     return end();
   }
 
+  /// Continues in the era of an installed state, whose item must precede this one in the same
+  /// frame.
+  long writeEraOf(JournalItems.Installed installed, Protocol protocol) {
+    journal.hold(group);
+    return write(
+        new JournalItems.Checkpoint(
+            installed.era(),
+            installed.point(),
+            installed.directory(),
+            List.of(),
+            addedIn,
+            List.of()),
+        protocol);
+  }
+
   /// From now on, a start ignores the group.
   long writeDeleted() {
+    isHeld = false;
+    isCheckpointDue = false; // it would undo the deletion
     journal.begin(group, JournalItems.DELETED);
     return end();
   }
@@ -137,46 +180,82 @@ final class ReplicaLog {
     return lastFrame;
   }
 
-  /// Whether an item waits for the next flush of the journal.
-  boolean hasPendingItems() {
-    return lastFrame > journal.durable();
-  }
-
   /// The installed state has replaced the one before.
   void onInstalled(Point point, String newDirectory) {
+    isHeld = true;
     directory = newDirectory;
     index.trimTo(point.index() + 1);
     journaledDecided = point.index();
   }
 
-  /// Writes everything that a start needs, except for decided entries. So no older segment has to
-  /// be kept for it.
-  void writeCheckpoint(EraMachine machine, Point decided) {
-    var records = machine.checkpoint();
-    var checkpoint = new JournalItems.Checkpoint(machine.era(), decided, directory, records);
-    JournalItems.writeCheckpoint(
-        checkpoint, machine.protocol(), journal.begin(group, JournalItems.CHECKPOINT));
-    checkpointFrame = end();
-    lastRecordFrame = checkpointFrame;
-    for (var record : records) {
-      index.put(JournalItems.undecided(record, decided), checkpointFrame);
-    }
+  // Checkpoints
+
+  /// A new journal segment begins.
+  ///
+  /// @return whether the checkpoint must be written now, because items of the group wait for that
+  ///   segment
+  boolean onNewSegment() {
+    isCheckpointDue = isHeld;
+    return lastFrame > journal.durable();
   }
 
-  boolean isCheckpointDurable() {
+  boolean isCheckpointDue() {
+    return isCheckpointDue;
+  }
+
+  /// Whether the group has no checkpoint in the present segment, or still keeps older ones.
+  boolean needsCheckpoint() {
+    return isCheckpointDue || keepsOlder;
+  }
+
+  /// Writes everything that a start needs, except for decided entries. So no older segment has to
+  /// be kept for it.
+  long writeCheckpoint(EraMachine machine, Point decided) {
+    var era = machine.era();
+    var earlier = eras.all().stream().filter(each -> each.number() < era.number()).toList();
+    return write(
+        new JournalItems.Checkpoint(
+            era, decided, directory, machine.checkpoint(), addedIn, earlier),
+        machine.protocol());
+  }
+
+  private long write(JournalItems.Checkpoint checkpoint, Protocol protocol) {
+    keepsOlder |= isCheckpointDue;
+    isCheckpointDue = false;
+    JournalItems.writeCheckpoint(
+        checkpoint, protocol, journal.begin(group, JournalItems.CHECKPOINT));
+    checkpointFrame = end();
+    lastRecordFrame = checkpointFrame;
+    if (checkpoint.records().isEmpty()) {
+      index.truncateAfter(checkpoint.decided().index()); // entries behind a stop-sign are void
+    }
+    for (var record : checkpoint.records()) {
+      index.put(JournalItems.undecided(record, checkpoint.decided()), checkpointFrame);
+    }
+    return checkpointFrame;
+  }
+
+  private boolean isCheckpointDurable() {
     return checkpointFrame <= journal.durable();
   }
 
   // Releasing
 
-  /// Releases the segments before the checkpoint, after a flush if the state has changed since the
-  /// last one.
-  void releaseOlder(Point decided) {
+  /// Releases the segments before a new checkpoint once that is durable, after a flush if the state
+  /// has changed since the last one.
+  ///
+  /// @return whether there was a new checkpoint
+  boolean releaseOlder(Point decided) {
+    if (!keepsOlder || !isCheckpointDurable()) {
+      return false;
+    }
+    keepsOlder = false;
     if (stateMachine.durableState().applied().equals(decided)) {
       trim();
     } else if (!isFlushing) {
       flushState();
     }
+    return true;
   }
 
   void flushStateIfDue() {
@@ -206,6 +285,7 @@ final class ReplicaLog {
       first++;
     }
     index.trimTo(Math.min(first, flushed + 1)); // later entries may still be missing, and come
+    eras.trimTo(Math.min(index.first(), flushed + 1));
     if (isCheckpointDurable()) {
       long needed = Math.min(checkpointFrame, reader.oldestFrameInUse());
       journal.release(group, Math.min(needed, index.oldestFrame()));

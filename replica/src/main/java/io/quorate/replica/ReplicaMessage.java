@@ -15,7 +15,7 @@ sealed interface ReplicaMessage {
   /// A message of an era's consensus machine, as its protocol encoded it.
   record OfMachine(long era, Bytes message) implements ReplicaMessage {}
 
-  /// Asks for decided entries from this index on.
+  /// Asks for decided entries from this index on. Index 0 asks for an image.
   ///
   /// @param request a number that the answer repeats
   record Pull(long request, long from) implements ReplicaMessage {}
@@ -29,7 +29,7 @@ sealed interface ReplicaMessage {
   /// state.
   ///
   /// @param image the image's number, valid until the sender closes it
-  /// @param era the number of the state's era
+  /// @param era the number of the sender's era
   record Offer(long request, long image, long era, Point at) implements ReplicaMessage {}
 
   /// Asks for a piece of an image.
@@ -50,6 +50,12 @@ sealed interface ReplicaMessage {
   ///
   /// @param term that of the leader, as clients see it
   record Sleep(long era, long term, long decided) implements ReplicaMessage {}
+
+  /// Tells the sender's era, so all earlier ones have ended. A receiver in an earlier era catches
+  /// up, and one in a later era answers with its own.
+  ///
+  /// @param base the index of the stop-sign before the era
+  record InEra(long era, long base) implements ReplicaMessage {}
 
   /// Sends messages to other replicas.
   interface Sender {
@@ -102,6 +108,11 @@ sealed interface ReplicaMessage {
               out.u8(7);
               out.varint(image);
             }
+            case InEra(long era, long base) -> {
+              out.u8(9);
+              out.varint(era);
+              out.varint(base);
+            }
             case Sleep(long era, long term, long decided) -> {
               out.u8(8);
               out.varint(era);
@@ -123,6 +134,7 @@ sealed interface ReplicaMessage {
             case 6 -> new Piece(in.count(), in.count(), in.bool(), in.bytes());
             case 7 -> new ImageGone(in.count());
             case 8 -> new Sleep(in.count(), in.count(), in.count());
+            case 9 -> new InEra(in.count(), in.count());
             default -> throw new MalformedException("unknown kind of replica message: " + kind);
           };
         }

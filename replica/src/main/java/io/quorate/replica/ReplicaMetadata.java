@@ -12,7 +12,7 @@ import io.quorate.journal.FormatException;
 /// What a replica stores beside the state machine's own state: in the same atomic writes, and in
 /// images.
 ///
-/// @param era the era of the last applied entry
+/// @param era the era of the entry after the last applied one
 /// @param windows which batches took effect
 record ReplicaMetadata(Era era, BatchWindows windows) {
   private static final int VERSION = 1;

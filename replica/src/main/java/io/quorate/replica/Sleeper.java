@@ -32,36 +32,167 @@ final class Sleeper {
 
   private static final long AWAKE = Long.MAX_VALUE;
 
+  /// The replica that sleeps.
+  interface Subject extends ReplicaMessage.Sender {
+    Era era();
+
+    Status status();
+
+    Leadership leadership();
+
+    long applied();
+
+    /// Whether nothing is under way in the replica, and no caller waits for it.
+    boolean isAtRest();
+
+    void onAsleep();
+
+    /// @param pausedNanos how long the clock of the consensus machine has stood still
+    void onAwake(long pausedNanos);
+
+    /// Wakes another member.
+    void wake(ReplicaId member);
+  }
+
+  private final Subject replica;
+  private final boolean isEnabled;
   private final Self self;
   private final LongSupplier clock;
   private final Liveness liveness;
 
   private long asleepSince = AWAKE;
+  private long awakeSince;
   private long lastInput;
 
-  Sleeper(Self self, LongSupplier clock, Liveness liveness) {
+  /// @param isEnabled whether the replica may sleep at all
+  Sleeper(Subject replica, boolean isEnabled, Self self, LongSupplier clock, Liveness liveness) {
+    this.replica = replica;
+    this.isEnabled = isEnabled;
     this.self = self;
     this.clock = clock;
     this.liveness = liveness;
     this.lastInput = clock.getAsLong();
+    this.awakeSince = lastInput;
   }
 
   boolean isAsleep() {
     return asleepSince != AWAKE;
   }
 
-  /// Something other than a heartbeat has happened.
-  void onInput() {
-    lastInput = clock.getAsLong();
+  /// When the replica last woke up, or was opened.
+  long awakeSince() {
+    return awakeSince;
+  }
+
+  // Waking up
+
+  /// The group has work, or may have.
+  void wake() {
+    if (isAsleep()) {
+      wakeUp(0);
+    } else {
+      lastInput = clock.getAsLong();
+    }
+  }
+
+  /// @param countedNanos how much of the sleep counts for the timers of the consensus machine
+  private void wakeUp(long countedNanos) {
+    long now = clock.getAsLong();
+    long slept = now - asleepSince;
+    asleepSince = AWAKE;
+    awakeSince = now;
+    lastInput = now;
+    replica.onAwake(Math.max(0, slept - countedNanos));
+    wakeLeader();
+  }
+
+  private void wakeLeader() {
+    var leader = replica.leadership().leader();
+    if (leader != null && !leader.equals(self.id())) {
+      replica.wake(leader);
+    }
+  }
+
+  /// A node has been silent for an election timeout.
+  void onNodeDown(long node) {
+    var leader = replica.leadership().leader();
+    if (!isAsleep() || leader == null) {
+      return;
+    }
+    if (leader.node() == node) {
+      wakeUp(self.timing().electionNanos());
+    } else if (leader.equals(self.id()) && !hasQuorum(replica.era())) {
+      wake();
+    }
+  }
+
+  /// A node that was down is heard again.
+  void onNodeUp() {
+    if (isEnabled && leads()) {
+      wakeLagging();
+    }
+  }
+
+  private boolean leads() {
+    return replica.leadership().isLedBy(self.id());
+  }
+
+  /// A member that has slept through an election does not know this leader. A leader of Zab waits
+  /// for its followers to come, so no message of the protocol would wake that member.
+  private void wakeLagging() {
+    for (var member : othersUp(replica.era())) {
+      if (!isCurrent(member.node(), replica.status())) {
+        wake(); // also delays the next attempt
+        replica.wake(member);
+      }
+    }
+  }
+
+  // Falling asleep
+
+  private boolean maySleep() {
+    return isEnabled && replica.era().options().leaseMillis() == 0 && replica.isAtRest();
+  }
+
+  /// Puts an idle leader to sleep, and tells the other members.
+  void tick(long now) {
+    if (!isEnabled || isPatient(now) || !leads() || !maySleep()) {
+      return;
+    }
+    var era = replica.era();
+    if (!isComplete(replica.status(), replica.applied(), era)) {
+      wakeLagging();
+      return;
+    }
+    var notice =
+        new ReplicaMessage.Sleep(era.number(), replica.leadership().term(), replica.applied());
+    for (var member : era.members()) {
+      if (!member.equals(self.id())) {
+        replica.send(member, notice);
+      }
+    }
+    sleep();
+  }
+
+  /// The leader has fallen asleep.
+  void onSleep(ReplicaId from, ReplicaMessage.Sleep sleep) {
+    if (isAsleep() || sleep.era() != replica.era().number()) {
+      return;
+    }
+    if (maySleep() && matches(sleep, from, replica.leadership(), replica.applied())) {
+      sleep();
+    } else {
+      wakeLeader();
+    }
   }
 
   /// Whether something other than a heartbeat has happened lately.
-  boolean isPatient(long now) {
+  private boolean isPatient(long now) {
     return now - lastInput < PATIENCE_TIMEOUTS * self.timing().electionNanos();
   }
 
   /// Whether all members that are up hold all entries, as the leader knows them.
-  boolean isComplete(Status status, long applied, Era era) {
+  private boolean isComplete(Status status, long applied, Era era) {
     var up = othersUp(era).stream().map(ReplicaId::node).toList();
     boolean areAllUp = up.size() == era.members().size() - 1;
     return status.decided() == status.last()
@@ -71,14 +202,14 @@ final class Sleeper {
   }
 
   /// The other members, except for those that are down.
-  List<ReplicaId> othersUp(Era era) {
+  private List<ReplicaId> othersUp(Era era) {
     return era.members().stream()
         .filter(member -> !member.equals(self.id()) && !liveness.isDown(member.node()))
         .toList();
   }
 
   /// Whether the replica on a node follows this leader and holds all its entries.
-  boolean isCurrent(long node, Status status) {
+  private boolean isCurrent(long node, Status status) {
     return status.peers().stream()
         .anyMatch(peer ->
             peer.id().node() == node
@@ -87,27 +218,20 @@ final class Sleeper {
   }
 
   /// Whether the voters that are up can decide entries.
-  boolean hasQuorum(Era era) {
+  private boolean hasQuorum(Era era) {
     return Quorum.of(era).decides(voter -> !liveness.isDown(voter.node()));
   }
 
   /// Whether a follower holds the same as its sleeping leader.
-  static boolean matches(
+  private static boolean matches(
       ReplicaMessage.Sleep sleep, ReplicaId from, Leadership leadership, long applied) {
     return leadership.isLedBy(from)
         && leadership.term() == sleep.term()
         && applied == sleep.decided();
   }
 
-  void sleep() {
+  private void sleep() {
     asleepSince = clock.getAsLong();
-  }
-
-  /// @return how long the replica has slept
-  long wake() {
-    long slept = clock.getAsLong() - asleepSince;
-    asleepSince = AWAKE;
-    onInput();
-    return slept;
+    replica.onAsleep();
   }
 }

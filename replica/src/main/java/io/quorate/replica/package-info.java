@@ -18,7 +18,17 @@
 ///   such an entry as decided, and continues after the applied commands. Images are taken only
 ///   between entries.
 /// - The state is flushed after `--snapshot-bytes` of journal records, which bounds how much a
-///   start replays.
+///   start replays. **Eras**
+///
+/// - A decided stop-sign ends the era. The replica drops its machine and that machine's held
+///   messages, and journals a checkpoint of the next era. It takes part in that era once the
+///   checkpoint is durable. The journal is written in order, so the complete past is durable then,
+///   too.
+/// - Entries behind the stop-sign are void. Their origins propose them again under the same ids.
+/// - [EraAnnouncer] tells replicas of earlier eras to catch up. Decided entries look the same under
+///   every protocol, so any replica can serve them.
+/// - A replica that an era adds starts from an image. One that an era removes keeps its state, and
+///   serves others until its owner deletes it.
 ///
 /// **Catching up**
 ///
@@ -26,6 +36,7 @@
 /// [CatchUp] fetches them from any member that has them, and [CatchUpSource] answers. If no member
 /// has them, it fetches an image of the state in pieces. The image is written to a separate storage
 /// engine, made durable and recorded in the journal. Only then does it replace the old state.
+/// [ImageLimits] bounds the images of all groups of a node.
 @NullMarked
 package io.quorate.replica;
 

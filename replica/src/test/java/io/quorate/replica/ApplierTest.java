@@ -187,6 +187,9 @@ class ApplierTest {
     }
 
     @Override
+    public void onEra(Era era) {}
+
+    @Override
     public void onSleepChange() {}
 
     @Override

@@ -27,6 +27,7 @@ class CatchUpTest {
             task.run();
             then.run();
           },
+          new ImageLimits(Long.MAX_VALUE),
           List.of(FIRST, SECOND),
           () -> this.now,
           TIMEOUT);
@@ -45,6 +46,16 @@ class CatchUpTest {
                 "%d: piece %d of image %d".formatted(to.node(), number, image);
             default -> throw new AssertionError(message);
           });
+    }
+
+    @Override
+    public boolean isEmpty() {
+      return false;
+    }
+
+    @Override
+    public boolean isUrgent() {
+      return false;
     }
 
     @Override
@@ -248,6 +259,7 @@ class CatchUpTest {
         new CatchUp(
             new Target(),
             (task, then) -> {},
+            new ImageLimits(Long.MAX_VALUE),
             List.of(FIRST, SECOND, THIRD),
             () -> this.now,
             TIMEOUT);

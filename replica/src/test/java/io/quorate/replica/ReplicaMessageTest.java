@@ -24,6 +24,7 @@ class ReplicaMessageTest {
               List.of(new Entry(8, 2, new Payload.NoOp()), new Entry(9, 3, new Payload.NoOp()))),
           new ReplicaMessage.Pulled(1, 9, List.of()),
           new ReplicaMessage.Offer(1, 300, 1, new Point(9, 3)),
+          new ReplicaMessage.InEra(3, 900),
           new ReplicaMessage.PullPiece(300, 0),
           new ReplicaMessage.Piece(300, 1, true, Bytes.utf8("a piece")),
           new ReplicaMessage.ImageGone(300),
@@ -37,7 +38,7 @@ class ReplicaMessageTest {
     }
     assertThatThrownBy(() -> ReplicaMessage.CODEC.decode(Bytes.of(new byte[] {9, 1, 1})))
         .isInstanceOf(MalformedException.class)
-        .hasMessage("unknown kind of replica message: 9");
+        .hasMessage("unknown kind of replica message: 10");
   }
 
   @Test

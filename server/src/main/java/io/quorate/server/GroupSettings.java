@@ -21,7 +21,9 @@ final class GroupSettings {
             config.maxRequestBytes(),
             config.maxTxnOps(),
             config.watchProgressNotifyInterval().toNanos(),
-            config.quotaBackendBytes()),
+            config.quotaBackendBytes(),
+            config.maxLearners(),
+            config.autoJoin()),
         retention(config.autoCompaction()),
         config.corruptCheckTime().toNanos());
   }

@@ -100,7 +100,7 @@ final class Life {
   private ServedGroups startGroups() throws DamageException {
     var node = parts.node;
     node.start();
-    Membership.keep(parts.disk, node.members());
+
     var replica = node.group().replica();
     if (replica.hasBegun()) {
       StartupChecks.requireSameOptions(config, replica.era());
@@ -109,6 +109,15 @@ final class Life {
     var groups =
         new ServedGroups(
             node, parts.stores, GroupSettings.of(config), parts.measurements.reports(LOG::info));
+    if (!node.isWithoutIds()) {
+      Membership.keep(parts.disk, node.members());
+    }
+    node.onEnd(why -> {
+      switch (why) {
+        case JOINED -> owner.onJoined();
+        case REMOVED -> owner.onRemoved();
+      }
+    });
     parts.loop.start();
     return groups;
   }
@@ -185,6 +194,10 @@ final class Life {
 
   private String missingRequirement() {
     var node = parts.node;
+    var why = node.outOfService();
+    if (why != null) {
+      return "the cluster, because this node is out of service: " + why;
+    }
     var missing =
         node.members().others(node.id()).stream()
             .filter(other -> !parts.network.isConnected(other.id()))
@@ -201,7 +214,7 @@ final class Life {
     var refusal = parts.node.refusedBy().get(other.id());
     return "%s at %s%s"
         .formatted(
-            other.name(),
+            other.label(),
             String.join(" or ", other.peerUrls()),
             refusal == null ? "" : " (it refuses this node: %s)".formatted(refusal));
   }

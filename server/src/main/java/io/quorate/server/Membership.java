@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The members of the cluster, stored in the data directory.
+/// The members of the cluster, stored in the data directory. Each start renews them from the
+/// directory of nodes.
 ///
 /// As in etcd, the `--initial-…` flags define the members only when the cluster is created, and a
 /// restart does not need them. If the flags have other URLs for a member, the new URLs are used,
@@ -87,7 +88,9 @@ public record Membership(Members members, long self) {
       nodes.put(
           member.id(),
           new Members.Member(member.id(), name, urls == null ? member.peerUrls() : urls));
-      if (!isSelf && member.name().equals(config.name())) {
+      if (!isSelf
+          && member.name().equals(config.name())
+          && !kept.label(own).equals(config.name())) {
         self = member.id(); // the data belong to another member, and the start refuses them
       }
     }

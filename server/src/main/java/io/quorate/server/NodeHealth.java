@@ -32,7 +32,7 @@ final class NodeHealth implements Health {
 
   @Override
   public boolean isLearner() {
-    return started.isInService() && node.group().replica().isLearner(node.id());
+    return started.isInService() && node.isLearner(node.id());
   }
 
   @Override

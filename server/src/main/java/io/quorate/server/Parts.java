@@ -28,6 +28,9 @@ final class Parts {
   private static final long MILLISECOND = 1_000_000;
   private static final int HELLO_MILLIS = 5_000;
 
+  /// How long a sole founder listens for its cluster. Other nodes dial it at least this often.
+  private static final long SOLE_FOUNDER_MILLIS = 2_000;
+
   final EventLoopGroup loops;
   final NodeLoop loop;
   final FileDisk disk;
@@ -89,13 +92,16 @@ final class Parts {
         membership.self(),
         membership.members(),
         config.firstEra(),
-        Protocols::named,
+        group -> Protocols::named,
         Version.QUORATE,
         new Self.Timing(
             config.heartbeatMillis() * MILLISECOND, config.electionMillis() * MILLISECOND),
         Self.Limits.DEFAULT,
         new Journal.Options(config.segmentBytes()),
-        config.snapshotBytes());
+        config.snapshotBytes(),
+        new Node.Start(
+            config.existing(), config.hasInitialCluster() ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
+        config.catchUpRate());
   }
 
   private final class NodeTurns implements NodeLoop.Turns {

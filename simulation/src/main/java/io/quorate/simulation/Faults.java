@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.consensus.ReplicaId;
 import io.quorate.simulation.Fault.Way;
 import io.quorate.simulation.Fault.Who;
 import java.util.ArrayList;
@@ -192,7 +191,9 @@ final class Faults<R> {
     var node = host == null ? null : host.node();
     var group = node == null ? null : world.groupOf(node);
     if (host != null && group != null) {
-      host.onLoop(() -> group.transferTo(new ReplicaId(world.host(to).id(), 1)));
+      group.replica().era().members().stream()
+          .filter(member -> member.node() == world.host(to).nodeId())
+          .forEach(member -> host.onLoop(() -> group.transferTo(member)));
     }
   }
 

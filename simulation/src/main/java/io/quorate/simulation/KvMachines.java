@@ -20,6 +20,7 @@ import io.quorate.store.request.Outcome;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /// The real key-value store of each host. Its storage survives restarts.
@@ -29,6 +30,8 @@ final class KvMachines implements World.Machines<Outcome> {
 
   /// The first group that is created.
   static final int TESTED_GROUP = Node.DEFAULT_GROUP + 1;
+
+  private static final int MAX_LEARNERS = 2;
 
   private final KvStore.Limits limits;
   private final boolean compared;
@@ -45,6 +48,12 @@ final class KvMachines implements World.Machines<Outcome> {
 
   /// The stores of each host by the number of their group.
   private final Map<Long, Map<Integer, KvStore>> stores = new TreeMap<>();
+
+  /// The services of the latest run of each node, if they start with the node.
+  private final Map<Long, RpcMethods> started = new TreeMap<>();
+
+  private boolean servesFromStart;
+  private boolean autoJoin;
 
   /// The name of the tested group.
   private String group = GroupEntry.DEFAULT;
@@ -69,6 +78,26 @@ final class KvMachines implements World.Machines<Outcome> {
   /// Tests another group than the default one.
   void setGroup(String name) {
     group = name;
+  }
+
+  /// From now on, the services of a node start with it, as in a server. They steer all changes.
+  ///
+  /// @param joinsWithoutCommand the value of `--auto-join`
+  void serveFromStart(boolean joinsWithoutCommand) {
+    servesFromStart = true;
+    autoJoin = joinsWithoutCommand;
+  }
+
+  @Override
+  public void onStarted(SimulatedHost<Outcome> host, Node<Outcome> node) {
+    if (servesFromStart) {
+      started.put(host.id(), serve(host, node));
+    }
+  }
+
+  /// The services that have started with the node of a host, for the clients of all groups.
+  RpcMethods started(SimulatedHost<Outcome> host) {
+    return requireNonNull(started.get(host.id()));
   }
 
   /// Sets a storage quota from the next restarts on.
@@ -132,6 +161,12 @@ final class KvMachines implements World.Machines<Outcome> {
     return store;
   }
 
+  /// Whether a host has opened the tested group.
+  boolean hasGroup(SimulatedHost<Outcome> host) {
+    return all(host)
+        .containsKey(group.equals(GroupEntry.DEFAULT) ? Node.DEFAULT_GROUP : TESTED_GROUP);
+  }
+
   /// The stores of a host by the number of their group.
   Map<Integer, KvStore> all(SimulatedHost<Outcome> host) {
     return Collections.unmodifiableMap(stores.getOrDefault(host.id(), Collections.emptyMap()));
@@ -149,26 +184,37 @@ final class KvMachines implements World.Machines<Outcome> {
   }
 
   @Override
+  public OptionalLong digest(SimulatedHost<Outcome> host, int number) {
+    var store = requireNonNull(all(host).get(number));
+    return store.isWithinEntry() ? OptionalLong.empty() : OptionalLong.of(store.digest());
+  }
+
+  @Override
   public boolean isComparable(SimulatedHost<Outcome> host) {
     return compared && !of(host).isWithinEntry();
   }
 
   /// The services of a node for the clients of the tested group, created anew at each start.
   RpcMethods services(SimulatedHost<Outcome> host, Node<Outcome> node) {
+    var all = servesFromStart ? started(host) : serve(host, node);
+    return group.equals(GroupEntry.DEFAULT) ? all : new GroupCalls(group).over(all);
+  }
+
+  private RpcMethods serve(SimulatedHost<Outcome> host, Node<Outcome> node) {
     var self = node.members().nodes().get(node.id());
     var settings =
         new ServedGroups.Settings(
             self == null ? "" : self.name(),
             List.of("http://client"),
-            new EtcdServices.Settings("simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes),
+            new EtcdServices.Settings(
+                "simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes, MAX_LEARNERS, autoJoin),
             null,
             corruptionChecks);
     var reports =
         new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
     try {
-      var all =
-          new ServedGroups(node, requireNonNull(openers.get(host.id())), settings, reports).rpcs();
-      return group.equals(GroupEntry.DEFAULT) ? all : new GroupCalls(group).over(all);
+      return new ServedGroups(node, requireNonNull(openers.get(host.id())), settings, reports)
+          .rpcs();
     } catch (DamageException e) {
       throw new DiskException("the data of a group are damaged: " + e.getMessage());
     }

@@ -213,13 +213,14 @@ final class LeaseClients {
 
   boolean areAllGone(KvMachines machines) {
     return world.hosts().stream()
-        .allMatch(host -> host.isLost() || machines.of(host).leases().isEmpty());
+        .allMatch(host ->
+            host.isLost() || !machines.hasGroup(host) || machines.of(host).leases().isEmpty());
   }
 
   /// Long after the last renewal, no lease may exist (L6).
   void verifyAllGone(KvMachines machines) {
     for (var host : world.hosts()) {
-      if (!host.isLost()) {
+      if (!host.isLost() && machines.hasGroup(host)) {
         check(
             machines.of(host).leases().isEmpty(),
             "L6",

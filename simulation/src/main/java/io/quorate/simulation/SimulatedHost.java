@@ -12,6 +12,7 @@ import io.quorate.node.Network;
 import io.quorate.node.Node;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.JournalFrames;
+import io.quorate.simulation.watch.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// storage of the state machine.
 ///
 /// @param <R> the result of a command
-final class SimulatedHost<R>
-    implements SimulatedNetwork.Host, SimulatedDisk.Environment, ObservedProtocol.Observer {
+final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Environment {
   private static final long MICROSECOND = 1_000;
   private static final int NEVER = Integer.MAX_VALUE;
 
@@ -66,6 +66,11 @@ final class SimulatedHost<R>
   private int failsAfter = NEVER;
   private int failsReadingAfter = NEVER;
   private boolean lost;
+  private boolean isOff;
+
+  /// The id of the node that ran here last.
+  private long lastNodeId;
+
   private @Nullable String failure;
   private @Nullable Bytes frameUnderWay;
   private @Nullable String frameFile;
@@ -74,6 +79,7 @@ final class SimulatedHost<R>
 
   SimulatedHost(long id, World<R> world, Draw draw, Maker<R> maker) {
     this.id = id;
+    this.lastNodeId = id;
     this.world = world;
     this.draw = draw;
     this.maker = maker;
@@ -92,6 +98,11 @@ final class SimulatedHost<R>
   @Override
   public long id() {
     return id;
+  }
+
+  @Override
+  public long nodeId() {
+    return node == null ? lastNodeId : node.id();
   }
 
   @Override
@@ -163,9 +174,27 @@ final class SimulatedHost<R>
     world.onDataLost(this);
   }
 
-  /// Whether the node's data are lost.
+  /// Whether the node's data are lost, or the host is switched off.
   boolean isLost() {
-    return lost;
+    return lost || isOff;
+  }
+
+  /// Ends the node. No start has an effect until [#switchOn].
+  void switchOff() {
+    crash(SimulatedDisk.Loss.NOTHING);
+    isOff = true;
+  }
+
+  void switchOn() {
+    isOff = false;
+    start();
+  }
+
+  /// Replaces the disk by an empty one for a node with a new id. The node must be down.
+  void renew() {
+    disk.wipe();
+    world.onWipe(this);
+    lost = false;
   }
 
   /// Cancels all planned faults of this host.
@@ -189,7 +218,7 @@ final class SimulatedHost<R>
 
   /// Starts the node unless it is running.
   void start() {
-    if (node != null) {
+    if (node != null || isOff) {
       return;
     }
     life++;
@@ -209,6 +238,7 @@ final class SimulatedHost<R>
     guarded(() -> {
       made.start();
       disk.onJournalOpen();
+      world.onStarted(this, made);
       world.network().onStart(this);
       planTurn();
     });
@@ -225,6 +255,7 @@ final class SimulatedHost<R>
     if (node == null) {
       return;
     }
+    lastNodeId = node.id();
     node = null;
     life++;
     effectsLeft = NEVER;
@@ -235,15 +266,20 @@ final class SimulatedHost<R>
     if (underWay != null) {
       world.coverage().record("crash in the middle of a journal write");
       if (survived(underWay)) {
-        world.watch().onDurable(id, underWay);
+        world.watch().onDurable(lastNodeId, underWay);
       } else {
         tornTail |= isTorn(underWay);
       }
     }
-    world.watch().onCrash(id);
+    world.watch().onCrash(lastNodeId);
     world.network().onCrash(this);
     crashListeners.forEach(Runnable::run);
     crashListeners.clear();
+  }
+
+  /// Runs an action after the present event of the node, unless it crashes before.
+  void afterEvent(Runnable action) {
+    plan(trueTime(), action);
   }
 
   /// Runs an action at the next crash of the node.
@@ -484,21 +520,30 @@ final class SimulatedHost<R>
     var frame = frameUnderWay;
     frameUnderWay = null;
     if (frame != null) {
-      world.watch().onDurable(id, frame);
+      world.watch().onDurable(nodeId(), frame);
     }
   }
 
-  // Callbacks of the protocol machine
+  // Callbacks of the protocol machines
 
-  @Override
-  public void onStart(Era era, Point decided, List<JournalRecord> records) {
-    world.watch().onStart(id, era, decided, records);
+  /// Passes the events of a group's protocol machines to a watch.
+  ObservedProtocol.Observer observerFor(Watch watch) {
+    return new ObservedProtocol.Observer() {
+      @Override
+      public void onStart(Era era, Point decided, List<JournalRecord> records) {
+        watch.onStart(nodeId(), era, decided, records);
+      }
+
+      @Override
+      public void onStep(List<Input> inputs, List<Emission> emissions, Status after) {
+        watch.onStepTime(nodeId(), trueTime());
+        watch.onStep(nodeId(), inputs, emissions, after);
+        afterStep(inputs, emissions);
+      }
+    };
   }
 
-  @Override
-  public void onStep(List<Input> inputs, List<Emission> emissions, Status after) {
-    world.watch().onStepTime(id, trueTime());
-    world.watch().onStep(id, inputs, emissions, after);
+  private void afterStep(List<Input> inputs, List<Emission> emissions) {
     if (world.trace().isOn()) {
       TraceWords.step(this, inputs, emissions).forEach(line -> world.trace().line(() -> line));
     }

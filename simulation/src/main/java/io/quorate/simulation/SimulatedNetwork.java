@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Network;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -63,8 +64,8 @@ final class SimulatedNetwork {
     /// The id of the node that the connecting node expects; 0 if it does not connect.
     long expected;
 
-    /// The number of crashes of the connecting node.
-    int ended;
+    /// The addresses at which that node is tried.
+    List<String> urls = List.of();
 
     Link(Host from, Host to) {
       this.from = from;
@@ -85,13 +86,19 @@ final class SimulatedNetwork {
   private final Tap tap;
   private final Map<Long, Host> hosts = new TreeMap<>();
   private final Map<String, Host> byUrl = new TreeMap<>();
-  private final Map<Long, Map<Long, Link>> links = new TreeMap<>();
+  private final Map<Long, Map<Long, List<Link>>> links = new TreeMap<>();
   private final Map<Long, Map<Long, LinkState>> linkStates = new TreeMap<>();
   private final Overridable<Conditions> conditions = new Overridable<>(Conditions.CALM);
   private final Counts counts = new Counts();
 
   /// The machines whose node has finished its start.
   private final Set<Long> started = new TreeSet<>();
+
+  /// The addresses that their machines have given up.
+  private final Set<String> closed = new TreeSet<>();
+
+  /// The number of crashes of each machine.
+  private final Map<Long, Integer> crashes = new TreeMap<>();
 
   /// The permanent one-way delay between nodes, which healing does not change.
   private long distance;
@@ -128,14 +135,19 @@ final class SimulatedNetwork {
     byUrl.put(url, host);
   }
 
+  /// New connections to a peer URL are refused from now on.
+  void stopListening(String url) {
+    closed.add(url);
+  }
+
   /// A node has started: it connects to its peers, and they reconnect at their next attempt.
   void onStart(Host host) {
     hosts.put(host.id(), host);
     started.add(host.id());
     for (var other : hosts.values()) {
       if (other.id() != host.id()) {
-        redial(host, other, 0);
-        redial(other, host, REDIAL);
+        between(host, other).forEach(link -> redial(link, 0));
+        between(other, host).forEach(link -> redial(link, REDIAL));
       }
     }
   }
@@ -143,51 +155,63 @@ final class SimulatedNetwork {
   /// A node has crashed: its links break in both directions.
   void onCrash(Host host) {
     started.remove(host.id());
-    linksOf(host).forEach(link -> link.expected = 0);
+    crashes.merge(host.id(), 1, Integer::sum);
     for (var other : hosts.values()) {
       if (other.id() != host.id()) {
-        link(host, other).ended++;
-        breakLink(host, other);
-        if (breakLink(other, host)) {
-          onLinkBroken(other, host);
-        }
+        breakLinks(other, host);
+      }
+    }
+    for (var toOne : links.getOrDefault(host.id(), Collections.emptyMap()).values()) {
+      for (var link : toOne) {
+        link.expected = 0;
+        link.up = false;
       }
     }
   }
 
-  private List<Link> linksOf(Host from) {
-    return List.copyOf(links.getOrDefault(from.id(), Collections.emptyMap()).values());
+  private int crashesOf(Host host) {
+    return crashes.getOrDefault(host.id(), 0);
   }
 
   /// The link that a machine keeps to a node; null if there is none.
   private @Nullable Link linkTo(Host from, long node) {
-    for (var link : links.getOrDefault(from.id(), Collections.emptyMap()).values()) {
-      if (link.expected == node) {
-        return link;
+    for (var toOne : links.getOrDefault(from.id(), Collections.emptyMap()).values()) {
+      for (var link : toOne) {
+        if (link.expected == node) {
+          return link;
+        }
       }
     }
     return null;
   }
 
-  private Link link(Host from, Host to) {
+  /// The links from one machine to another. A node and its replacement have the same address, so
+  /// there may be several.
+  private List<Link> between(Host from, Host to) {
     return links
         .computeIfAbsent(from.id(), id -> new TreeMap<>())
-        .computeIfAbsent(to.id(), id -> new Link(from, to));
+        .computeIfAbsent(to.id(), id -> new ArrayList<>(List.of(new Link(from, to))));
   }
 
-  private boolean breakLink(Host from, Host to) {
-    var link = link(from, to);
-    boolean was = link.up;
-    link.up = false;
-    return was;
-  }
-
-  private void onLinkBroken(Host who, Host gone) {
-    if (!isCut(gone.id(), who.id())) {
-      long node = link(who, gone).expected;
-      who.deliver(latency(gone, who), owner -> owner.onLinkBroken(node));
+  private Link unusedLink(Host from, Host to) {
+    var all = between(from, to);
+    if (all.stream().allMatch(link -> link.expected != 0)) {
+      all.add(new Link(from, to));
     }
-    redial(who, gone, REDIAL);
+    return all.stream().filter(link -> link.expected == 0).findFirst().orElseThrow();
+  }
+
+  private void breakLinks(Host who, Host gone) {
+    for (var link : between(who, gone)) {
+      if (link.up) {
+        link.up = false;
+        long node = link.expected;
+        if (!isCut(gone.id(), who.id())) {
+          who.deliver(latency(gone, who), owner -> owner.onLinkBroken(node));
+        }
+        redial(link, REDIAL);
+      }
+    }
   }
 
   private LinkState linkState(long from, long to) {
@@ -247,13 +271,12 @@ final class SimulatedNetwork {
 
   // Connections
 
-  private void redial(Host from, Host to, long wait) {
-    var link = link(from, to);
+  private void redial(Link link, long wait) {
     long attempt = ++link.dialed;
     timeline.in(
         wait + draw.below(MILLISECOND),
         () -> {
-          if (link.dialed == attempt && !link.up && from.isUp() && link.expected != 0) {
+          if (link.dialed == attempt && !link.up && link.from.isUp() && link.expected != 0) {
             dial(link);
           }
         });
@@ -264,20 +287,20 @@ final class SimulatedNetwork {
     var to = link.to;
     long node = link.expected;
     if (isCut(from.id(), to.id()) || isCut(to.id(), from.id())) {
-      redial(from, to, 10 * REDIAL); // there was no answer
-    } else if (!to.isUp()) {
+      redial(link, 10 * REDIAL); // there was no answer
+    } else if (!to.isUp() || closed.containsAll(link.urls)) {
       from.deliver(2 * latency(from, to), owner -> owner.onLinkRefused(node));
-      redial(from, to, REDIAL);
+      redial(link, REDIAL);
     } else {
       from.deliver(
           latency(from, to),
           owner -> {
             var hello = owner.hello(node);
-            int life = link.ended;
+            int life = crashesOf(from);
             to.deliver(latency(from, to), asked -> asked.onHello(hello, new Greeting(link, life)));
           });
       // In case the hello is lost. It needs three one-way delays.
-      redial(from, to, 10 * REDIAL + 2 * roundTrip(from.id(), to.id()));
+      redial(link, 10 * REDIAL + 2 * roundTrip(from.id(), to.id()));
     }
   }
 
@@ -306,7 +329,9 @@ final class SimulatedNetwork {
     }
 
     private void answer(Bytes answer) {
-      if (isCut(link.to.id(), link.from.id()) || link.dialed != attempt || link.ended != life) {
+      if (isCut(link.to.id(), link.from.id())
+          || link.dialed != attempt
+          || crashesOf(link.from) != life) {
         return;
       }
       link.from.deliver(
@@ -332,21 +357,23 @@ final class SimulatedNetwork {
       this.host = host;
     }
 
-    /// Only the first URL at which a machine listens counts.
+    /// Only the machine at the first known URL counts.
     @Override
     public void connect(long node, List<String> urls) {
       var to = urls.stream().map(byUrl::get).filter(Objects::nonNull).findFirst().orElse(null);
-      var before = linkTo(host, node);
-      if (to == null || to.id() == host.id() || (before != null && before.to.id() == to.id())) {
+      if (to == null || to.id() == host.id()) {
         return;
       }
-      close(before);
-      var link = link(host, to);
-      close(link);
-      link.expected = node;
-      if (started.contains(host.id()) && hosts.containsKey(to.id())) {
-        redial(host, to, 0);
+      var link = linkTo(host, node);
+      if (link == null || link.to.id() != to.id()) {
+        close(link);
+        link = unusedLink(host, to);
+        link.expected = node;
+        if (started.contains(host.id()) && hosts.containsKey(to.id())) {
+          redial(link, 0);
+        }
       }
+      link.urls = urls;
     }
 
     @Override
@@ -366,10 +393,10 @@ final class SimulatedNetwork {
     @Override
     public void ask(String url, Bytes request, Consumer<Bytes> then) {
       var to = byUrl.get(url);
-      if (to == null || to.id() == host.id() || isCut(host.id(), to.id())) {
+      if (to == null || to.id() == host.id() || closed.contains(url) || isCut(host.id(), to.id())) {
         return;
       }
-      int life = link(host, to).ended;
+      int life = crashesOf(host);
       var greeting =
           new Network.Greeting() {
             @Override
@@ -379,7 +406,7 @@ final class SimulatedNetwork {
 
             @Override
             public void refuse(Bytes answer) {
-              if (!isCut(to.id(), host.id()) && link(host, to).ended == life) {
+              if (!isCut(to.id(), host.id()) && crashesOf(host) == life) {
                 host.deliver(latency(to, host), owner -> then.accept(answer));
               }
             }
@@ -391,7 +418,7 @@ final class SimulatedNetwork {
     public void send(long node, Bytes frame) {
       var link = linkTo(host, node);
       if (link != null && hosts.containsKey(link.to.id())) {
-        SimulatedNetwork.this.send(host, link.to, Bytes.of(frame.toArray()));
+        SimulatedNetwork.this.send(link, Bytes.of(frame.toArray()));
       }
     }
 
@@ -404,38 +431,41 @@ final class SimulatedNetwork {
     @Override
     public void drop(long node) {
       for (var from : hosts.values()) {
-        if (from.nodeId() == node && breakLink(from, host)) {
-          onLinkBroken(from, host);
+        if (from.nodeId() == node) {
+          breakLinks(from, host);
         }
       }
     }
   }
 
-  private void send(Host from, Host to, Bytes frame) {
-    tap.onSent(from.nodeId(), link(from, to).expected, frame);
+  private void send(Link link, Bytes frame) {
+    var from = link.from;
+    tap.onSent(from.nodeId(), link.expected, frame);
     counts.sent++;
-    if (!link(from, to).up) {
+    if (!link.up) {
       counts.lost++;
       return;
     }
     long leaves = Math.max(0, from.trueTime() - timeline.now());
-    carry(from, to, frame, leaves, () -> false);
+    carry(link, frame, leaves, () -> false);
     var now = conditions.now();
     if (draw.chance(now.duplication)) {
       counts.repeated++;
       int then = healings;
-      carry(from, to, frame, leaves + draw.below(now.lateBy + 1), () -> healings > then);
+      carry(link, frame, leaves + draw.below(now.lateBy + 1), () -> healings > then);
     }
   }
 
   /// @param isLost whether the frame is lost
-  private void carry(Host from, Host to, Bytes frame, long later, BooleanSupplier isLost) {
+  private void carry(Link link, Bytes frame, long later, BooleanSupplier isLost) {
+    var from = link.from;
+    var to = link.to;
     if (isCut(from.id(), to.id()) || draw.chance(conditions.now().loss)) {
       counts.lost++;
       return;
     }
     long sender = from.nodeId();
-    long receiver = link(from, to).expected;
+    long receiver = link.expected;
     var carried = draw.chance(conditions.now().corruption) ? damaged(frame) : frame;
     to.deliver(
         later + latency(from, to),

@@ -35,6 +35,7 @@ final class TransactionClients {
 
   private long until;
   private int committed;
+  private int running;
 
   TransactionClients(World<Outcome> world, Caller caller, Draw draw, List<String> groups) {
     this.world = world;
@@ -46,12 +47,18 @@ final class TransactionClients {
 
   void begin(int clients, long end) {
     until = end;
+    running = clients;
     for (int i = 0; i < clients; i++) {
       new Program().next();
     }
     world
         .timeline()
         .repeat(now() + draw.below(4 * SECOND), end, () -> draw.below(8 * SECOND), this::backUp);
+  }
+
+  /// Whether all programs have closed their clients.
+  boolean areOver() {
+    return running == 0;
   }
 
   int committed() {
@@ -96,7 +103,7 @@ final class TransactionClients {
 
     private void act() {
       if (now() >= until) {
-        client.close();
+        client.close().whenEnded(() -> running--);
         return;
       }
       if (draw.chance(0.03)) {

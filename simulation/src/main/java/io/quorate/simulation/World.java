@@ -12,13 +12,16 @@ import io.quorate.node.Group;
 import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
+import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.store.command.GroupEntry;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster with its whole environment, in one thread and virtual time, from one seed.
@@ -30,11 +33,19 @@ final class World<R> {
     /// Opens state machines with the durable state. Called at each start of the node.
     Node.StateMachines<R> onHost(SimulatedHost<R> host);
 
+    /// The node has started, and has not taken a turn yet.
+    default void onStarted(SimulatedHost<R> host, Node<R> node) {}
+
     /// Deletes the durable state.
     void onWipe(SimulatedHost<R> host);
 
     /// Returns a hash of the applied state.
     long digest(SimulatedHost<R> host);
+
+    /// Returns a hash of any group's applied state; empty if that cannot be compared now.
+    default OptionalLong digest(SimulatedHost<R> host, int group) {
+      return OptionalLong.empty();
+    }
 
     /// Whether the state is exactly that of the last applied entry, without a part of the next one.
     default boolean isComparable(SimulatedHost<R> host) {
@@ -117,7 +128,22 @@ final class World<R> {
     }
   }
 
+  /// The flags with which a host starts its node.
+  ///
+  /// @param self the node's id in `members`
+  /// @param members the value of `--initial-cluster`
+  /// @param joins whether `--initial-cluster-state` is `existing`
+  record Flags(long self, Members members, boolean joins) {}
+
+  static final String TOKEN = "simulation";
+
   private static final int COMPARE_EVERY = 8;
+
+  /// The same if the states of all groups are compared.
+  private static final int COMPARE_ALL_EVERY = 32;
+
+  /// The rate of catching up, which stretches an image over several turns.
+  private static final long CATCH_UP_BYTES_PER_SECOND = 256 << 20;
 
   private final Timeline timeline = new Timeline();
   private final Settings settings;
@@ -132,12 +158,18 @@ final class World<R> {
   /// The index of the last state comparison of each host.
   private final Map<Long, Long> compared = new TreeMap<>();
 
+  /// The same by host and group, if the states of all groups are compared.
+  private final Map<Long, Map<Integer, Long>> comparedAll = new TreeMap<>();
+
+  private final Map<Long, Flags> flags = new TreeMap<>();
+  private final Draw draw;
+  private Consumer<SimulatedHost<R>> onRemoved = host -> {};
   private int starts;
   private long operations;
   private @Nullable CrashPoint crashPoint;
 
   World(long seed, Settings settings, Machines<R> machines, Watch watch, Trace trace) {
-    var draw = new Draw(seed);
+    this.draw = new Draw(seed);
     this.trace = trace;
     trace.clock(timeline::now);
     this.settings = settings;
@@ -161,7 +193,30 @@ final class World<R> {
     for (int i = 1; i <= nodes; i++) {
       urls.put("n" + i, List.of("http://10.0.0." + i + ":2380"));
     }
-    return Members.of("simulation", urls);
+    return Members.of(TOKEN, urls);
+  }
+
+  /// The nodes that the cluster began with.
+  Members founders() {
+    return members;
+  }
+
+  /// Adds an empty host that is switched off.
+  SimulatedHost<R> addHost(long id) {
+    var host = new SimulatedHost<>(id, this, draw.split(), this::makeNode);
+    host.switchOff();
+    hosts.put(id, host);
+    return host;
+  }
+
+  /// Sets the flags for the next starts of a host.
+  void setFlags(SimulatedHost<R> host, Flags now) {
+    flags.put(host.id(), now);
+  }
+
+  /// Sets who hears that a node has ended because it is removed. Its host is switched off then.
+  void whenRemoved(Consumer<SimulatedHost<R>> listener) {
+    onRemoved = listener;
   }
 
   private FirstEra firstEra() {
@@ -186,29 +241,44 @@ final class World<R> {
     return null;
   }
 
+  /// A [ClusterWatch] observes all groups. Any other watch observes the tested protocol.
+  private Protocol protocolOf(SimulatedHost<R> host, int group, String name) {
+    if (watch instanceof ClusterWatch all) {
+      return new ObservedProtocol(Protocols.named(name), host.observerFor(all.ofGroup(group)));
+    }
+    return name.equals(settings.protocol.name())
+        ? new ObservedProtocol(settings.protocol, host.observerFor(watch))
+        : Protocols.named(name);
+  }
+
   private Node<R> makeNode(SimulatedHost<R> host) {
-    var observed = new ObservedProtocol(settings.protocol, host);
-    return new Node<>(
-        new Node.Settings(
-            host.id(),
-            members,
-            firstEra(),
-            name -> name.equals(observed.name()) ? observed : Protocols.named(name),
-            "simulated",
-            settings.timing,
-            settings.limits,
-            settings.journal,
-            settings.snapshotBytes),
-        new Node.Ports(
-            host.disk(),
-            network.portOf(host),
-            host.storage(),
-            host.reader(),
-            host.clock(),
-            host::trueTime,
-            host.draw().generator(),
-            line -> trace.line(() -> "node %s says: %s".formatted(host, line))),
-        machines.onHost(host));
+    var its = flags.getOrDefault(host.id(), new Flags(host.id(), members, false));
+    var node =
+        new Node<>(
+            new Node.Settings(
+                its.self,
+                its.members,
+                firstEra(),
+                group -> name -> protocolOf(host, group, name),
+                "simulated",
+                settings.timing,
+                settings.limits,
+                settings.journal,
+                settings.snapshotBytes,
+                new Node.Start(its.joins, 0),
+                CATCH_UP_BYTES_PER_SECOND),
+            new Node.Ports(
+                host.disk(),
+                network.portOf(host),
+                host.storage(),
+                host.reader(),
+                host.clock(),
+                host::trueTime,
+                host.draw().generator(),
+                line -> trace.line(() -> "node %s says: %s".formatted(host, line))),
+            machines.onHost(host));
+    node.onEnd(end -> host.afterEvent(() -> onEnd(host, end)));
+    return node;
   }
 
   Timeline timeline() {
@@ -234,7 +304,12 @@ final class World<R> {
   /// Records that the data of a host are lost.
   void onDataLost(SimulatedHost<R> host) {
     machines.onWipe(host);
-    watch.onDataLost(host.id());
+    watch.onDataLost(host.nodeId());
+  }
+
+  /// Deletes the stores of a host.
+  void onWipe(SimulatedHost<R> host) {
+    machines.onWipe(host);
   }
 
   List<SimulatedHost<R>> hosts() {
@@ -288,11 +363,53 @@ final class World<R> {
   void onStart(SimulatedHost<R> host) {
     starts++;
     compared.remove(host.id());
+    comparedAll.remove(host.id());
+  }
+
+  void onStarted(SimulatedHost<R> host, Node<R> node) {
+    machines.onStarted(host, node);
+  }
+
+  private void onEnd(SimulatedHost<R> host, Node.End end) {
+    trace.line(() -> "node %s ends: %s".formatted(host, end));
+    switch (end) {
+      case JOINED -> {
+        coverage.record("node joined");
+        host.crash(SimulatedDisk.Loss.NOTHING);
+        host.start();
+      }
+      case REMOVED -> {
+        coverage.record("node hears that it is removed");
+        host.switchOff();
+        onRemoved.accept(host);
+      }
+    }
+  }
+
+  private void onTurn(SimulatedHost<R> host, Node<R> node, ClusterWatch all) {
+    var last = comparedAll.computeIfAbsent(host.id(), id -> new TreeMap<>());
+    for (var group : node.groups()) {
+      all.onTurn(node.id(), group);
+      long applied = group.replica().applied();
+      boolean isDue = applied % COMPARE_ALL_EVERY == 0 || applied == group.replica().era().base();
+      if (isDue && applied > last.getOrDefault(group.number(), 0L)) {
+        machines
+            .digest(host, group.number())
+            .ifPresent(digest -> {
+              last.put(group.number(), applied);
+              all.ofGroup(group.number()).onApplied(node.id(), applied, digest);
+            });
+      }
+    }
   }
 
   /// Called after each turn of a node.
   void onTurn(SimulatedHost<R> host) {
     var node = host.node();
+    if (node != null && watch instanceof ClusterWatch all) {
+      onTurn(host, node, all);
+      return;
+    }
     var group = node == null ? null : groupOf(node);
     if (group == null || !group.replica().hasBegun()) {
       return;
@@ -395,6 +512,14 @@ final class World<R> {
       }
       if (!node.hasStarted()) {
         text.append("during startup");
+        continue;
+      }
+      if (watch instanceof ClusterWatch) {
+        text.append("node %x, life %s".formatted(node.id(), node.incarnation()));
+        for (var group : node.groups()) {
+          var replica = group.replica();
+          text.append("%n  group %s: %s; %s".formatted(group.number(), replica.era(), replica));
+        }
         continue;
       }
       var group = groupOf(node);

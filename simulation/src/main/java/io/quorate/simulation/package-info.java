@@ -2,13 +2,14 @@
 /// from one seed and in one thread.
 ///
 /// [Simulation] is one run, [World] the cluster with its environment, and [Profile] the kinds of
-/// faults.
+/// faults. In a [ChangeSimulation], an [Operator] also changes the members and protocols.
 ///
 /// | package | content |
 /// | --- | --- |
 /// | `watch` | the interface between a world and its checks |
 /// | `consensus` | invariants that all protocols share |
 /// | `raft`, `paxos`, `zab` | invariants of one protocol |
+/// | `era` | invariants across eras and groups |
 /// | `history` | checks of what clients observed |
 /// | `experiment` | measurements that compare protocols |
 ///

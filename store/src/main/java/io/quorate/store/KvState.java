@@ -16,7 +16,6 @@ import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.cache.VersionCacheLoader;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
-import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
@@ -27,6 +26,8 @@ import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.Transactions;
+import io.quorate.store.directory.Directory;
+import io.quorate.store.directory.PlanChange;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.hash.HashJobs;
@@ -55,7 +56,6 @@ import io.quorate.store.watch.WriteEvent;
 import io.quorate.store.watch.WriteObserver;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ final class KvState {
   private final KvWrites writes;
   private final CompactionPurger purger;
   private final VersionCacheLoader cacheLoader;
-  private final TreeMap<Long, NodeEntry> nodes = new TreeMap<>(Long::compareUnsigned);
+  private final Directory cluster;
   private final Leases leases;
   private final Sessions sessions;
   private final Transactions transactions;
@@ -85,7 +85,7 @@ final class KvState {
 
   private Revisions revisions;
   private long featureLevel;
-  private GroupDirectory groups;
+
   private Durable durable;
 
   /// Size of the responses to the commands of the current entry. All of them stay on the heap until
@@ -107,9 +107,9 @@ final class KvState {
     Meta.claim(stored);
     this.revisions = Meta.revisions(stored);
     this.featureLevel = Meta.featureLevel(stored);
-    this.groups = Meta.groups(stored);
+
     this.durable = Meta.durable(stored);
-    Meta.nodes(stored).forEach(node -> nodes.put(node.id(), node));
+    this.cluster = new Directory(stored, memtables::active);
     this.leases = new Leases(stored);
     this.sessions = new Sessions(stored, memtables::active);
     this.alarms = new Alarms(Meta.alarms(stored));
@@ -191,12 +191,8 @@ final class KvState {
     return featureLevel;
   }
 
-  List<NodeEntry> nodes() {
-    return List.copyOf(nodes.values());
-  }
-
-  GroupDirectory groups() {
-    return groups;
+  Directory cluster() {
+    return cluster;
   }
 
   ApplyGate gate() {
@@ -307,11 +303,13 @@ final class KvState {
       case LEASE_EXPIRE -> expire(LeaseExpiry.CODEC.decode(bytes));
       case OPEN_SESSION -> openSession(new WireReader(bytes).u64());
       case SETTLE, ACKNOWLEDGE -> new Outcome.Failed(Failure.SESSION_ENDED);
-      case DIRECTORY -> createDirectory(NodeEntry.LIST_CODEC.decode(bytes));
-      case PUBLISH -> publish(Publication.CODEC.decode(bytes));
+      case DIRECTORY -> doneUnless(cluster.create(NodeEntry.LIST_CODEC.decode(bytes)));
+      case PUBLISH -> doneUnless(cluster.publish(Publication.CODEC.decode(bytes)));
       case RAISE_LEVEL -> raiseLevel(new WireReader(bytes).count());
-      case CREATE_GROUP -> createGroup(GroupEntry.CODEC.decode(bytes));
-      case DELETE_GROUP -> deleteGroup(GroupDeletion.CODEC.decode(bytes));
+      case ADOPT_LEVEL -> adoptLevel(new WireReader(bytes).count());
+      case CREATE_GROUP -> doneUnless(cluster.createGroup(GroupEntry.CODEC.decode(bytes)));
+      case DELETE_GROUP -> doneUnless(cluster.deleteGroup(GroupDeletion.CODEC.decode(bytes)));
+      case CHANGE_PLAN -> doneUnless(cluster.change(PlanChange.CODEC.decode(bytes), featureLevel));
       case TXN_PREPARE -> transactions.prepare(TransactionCommands.Prepare.CODEC.decode(bytes));
       case TXN_DECIDE ->
           transactions.decide(
@@ -456,32 +454,18 @@ final class KvState {
   }
 
   private Outcome change(Request.ChangeAlarm change) {
-    boolean ofNode = nodes.containsKey(change.node());
+    boolean ofNode = cluster.contains(change.node());
     return alarms.change(change, ofNode, revisions.newest(), memtables.active());
-  }
-
-  private Outcome createDirectory(List<NodeEntry> entries) {
-    if (nodes.isEmpty()) {
-      entries.forEach(this::put);
-    }
-    return done();
-  }
-
-  private Outcome publish(Publication publication) {
-    var present = nodes.get(publication.node());
-    if (present == null) {
-      return new Outcome.Failed(Failure.MEMBER_NOT_FOUND);
-    }
-    put(publication.over(present));
-    return done();
   }
 
   /// Checks the directory again: a node may have returned to an earlier version since the command
   /// was proposed.
   private Outcome raiseLevel(long level) {
-    if (level > featureLevel
-        && !nodes.isEmpty()
-        && nodes.values().stream().allMatch(node -> node.understands() >= level)) {
+    return cluster.allSupport(level) ? adoptLevel(level) : done();
+  }
+
+  private Outcome adoptLevel(long level) {
+    if (level > featureLevel) {
       require(
           level <= Era.UNDERSTOOD,
           "the cluster has feature level %s, but this version supports only up to %s: install a"
@@ -494,36 +478,8 @@ final class KvState {
     return done();
   }
 
-  private Outcome createGroup(GroupEntry proposed) {
-    var name = proposed.name();
-    if (!GroupEntry.isName(name)) {
-      return new Outcome.Failed(Failure.INVALID_GROUP_NAME);
-    } else if (name.equals(GroupEntry.DEFAULT) || groups.named(name) != null) {
-      return new Outcome.Failed(Failure.GROUP_EXISTS);
-    } else if (groups.groups().size() >= WriteLimits.MAX_GROUPS) {
-      return new Outcome.Failed(Failure.TOO_MANY_GROUPS);
-    }
-    return put(groups.with(proposed));
-  }
-
-  private Outcome deleteGroup(GroupDeletion deletion) {
-    var entry = groups.named(deletion.name());
-    if (deletion.number() != GroupDeletion.ANY
-        && (entry == null || entry.number() != deletion.number())) {
-      return done(); // another node has finished the deletion
-    }
-    return entry == null ? new Outcome.Failed(Failure.GROUP_NOT_FOUND) : put(groups.without(entry));
-  }
-
-  private Outcome put(GroupDirectory now) {
-    groups = now;
-    memtables.active().putGroups(now);
-    return done();
-  }
-
-  private void put(NodeEntry node) {
-    nodes.put(node.id(), node);
-    memtables.active().putNode(node);
+  private Outcome doneUnless(@Nullable Failure failure) {
+    return failure == null ? done() : new Outcome.Failed(failure);
   }
 
   private Outcome done() {
@@ -601,11 +557,10 @@ final class KvState {
           all,
           revisions,
           Meta.purgeProgress(snapshot),
-          nodes(),
+          cluster,
           leases,
           alarms.raised(),
           featureLevel,
-          groups,
           sessions,
           transactions);
     }

@@ -12,6 +12,7 @@ import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Notice;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.Transactions;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.SharedEngine;
@@ -446,12 +447,17 @@ public final class KvStore implements StateMachine<Outcome> {
 
   /// The nodes of the cluster, by id; empty until the directory is created.
   public List<NodeEntry> directory() {
-    return state.nodes();
+    return state.cluster().nodes();
   }
 
   /// The groups of the cluster.
   public GroupDirectory groups() {
-    return state.groups();
+    return state.cluster().groups();
+  }
+
+  /// The members, protocols and options that the cluster should have.
+  public ClusterPlan plan() {
+    return state.cluster().plan();
   }
 
   /// The active alarms, ordered by type and node.

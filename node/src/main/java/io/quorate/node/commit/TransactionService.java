@@ -236,7 +236,7 @@ public final class TransactionService {
       refuse("a transaction that writes needs the metadata " + SessionId.Sequence.KEY, reply);
     } else if (sequence.session().cluster() == member.node().members().cluster()
         && sequence.session().group() != coordinator.number()) {
-      if (groups.numbered((int) sequence.session().group()) == null) {
+      if (!groups.exists((int) sequence.session().group())) {
         EtcdMember.fail(Failure.SESSION_ENDED, reply); // its group is deleted
         return;
       }

@@ -328,6 +328,11 @@ public final class EtcdMember {
       return new RpcError(Code.UNAVAILABLE.number(), "etcdserver: " + text);
     }
 
+    /// A refusal without effect, after which clients try another node.
+    public static RpcError outOfService(String why) {
+      return unavailable("this node is out of service: " + why);
+    }
+
     public static RpcError of(Failure why) {
       return new RpcError(why.code().number(), why.text());
     }
@@ -338,6 +343,8 @@ public final class EtcdMember {
         case TOO_MANY_REQUESTS -> of(Failure.TOO_MANY_REQUESTS);
         case NO_LEADER_IN_TIME ->
             new RpcError(Code.DEADLINE_EXCEEDED.number(), "context deadline exceeded");
+        case NO_REPLICA ->
+            outOfService("it has no replica of the group at present: use another node");
         case UNKNOWN -> unavailable("request timed out");
         case UNKNOWN_LEADER_CHANGED ->
             unavailable("request timed out, possibly due to previous leader failure");

@@ -12,6 +12,7 @@ import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.InspectGrpc;
+import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.QueuesGrpc;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.TransactionsGrpc;
@@ -23,7 +24,6 @@ import io.quorate.node.contention.LockWaits;
 import io.quorate.node.lease.Lessor;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.KvStore;
-import io.quorate.store.request.Code;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 
@@ -36,8 +36,17 @@ public final class EtcdServices {
   /// @param maxTxnOps maximum number of operations in a transaction
   /// @param watchProgress interval of progress notifications for idle watchers in nanoseconds
   /// @param quotaBytes storage quota above which puts are refused; negative: no quota
+  /// @param maxLearners maximum number of nodes with the role of a learner
+  /// @param autoJoin whether an empty node that asks to join is added, or replaces a lost one
+
   public record Settings(
-      String version, int maxRequestBytes, int maxTxnOps, long watchProgress, long quotaBytes) {}
+      String version,
+      int maxRequestBytes,
+      int maxTxnOps,
+      long watchProgress,
+      long quotaBytes,
+      int maxLearners,
+      boolean autoJoin) {}
 
   /// The supported version of etcd's API, as reported to clients.
   public static final String API_VERSION = "3.7.0";
@@ -60,6 +69,7 @@ public final class EtcdServices {
           SessionsGrpc.getServiceDescriptor(),
           QueuesGrpc.getServiceDescriptor(),
           GroupsGrpc.getServiceDescriptor(),
+          MembersGrpc.getServiceDescriptor(),
           BackupsGrpc.getServiceDescriptor(),
           TransactionsGrpc.getServiceDescriptor());
 
@@ -88,7 +98,7 @@ public final class EtcdServices {
     var rpcs = new RpcMethods();
     var unary = rpcs.unary();
     new KeyValueService(member, reads, quota, settings.maxTxnOps(), times).addTo(unary);
-    new ClusterService(member).addTo(unary);
+
     new MaintenanceService(member, times, settings.quotaBytes()).addTo(unary);
     new AlarmService(member).addTo(unary);
     member.sessions().addTo(unary);
@@ -109,8 +119,9 @@ public final class EtcdServices {
 
   /// The same methods on a node that is out of service. Each fails with the reason.
   public static RpcMethods outOfService(String why) {
-    int code = Code.UNAVAILABLE.number();
-    var text = "etcdserver: this node is out of service: " + why;
+    var error = EtcdMember.RpcError.outOfService(why);
+    int code = error.code();
+    var text = error.text();
     var rpcs = new RpcMethods();
     for (var service : SERVICES) {
       for (var method : service.getMethods()) {

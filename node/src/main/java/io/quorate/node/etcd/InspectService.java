@@ -35,6 +35,10 @@ final class InspectService {
             .setIncarnation(node.incarnation())
             .addReplicas(replica())
             .addAllRefusals(node.refusedBy().values());
+    var why = node.outOfService();
+    if (why != null && node.refusedBy().isEmpty()) {
+      response.addRefusals(why);
+    }
     reply.complete(Bytes.of(response.build().toByteArray()));
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.node.etcd;
 
+import io.quorate.node.CallFailure;
 import io.quorate.node.Group;
 import io.quorate.node.Rpc;
 import io.quorate.node.Scheduler;
@@ -8,6 +9,7 @@ import io.quorate.store.request.Outcome;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Ends the streams of clients that require a leader (`hasleader`) when none has been known for
 /// some time. The clients then look for a node that knows a leader (etcd-19, 20).
@@ -18,6 +20,10 @@ public final class LeaderlessStreams {
   private final Scheduler node;
   private final Group<Outcome> group;
   private final Map<StreamRpc.Responses, StreamRpc.Requests> streams = new LinkedHashMap<>();
+
+  /// All open streams, also those that need no leader; null while one is being opened.
+  private final Map<StreamRpc.Responses, StreamRpc.@Nullable Requests> all = new LinkedHashMap<>();
+
   private int misses;
   private boolean looking;
 
@@ -39,20 +45,38 @@ public final class LeaderlessStreams {
       Rpc.Metadata metadata,
       StreamRpc.Responses stream,
       Supplier<? extends StreamRpc.Requests> opening) {
-    if (!metadata.requiresLeader()) {
-      return opening.get();
-    } else if (!isLed()) {
+    if (metadata.requiresLeader() && !isLed()) {
       fail(stream);
       return IgnoredRequests.INSTANCE;
     }
+    all.put(stream, null);
     var requests = opening.get();
-    streams.put(stream, requests);
-    check();
+    all.replace(stream, requests);
+    if (metadata.requiresLeader() && all.containsKey(stream)) {
+      streams.put(stream, requests);
+      check();
+    }
     return requests;
   }
 
   public void remove(StreamRpc.Responses stream) {
     streams.remove(stream);
+    all.remove(stream);
+  }
+
+  /// Ends all streams, because the replica has left its group. Their clients continue at another
+  /// node.
+  public void endAll() {
+    var open = new LinkedHashMap<>(all);
+    all.clear();
+    streams.clear();
+    var why = EtcdMember.RpcError.of(CallFailure.NO_REPLICA);
+    open.forEach((stream, requests) -> {
+      stream.fail(why.code(), why.text());
+      if (requests != null) {
+        requests.onCancel();
+      }
+    });
   }
 
   private void check() {
@@ -69,6 +93,7 @@ public final class LeaderlessStreams {
             misses = 0;
             var leaderless = new LinkedHashMap<>(streams);
             streams.clear();
+            all.keySet().removeAll(leaderless.keySet());
             leaderless.forEach((stream, requests) -> {
               fail(stream);
               requests.onCancel();

@@ -77,7 +77,7 @@ final class MaintenanceService {
             .setRaftIndex(replica.decided())
             .setRaftAppliedIndex(replica.applied())
             .setRaftTerm(leadership.term())
-            .setIsLearner(replica.isLearner(member.node().id()))
+            .setIsLearner(member.node().isLearner(member.node().id()))
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (leader == null) {
       response.addErrors(EtcdMember.RpcError.NO_LEADER.text());

@@ -91,11 +91,14 @@ final class ConsistentCut {
   }
 
   private boolean isDeleted(GroupServices group) {
-    return groups.numbered(group.number()) == null;
+    return !groups.exists(group.number());
   }
 
   private void take() {
     if (isOver) {
+      return;
+    } else if (!groups.isComplete()) {
+      fail("this node lacks groups while it joins or leaves the cluster: use another node");
       return;
     }
     for (int number : List.copyOf(parts.keySet())) {

@@ -9,18 +9,24 @@ import io.quorate.node.Node;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.request.Outcome;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Opens and deletes this node's replicas of other groups, as the directory in the group `default`
 /// says.
+///
+/// A node has the replicas that confirmed eras name. So it may lack a group that exists, while it
+/// joins or leaves. Only the directory tells whether a group is deleted.
 public final class GroupKeeper {
   /// Starts what serves the clients of a group on this node.
   public interface Starter {
@@ -38,6 +44,7 @@ public final class GroupKeeper {
   /// The directory that [#served] follows.
   private GroupDirectory directory = GroupDirectory.EMPTY;
 
+  private ClusterPlan plan = ClusterPlan.NONE;
   private boolean isPlanned;
 
   GroupKeeper(Node<Outcome> node, GroupServices ofDefault, Starter starter) {
@@ -56,7 +63,7 @@ public final class GroupKeeper {
     // The groups of a restored cluster begin after `default`, which waits for the node's admission.
     if (node.group().replica().hasBegun()) {
       update();
-      node.deleteRemains(directory.lastNumber());
+      node.table().deleteRemains(directory.lastNumber());
     }
     node.group().onProgress(this::check);
   }
@@ -66,10 +73,14 @@ public final class GroupKeeper {
   }
 
   private void check() {
-    if (!store.groups().equals(directory) && !isPlanned) {
+    if (!isCurrent() && !isPlanned) {
       isPlanned = true;
       whenCurrent(() -> isPlanned = false);
     }
+  }
+
+  private boolean isCurrent() {
+    return store.groups().equals(directory) && store.plan().equals(plan);
   }
 
   /// Runs an action at the beginning of the next turn, when this node has opened all groups that
@@ -79,7 +90,7 @@ public final class GroupKeeper {
         0,
         () -> {
           try {
-            if (!store.groups().equals(directory)) {
+            if (!isCurrent()) {
               update();
             }
           } catch (DamageException e) {
@@ -91,27 +102,72 @@ public final class GroupKeeper {
 
   private void update() throws DamageException {
     directory = store.groups();
-    var deleted = new TreeSet<Integer>();
+    plan = store.plan();
+    var ended = new TreeSet<Integer>();
     for (var group : node.groups()) {
       // The journal may know groups whose creation this node has not applied again yet.
       if (group.number() != Node.DEFAULT_GROUP && group.number() <= directory.lastNumber()) {
-        deleted.add(group.number());
+        ended.add(group.number());
       }
     }
     for (var entry : directory.groups()) {
-      deleted.remove(entry.number());
-      if (!served.containsKey(entry.number())) {
-        var group = node.open(entry.number(), entry.firstEra());
-        serve(starter.start(entry.name(), group));
+      var before = served.get(entry.number());
+      if (keep(entry)) {
+        ended.remove(entry.number());
+      } else if (before != null) {
+        before.leaderless().endAll();
       }
     }
-    if (!deleted.isEmpty()) {
-      for (int number : deleted) {
+    if (!ended.isEmpty()) {
+      for (int number : ended) {
         served.remove(number);
-        node.retire(number);
+        node.table().retire(number);
       }
-      store.makeDurable(() -> deleted.forEach(node::delete));
+      // A restart takes the directory back to its durable state, which must not name these
+      // replicas.
+      store.makeDurable(() -> ended.forEach(node.table()::delete));
     }
+  }
+
+  /// Opens the replica that the confirmed era of a group names.
+  ///
+  /// @return whether this node keeps a replica of the group
+  private boolean keep(GroupEntry entry) throws DamageException {
+    var confirmed = plan.confirmed(entry);
+    var own = confirmed.memberOn(node.id());
+    var group = node.table().get(entry.number());
+    if (own == null) {
+      // After a restart, the journal may hold a replica that an era beyond this directory has
+      // added.
+      if (group == null || confirmed.number() > group.replica().id().era()) {
+        return false;
+      }
+    } else if (group == null && own.era() == 1) {
+      group = node.table().begin(entry.number(), entry.firstEra());
+    } else if (group == null) {
+      var joining = node.table().join(entry.number(), own, confirmed);
+      joining.onEra(era -> node.after(joining, 0, () -> serveIfBegun(entry, joining)));
+      return true;
+    }
+    serveIfBegun(entry, group);
+    return true;
+  }
+
+  private void serveIfBegun(GroupEntry entry, Group<Outcome> group) {
+    if (group.replica().hasBegun() && !served.containsKey(entry.number())) {
+      serve(starter.start(entry.name(), group));
+    }
+  }
+
+  /// Whether this node serves all groups of its directory.
+  public boolean isComplete() {
+    return served.size() > directory.groups().size();
+  }
+
+  /// Whether this node's directory has a group, with or without a replica here.
+  public boolean exists(int number) {
+    return served.containsKey(number)
+        || directory.groups().stream().anyMatch(entry -> entry.number() == number);
   }
 
   /// The number of transactions across groups that have locked keys on this node. One that has
@@ -125,6 +181,11 @@ public final class GroupKeeper {
   /// The number of groups that are open here, with `default`.
   public int count() {
     return served.size();
+  }
+
+  /// The size of the data of all groups on this node, an estimate.
+  long storedBytes() {
+    return served.values().stream().mapToLong(each -> each.store().bytesOnDisk()).sum();
   }
 
   /// The number of groups of which this node knows no leader.
@@ -158,12 +219,13 @@ public final class GroupKeeper {
     return served.get(number);
   }
 
-  /// Finds a group that this node may not have heard of yet.
+  /// Finds a group that this node may not have heard of yet. Fails if the group exists without a
+  /// replica here.
   ///
   /// @param then takes the group; null if there is none with this name
   public void find(
       String name, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
-    find(() -> named(name), failed, then);
+    find(() -> named(name), () -> directory.named(name) != null, failed, then);
   }
 
   /// The same by the number of a group that exists or existed.
@@ -171,11 +233,12 @@ public final class GroupKeeper {
   /// @param then takes the group; null if it is deleted
   public void find(
       int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
-    find(() -> numbered(number), failed, then);
+    find(() -> numbered(number), () -> exists(number), failed, then);
   }
 
   private void find(
       Supplier<@Nullable GroupServices> look,
+      BooleanSupplier exists,
       Consumer<CallFailure> failed,
       Consumer<@Nullable GroupServices> then) {
     var known = look.get();
@@ -189,7 +252,14 @@ public final class GroupKeeper {
             new Callback<>() {
               @Override
               public void onResult(Long index) {
-                whenCurrent(() -> then.accept(look.get()));
+                whenCurrent(() -> {
+                  var found = look.get();
+                  if (found == null && exists.getAsBoolean()) {
+                    failed.accept(CallFailure.NO_REPLICA);
+                  } else {
+                    then.accept(found);
+                  }
+                });
               }
 
               @Override

@@ -1,6 +1,7 @@
 package io.quorate.node.groups;
 
 import io.quorate.base.Bytes;
+import io.quorate.node.Node;
 import io.quorate.node.Rpc;
 import io.quorate.node.RpcMethods;
 import io.quorate.node.StreamRpc;
@@ -10,6 +11,7 @@ import io.quorate.node.etcd.IgnoredRequests;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Objects;
 
@@ -17,19 +19,25 @@ import java.util.Objects;
 public final class GroupRouting {
   /// These services concern the whole cluster.
   private static final List<String> OF_THE_CLUSTER =
-      List.of("quorate.v1.Groups/", "quorate.v1.Transactions/");
+      List.of("quorate.v1.Groups/", "quorate.v1.Members/", "quorate.v1.Transactions/");
 
+  /// A node that is out of service still answers these, in the group `default`.
+  private static final List<String> DIAGNOSTIC =
+      List.of("quorate.v1.Inspect/Status", "etcdserverpb.Maintenance/Status");
+
+  private final Node<Outcome> node;
   private final GroupKeeper groups;
 
-  private GroupRouting(GroupKeeper groups) {
+  private GroupRouting(Node<Outcome> node, GroupKeeper groups) {
+    this.node = node;
     this.groups = groups;
   }
 
   /// The methods of all groups.
   ///
   /// @param ofDefault those of the group `default`
-  public static RpcMethods of(RpcMethods ofDefault, GroupKeeper groups) {
-    var routing = new GroupRouting(groups);
+  public static RpcMethods of(Node<Outcome> node, RpcMethods ofDefault, GroupKeeper groups) {
+    var routing = new GroupRouting(node, groups);
     var all = new RpcMethods();
     ofDefault.unary().forEach((method, rpc) -> all.unary().put(method, routing.unary(method, rpc)));
     ofDefault
@@ -43,11 +51,13 @@ public final class GroupRouting {
   }
 
   private Rpc unary(String method, Rpc ofDefault) {
-    if (OF_THE_CLUSTER.stream().anyMatch(method::startsWith)) {
-      return ofDefault;
-    }
+    boolean isOfCluster = OF_THE_CLUSTER.stream().anyMatch(method::startsWith);
+    boolean isDiagnostic = DIAGNOSTIC.contains(method);
     return (metadata, request, reply) -> {
-      if (isDefault(metadata)) {
+      var why = node.outOfService();
+      if (why != null && !(isDiagnostic && isDefault(metadata))) {
+        RpcError.outOfService(why).sendTo(reply);
+      } else if (isOfCluster || isDefault(metadata)) {
         ofDefault.call(metadata, request, reply);
       } else {
         call(method, metadata, request, reply);
@@ -76,7 +86,11 @@ public final class GroupRouting {
 
   private StreamRpc stream(String method, StreamRpc ofDefault) {
     return (metadata, responses) -> {
-      if (isDefault(metadata)) {
+      var why = node.outOfService();
+      if (why != null) {
+        fail(RpcError.outOfService(why), responses);
+        return IgnoredRequests.INSTANCE;
+      } else if (isDefault(metadata)) {
         return ofDefault.open(metadata, responses);
       }
       var name = Objects.requireNonNull(metadata.group());

@@ -11,6 +11,7 @@ import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Group;
 import io.quorate.node.Protocols;
 import io.quorate.node.Rpc;
@@ -21,9 +22,11 @@ import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.Target;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 
@@ -56,9 +59,18 @@ final class GroupService {
     if (request == null) {
       return;
     }
+    var own = member.group().replica().era();
+    var voters = staying(own.voters());
+    // The removal of another node would wait for ever for a group without a quorum.
+    if (member.store().plan().hasBegun()
+        && voters.stream().filter(voter -> member.node().isReachable(voter.node())).count()
+            <= voters.size() / 2) {
+      EtcdMember.fail(Failure.MEMBERS_CHANGED, reply);
+      return;
+    }
     Era era;
     try {
-      era = firstEra(request.getProtocol());
+      era = firstEra(request.getProtocol(), own, voters);
     } catch (IllegalArgumentException e) {
       reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
       return;
@@ -74,10 +86,9 @@ final class GroupService {
   /// each new group names the next one, so the leaders are spread over the nodes.
   ///
   /// @param protocol empty for that of the group `default`, with the same options
-  private Era firstEra(String protocol) {
-    var own = member.group().replica().era();
+  private Era firstEra(String protocol, Era own, List<ReplicaId> voters) {
     boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
-    var voters = own.voters();
+
     int next = member.store().groups().lastNumber() % voters.size();
     var era =
         new Era(
@@ -85,13 +96,22 @@ final class GroupService {
             isSame ? own.protocol() : Protocols.named(protocol).name(),
             0,
             voters,
-            own.learners(),
+            staying(own.learners()),
             voters.get(next),
             1,
             0,
-            isSame ? own.options() : Era.Options.DEFAULT);
+            isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
     Protocols.named(era.protocol()).requireMayBegin(era);
     return era;
+  }
+
+  /// The first replicas of a new group on those nodes that are not leaving.
+  private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
+    var plan = member.store().plan();
+    return ofDefault.stream()
+        .filter(each -> !plan.hasBegun() || plan.isMember(each.node()))
+        .map(each -> new ReplicaId(each.node(), 1))
+        .toList();
   }
 
   private void delete(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -106,6 +126,10 @@ final class GroupService {
           "quorate: the group %s cannot be deleted".formatted(GroupEntry.DEFAULT));
       return;
     }
+    if (request.getForce()) {
+      member.afterBarrier(reply, () -> deleteByForce(request.getName(), reply));
+      return;
+    }
     groups.find(
         request.getName(),
         why -> EtcdMember.fail(why, reply),
@@ -113,7 +137,11 @@ final class GroupService {
           if (services == null) {
             EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
           } else {
-            endTransactions(services, member.node().now(), reply, () -> delete(services, reply));
+            endTransactions(
+                services,
+                member.node().now(),
+                reply,
+                () -> delete(services.name(), services.number(), reply));
           }
         });
   }
@@ -145,12 +173,20 @@ final class GroupService {
             () -> deleted.group().propose(close, call));
   }
 
-  private void delete(GroupServices closed, Rpc.Reply reply) {
-    long number =
-        member.store().featureLevel() >= GroupDeletion.LEVEL ? closed.number() : GroupDeletion.ANY;
+  private void deleteByForce(String name, Rpc.Reply reply) {
+    var entry = member.store().groups().named(name);
+    if (entry == null) {
+      EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+    } else {
+      delete(name, entry.number(), reply);
+    }
+  }
+
+  private void delete(String name, int group, Rpc.Reply reply) {
+    long number = member.store().featureLevel() >= GroupDeletion.LEVEL ? group : GroupDeletion.ANY;
     propose(
         Command.Type.DELETE_GROUP,
-        GroupDeletion.CODEC.encode(new GroupDeletion(closed.name(), number)),
+        GroupDeletion.CODEC.encode(new GroupDeletion(name, number)),
         revision -> DeleteGroupResponse.newBuilder().setHeader(member.header(revision)).build(),
         reply);
   }
@@ -190,8 +226,13 @@ final class GroupService {
   private void list(Rpc.Reply reply) {
     var response =
         ListGroupsResponse.newBuilder().setHeader(member.header(member.store().revision()));
-    for (var each : groups.all()) {
-      response.addGroups(status(each.name(), each.group(), each.store()));
+    response.addGroups(status(GroupEntry.DEFAULT, member.group(), member.store()));
+    for (var entry : member.store().groups().groups()) {
+      var here = groups.numbered(entry.number());
+      response.addGroups(
+          here == null
+              ? statusOf(entry.name(), member.store().plan().confirmed(entry)).build()
+              : status(entry.name(), here.group(), here.store()));
     }
     reply.complete(Bytes.of(response.build().toByteArray()));
   }
@@ -199,9 +240,7 @@ final class GroupService {
   private static GroupStatus status(String name, Group<Outcome> group, KvStore store) {
     var leader = group.leadership().leader();
     var status =
-        GroupStatus.newBuilder()
-            .setName(name)
-            .setProtocol(group.replica().era().protocol())
+        statusOf(name, group.replica().era())
             .setLeaderNodeId(leader == null ? 0 : leader.node())
             .setRevision(store.revision())
             .setSizeOnDisk(store.bytesOnDisk())
@@ -213,5 +252,13 @@ final class GroupService {
               .setAlarmValue((int) alarm.type())); // clients may have used any number
     }
     return status.build();
+  }
+
+  private static GroupStatus.Builder statusOf(String name, Era era) {
+    return GroupStatus.newBuilder()
+        .setName(name)
+        .setProtocol(era.protocol())
+        .setEra(era.number())
+        .setOptions(era.options().describe());
   }
 }

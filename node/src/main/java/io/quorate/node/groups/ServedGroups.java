@@ -15,6 +15,7 @@ import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ReadLatencies;
 import io.quorate.node.lease.Lessor;
+import io.quorate.node.members.MemberServices;
 import io.quorate.node.queue.QueueServices;
 import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.node.upkeep.CorruptionCheck;
@@ -59,6 +60,7 @@ public final class ServedGroups {
   private final Reports reports;
   private final Parts ofDefault;
   private final GroupKeeper keeper;
+  private final MemberServices members;
   private final RpcMethods rpcs;
 
   /// Serves the groups that a started node knows, and all that are created later.
@@ -73,7 +75,13 @@ public final class ServedGroups {
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.keeper = new GroupKeeper(node, ofDefault.services(), this::start);
-    resolve(ofDefault.services());
+    this.members =
+        new MemberServices(
+            ofDefault.services().member(),
+            keeper::storedBytes,
+            settings.services(),
+            reports.info());
+    complete(ofDefault.services());
     keeper.open();
     this.rpcs = ofAll();
   }
@@ -82,23 +90,25 @@ public final class ServedGroups {
   private RpcMethods ofAll() {
     var own = ofDefault.services().rpcs();
     var member = ofDefault.services().member();
+    members.addTo(own.unary());
     new GroupService(member, keeper).addTo(own.unary());
     new TransactionService(member, keeper, reports.transactions(), settings.services())
         .addTo(own.unary());
     new UnfinishedTransactions(member, keeper).addTo(own.unary());
-    var all = GroupRouting.of(own, keeper);
+    var all = GroupRouting.of(node, own, keeper);
     new BackupService(ofDefault.services(), keeper).addTo(all.streams());
     return all;
   }
 
   private GroupServices start(String name, Group<Outcome> group) {
     var services = serve(name, group).services();
-    resolve(services);
+    complete(services);
     return services;
   }
 
-  /// Finishes the transactions and deletions that other nodes have left behind.
-  private void resolve(GroupServices services) {
+  /// Starts those parts of a group that need other groups.
+  private void complete(GroupServices services) {
+    members.serve(services);
     new TransactionResolver(node, keeper, services);
     new DeletionResolver(node, services);
   }
@@ -139,8 +149,7 @@ public final class ServedGroups {
   }
 
   private String nameOf(ReplicaId replica) {
-    var member = node.members().nodes().get(replica.node());
-    return member == null ? Long.toHexString(replica.node()) : member.name();
+    return node.members().label(replica.node());
   }
 
   /// The methods for the clients of all groups.
@@ -154,5 +163,11 @@ public final class ServedGroups {
 
   public GroupKeeper keeper() {
     return keeper;
+  }
+
+  /// Whether the node has got all votes that its role gives it. A rollout should wait for that
+  /// before it stops the next node.
+  public boolean isSettled() {
+    return node.outOfService() == null && members.hasItsRole();
   }
 }

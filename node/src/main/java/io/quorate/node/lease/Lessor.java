@@ -74,7 +74,11 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   // Changes of the lessor
 
   private void onLeadership(Leadership now) {
-    if (!now.equals(ownLeadership)) {
+    if (ownLeadership != null
+        && now.isLedBy(group.replica().id())
+        && group.replica().era().number() > 1) {
+      ownLeadership = now; // a leader that also leads the next era keeps its timers
+    } else if (!now.equals(ownLeadership)) {
       end();
       ownLeadership = now.isLedBy(group.replica().id()) ? now : null;
       check();

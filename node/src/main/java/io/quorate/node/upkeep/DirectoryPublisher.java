@@ -1,6 +1,7 @@
 package io.quorate.node.upkeep;
 
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Era;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
@@ -9,6 +10,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
+import io.quorate.store.directory.PlanChange;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +52,13 @@ public final class DirectoryPublisher {
     var entry = entry();
     if (entry != null && !isPublished(entry)) {
       propose(Command.Type.PUBLISH, Publication.CODEC.encode(own));
+    } else if (entry != null
+        && !entry.hasDisk()
+        && group.number() == Node.DEFAULT_GROUP
+        && store.featureLevel() >= Era.LEVEL_OF_CHANGES) {
+      propose(
+          Command.Type.CHANGE_PLAN,
+          PlanChange.CODEC.encode(new PlanChange.PublishDisk(own.node(), node.disk().bytes())));
     }
   }
 
@@ -75,7 +84,7 @@ public final class DirectoryPublisher {
     var entries = new ArrayList<NodeEntry>();
     for (var member : node.members().nodes().values()) {
       var disk = member.id() == node.id() ? node.disk() : node.disks().get(member.id());
-      var id = disk == null ? Bytes.of(new byte[16]) : disk.bytes();
+      var id = disk == null ? NodeEntry.NO_DISK : disk.bytes();
       entries.add(
           new NodeEntry(member.id(), id, "", member.peerUrls(), List.of(), "", understands));
     }

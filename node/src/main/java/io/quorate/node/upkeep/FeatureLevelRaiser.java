@@ -1,6 +1,5 @@
 package io.quorate.node.upkeep;
 
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -42,9 +41,13 @@ public final class FeatureLevelRaiser {
       return;
     }
     isWaiting = true;
-    long level = commonLevel();
+    // The list of nodes in another group is that of its first era, and may name nodes that are
+    // gone.
+    long ofDefault = node.group().replica().featureLevel();
+    boolean adopts = group.number() != Node.DEFAULT_GROUP && ofDefault >= Era.LEVEL_OF_CHANGES;
+    long level = adopts ? ofDefault : commonLevel();
     if (level > store.featureLevel()) {
-      propose(level);
+      propose(adopts ? Command.Type.ADOPT_LEVEL : Command.Type.RAISE_LEVEL, level);
     } else {
       retry();
     }
@@ -75,11 +78,9 @@ public final class FeatureLevelRaiser {
         });
   }
 
-  private void propose(long level) {
-    var request = new WireWriter();
-    request.varint(level);
+  private void propose(Command.Type type, long level) {
     group.propose(
-        Command.of(Command.Type.RAISE_LEVEL, request.toBytes()).encode(),
+        Command.ofNumber(type, level).encode(),
         new Callback<>() {
           @Override
           public void onResult(Outcome outcome) {

@@ -4,7 +4,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
-/// A connection that sends one request in place of a hello, and takes one answer.
 import io.netty.util.concurrent.FutureListener;
 import io.quorate.base.Bytes;
 import java.net.InetSocketAddress;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// A connection that sends one request in place of a hello, and takes one answer.
 final class Question extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Question.class);
 

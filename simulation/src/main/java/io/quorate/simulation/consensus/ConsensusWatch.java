@@ -20,9 +20,10 @@ import io.quorate.node.Node;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.JournalFrames;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.watch.PeerFrames;
 import io.quorate.simulation.watch.Watch;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// Checks the invariants that all protocols share, at every step and message; `docs/testing.md`
@@ -30,15 +31,6 @@ import java.util.function.Supplier;
 ///
 /// @param <F> the state that follows from a member's records
 public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
-  // Numbers from the journal and message formats.
-  private static final int RECORD = 1;
-  private static final int LEARNED = 3;
-  private static final int INSTALLED = 5;
-  private static final int REPLICA_LAYER = 1;
-  private static final int PROTOCOL_MESSAGE = 1;
-  private static final int GROUP_LAYER = 2;
-  private static final int BARRIER_REQUEST = 3;
-
   protected final Coverage coverage = new Coverage();
   protected final Members<F> members;
   protected final Leaderships<F> leaderships;
@@ -62,6 +54,16 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
   /// Checks another group than the default one.
   public final void setGroup(int number) {
     group = number;
+  }
+
+  /// Follows this era, before any of its machines has started.
+  ///
+  /// @param lost the nodes whose data are lost already
+  public final void begin(Era era, Set<Long> lost) {
+    members.enter(era);
+    for (var id : era.members()) {
+      members.of(id).isLost = lost.contains(id.node());
+    }
   }
 
   /// The highest decided index so far.
@@ -250,28 +252,29 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
 
   @Override
   public final void onDurable(long node, Bytes frame) {
-    var member = members.of(node);
     JournalFrames.forEach(
         frame,
         (number, type, content) -> {
           if (number == group) {
-            onDurableItem(member, type, content);
+            onDurableItem(node, type, content);
           }
         });
   }
 
-  private void onDurableItem(Member<F> member, int type, Bytes content) throws MalformedException {
+  /// A journal item of this group and era became durable.
+  public final void onDurableItem(long node, int type, Bytes content) throws MalformedException {
+    var member = members.of(node);
     switch (type) {
-      case RECORD -> {
+      case JournalFrames.RECORD -> {
         var record = sends.onDurable(member);
         member.durable.apply(record);
         onDurable(member, record);
       }
-      case LEARNED -> {
+      case JournalFrames.FETCHED -> {
         coverage.record("entries learned from a peer");
         member.durable.learn(Entry.LIST_CODEC.decode(content));
       }
-      case INSTALLED -> {
+      case JournalFrames.INSTALLED -> {
         coverage.record("image installed");
         var at = Point.CODEC.read(new WireReader(content));
         decisions.onInstall(member, at);
@@ -279,6 +282,11 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
       }
       default -> {}
     }
+  }
+
+  /// Whether the durable data of a node hold a decided entry.
+  public final boolean holdsDurably(long node, long index, Fold.Held entry) {
+    return members.of(node).durable.holds(index, entry);
   }
 
   @Override
@@ -302,31 +310,32 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
 
   @Override
   public final void onSent(long from, long to, Bytes frame) {
+    PeerFrames.forEach(
+        to,
+        frame,
+        new PeerFrames.Visitor() {
+          @Override
+          public void onProtocolMessage(int number, long era, ReplicaId receiver, Bytes message)
+              throws MalformedException {
+            if (number == group) {
+              onMessageSent(from, receiver, message);
+            }
+          }
+
+          @Override
+          public void onBarrierRequest(int number, long barrier) {
+            if (number == group) {
+              reads.onBarrierRequest(members.of(from), barrier);
+            }
+          }
+        });
+  }
+
+  /// A message of a machine of this group and era was put on the network.
+  public final void onMessageSent(long from, ReplicaId to, Bytes message)
+      throws MalformedException {
     var member = members.of(from);
-    try {
-      var in = new WireReader(frame.from(4));
-      while (in.remaining() > 0) {
-        var message = new WireReader(in.raw(in.u32()));
-        long number = message.count();
-        message.count();
-        long toEra = message.count();
-        if (number != group) {
-          continue;
-        }
-        int layer = message.u8();
-        int kind = message.u8();
-        if (layer == REPLICA_LAYER && kind == PROTOCOL_MESSAGE) {
-          message.count();
-          var receiver = new ReplicaId(to, toEra);
-          onSent(
-              member, receiver, sends.onSent(member, receiver, message.raw(message.remaining())));
-        } else if (layer == GROUP_LAYER && kind == BARRIER_REQUEST) {
-          reads.onBarrierRequest(member, message.count());
-        }
-      }
-    } catch (MalformedException e) {
-      throw new ViolationException("wire", "unreadable frame: " + e.getMessage());
-    }
+    onSent(member, to, sends.onSent(member, to, message));
   }
 
   // State

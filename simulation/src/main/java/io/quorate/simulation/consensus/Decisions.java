@@ -58,7 +58,8 @@ public final class Decisions<F extends Fold<F>> {
   void onStart(Member<F> member, Point at) {
     var decision = decisions.get(at.index());
     check(
-        at.index() == 0 || (decision != null && decision.entry.term() == at.term()),
+        at.equals(new Point(members.era().base(), 0))
+            || (decision != null && decision.entry.term() == at.term()),
         "C12",
         "node %x starts at %s, but %s was decided there",
         member.node,

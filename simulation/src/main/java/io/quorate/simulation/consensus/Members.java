@@ -3,6 +3,7 @@ package io.quorate.simulation.consensus;
 import static io.quorate.simulation.watch.ViolationException.check;
 
 import io.quorate.consensus.Era;
+import io.quorate.consensus.Point;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.paxos.MultiPaxos;
@@ -83,6 +84,9 @@ public final class Members<F extends Fold<F>> {
   }
 
   private static <F extends Fold<F>> void begin(Member<F> member, Era era) {
+    var base = new Point(era.base(), 0);
+    member.memory.hold(base);
+    member.durable.hold(base);
     member.memory.begin(era);
     member.durable.begin(era);
   }

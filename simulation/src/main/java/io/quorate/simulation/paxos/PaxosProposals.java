@@ -252,7 +252,9 @@ final class PaxosProposals {
         place.slot,
         before == null ? null : before.ballot,
         place.ballot);
-    if (before == null && !chosen.containsKey(place.slot - 1) && place.slot > 1) {
+    if (before == null
+        && !chosen.containsKey(place.slot - 1)
+        && place.slot > members.era().base() + 1) {
       coverage.record("chosen out of order");
     }
   }

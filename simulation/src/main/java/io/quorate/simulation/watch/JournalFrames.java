@@ -8,6 +8,14 @@ import java.util.List;
 
 /// Decodes journal frames independently of the journal's own code, for the checks.
 public final class JournalFrames {
+  // The types of a replica's items.
+  public static final int RECORD = 1;
+  public static final int FETCHED = 3;
+  public static final int ERA_START = 4;
+  public static final int INSTALLED = 5;
+  public static final int CHECKPOINT = 6;
+  public static final int DELETED = 7;
+
   private static final int HEAD = 52;
   private static final int SECTOR = 4096;
   private static final int MAGIC = 0x5146524d;

@@ -18,6 +18,14 @@ public final class ViolationException extends RuntimeException {
     return invariant;
   }
 
+  /// The same violation with the place where it happened.
+  public ViolationException within(String place) {
+    var what = String.valueOf(getMessage()).substring(invariant.length() + 2);
+    var located = new ViolationException(invariant, "in %s, %s".formatted(place, what));
+    located.setStackTrace(getStackTrace());
+    return located;
+  }
+
   public static void check(
       boolean holds, String invariant, String what, @Nullable Object... details) {
     if (!holds) {

@@ -112,6 +112,8 @@ public final class ReadSet {
           DIRECTORY,
           PUBLISH,
           RAISE_LEVEL,
+          ADOPT_LEVEL,
+          CHANGE_PLAN,
           CREATE_GROUP,
           DELETE_GROUP,
           TXN_FINISH,

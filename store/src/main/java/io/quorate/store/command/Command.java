@@ -54,7 +54,14 @@ public record Command(
     TXN_CLOSE(25),
     TXN_RESERVE(26),
     /// The request is a [Notice].
-    NOTICE(27);
+    NOTICE(27),
+
+    /// Changes the members, or a group's protocol. The request is a `directory.PlanChange`.
+    CHANGE_PLAN(28),
+
+    /// The feature level rises to the number in the request, which is the level of the group
+    /// `default`.
+    ADOPT_LEVEL(29);
 
     private final int number;
 
@@ -88,6 +95,8 @@ public record Command(
         case 25 -> TXN_CLOSE;
         case 26 -> TXN_RESERVE;
         case 27 -> NOTICE;
+        case 28 -> CHANGE_PLAN;
+        case 29 -> ADOPT_LEVEL;
         default -> throw new MalformedException("unknown command type " + number);
       };
     }
@@ -96,6 +105,13 @@ public record Command(
   /// A command without a session.
   public static Command of(Type type, Bytes request) {
     return new Command(type, 0, 0, 0, 0, request);
+  }
+
+  /// A command whose request is one number.
+  public static Command ofNumber(Type type, long number) {
+    var request = new WireWriter();
+    request.varint(number);
+    return of(type, request.toBytes());
   }
 
   public Bytes encode() {

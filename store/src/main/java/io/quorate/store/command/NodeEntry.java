@@ -11,7 +11,7 @@ import java.util.List;
 /// A node in the cluster's directory: its identity and addresses. Which nodes vote is not defined
 /// here but by the era.
 ///
-/// @param disk the id of the node's data directory, 16 bytes
+/// @param disk the id of the node's data directory, 16 bytes, or [#NO_DISK]
 /// @param name its configured name; empty until the node has published it
 /// @param clientUrls where clients reach it; empty until the node has published them
 /// @param version its software version; empty until the node has published it
@@ -24,7 +24,10 @@ public record NodeEntry(
     List<String> clientUrls,
     String version,
     long understands) {
-  private static final int DISK_LENGTH = 16;
+  public static final int DISK_LENGTH = 16;
+
+  /// Stands for a data directory that is not known.
+  public static final Bytes NO_DISK = Bytes.of(new byte[DISK_LENGTH]);
 
   public NodeEntry {
     if (disk.length() != DISK_LENGTH) {
@@ -35,6 +38,18 @@ public record NodeEntry(
     clientUrls = List.copyOf(clientUrls);
   }
 
+  public boolean hasDisk() {
+    return !disk.equals(NO_DISK);
+  }
+
+  public NodeEntry withDisk(Bytes bound) {
+    return new NodeEntry(id, bound, name, peerUrls, clientUrls, version, understands);
+  }
+
+  public NodeEntry withPeerUrls(List<String> urls) {
+    return new NodeEntry(id, disk, name, urls, clientUrls, version, understands);
+  }
+
   public static final Codec<NodeEntry> CODEC =
       new Codec<>() {
         @Override
@@ -42,8 +57,8 @@ public record NodeEntry(
           out.u64(entry.id);
           out.raw(entry.disk);
           out.string(entry.name);
-          writeStrings(entry.peerUrls, out);
-          writeStrings(entry.clientUrls, out);
+          out.strings(entry.peerUrls);
+          out.strings(entry.clientUrls);
           out.string(entry.version);
           out.varint(entry.understands);
         }
@@ -54,8 +69,8 @@ public record NodeEntry(
               in.u64(),
               in.raw(DISK_LENGTH),
               in.string(),
-              readStrings(in),
-              readStrings(in),
+              in.strings(),
+              in.strings(),
               in.string(),
               in.count());
         }
@@ -80,18 +95,4 @@ public record NodeEntry(
           return entries;
         }
       };
-
-  static void writeStrings(List<String> strings, WireWriter out) {
-    out.varint(strings.size());
-    strings.forEach(out::string);
-  }
-
-  static List<String> readStrings(WireReader in) throws MalformedException {
-    int count = in.size(1);
-    var strings = new ArrayList<String>();
-    for (int i = 0; i < count; i++) {
-      strings.add(in.string());
-    }
-    return strings;
-  }
 }

@@ -22,15 +22,14 @@ public record Publication(
         public void write(Publication publication, WireWriter out) {
           out.u64(publication.node);
           out.string(publication.name);
-          NodeEntry.writeStrings(publication.clientUrls, out);
+          out.strings(publication.clientUrls);
           out.string(publication.version);
           out.varint(publication.understands);
         }
 
         @Override
         public Publication read(WireReader in) throws MalformedException {
-          return new Publication(
-              in.u64(), in.string(), NodeEntry.readStrings(in), in.string(), in.count());
+          return new Publication(in.u64(), in.string(), in.strings(), in.string(), in.count());
         }
       };
 

@@ -7,6 +7,8 @@ import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.commit.Transactions;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Directory;
 import io.quorate.store.lease.Leases;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta;
@@ -70,22 +72,22 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
       Keys keys,
       Meta.Revisions revisions,
       Meta.PurgeProgress removed,
-      List<NodeEntry> nodes,
+      Directory directory,
       Leases leases,
       List<Alarm> alarms,
       long featureLevel,
-      GroupDirectory groups,
       Sessions sessions,
       Transactions transactions) {
     var upper = new CRC32();
     var lower = new CRC32C();
     var out = new WireWriter();
     Meta.Revisions.CODEC.write(revisions, out);
-    NodeEntry.LIST_CODEC.write(nodes, out);
+    NodeEntry.LIST_CODEC.write(directory.nodes(), out);
     Lessorship.CODEC.write(leases.lessorship(), out);
     Alarm.LIST_CODEC.write(alarms, out);
     out.varint(featureLevel);
-    GroupDirectory.CODEC.write(groups, out);
+    GroupDirectory.CODEC.write(directory.groups(), out);
+    ClusterPlan.CODEC.write(directory.plan(), out);
     sessions.write(out);
     transactions.write(out);
     leases.ttls().forEach((id, ttlSeconds) -> add(id, ttlSeconds, keys, out));

@@ -6,6 +6,7 @@ import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.commit.TransactionRecord;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine.Family;
 import io.quorate.store.mvcc.Change;
@@ -33,7 +34,9 @@ public final class Memtable {
 
   private final TreeMap<Bytes, Change> newest = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
-  private final TreeMap<Long, NodeEntry> nodes = new TreeMap<>();
+
+  /// Changed nodes; null for a removed one.
+  private final TreeMap<Long, @Nullable NodeEntry> nodes = new TreeMap<>();
 
   /// The TTL of each granted lease in seconds; null for a revoked lease.
   private final TreeMap<Long, @Nullable Long> leases = new TreeMap<>();
@@ -55,6 +58,7 @@ public final class Memtable {
 
   private @Nullable Lessorship lessorship;
   private @Nullable GroupDirectory groups;
+  private @Nullable ClusterPlan plan;
 
   /// The feature level if it was raised; otherwise 0.
   private long featureLevel;
@@ -146,13 +150,18 @@ public final class Memtable {
     bytes += CHANGE_OVERHEAD;
   }
 
-  public void putNode(NodeEntry node) {
-    nodes.put(node.id(), node);
+  /// @param node null if it was removed
+  public void putNode(long id, @Nullable NodeEntry node) {
+    nodes.put(id, node);
     bytes += CHANGE_OVERHEAD;
   }
 
   public void putGroups(GroupDirectory now) {
     groups = now;
+  }
+
+  public void putPlan(ClusterPlan now) {
+    plan = now;
   }
 
   /// The number of changes.
@@ -201,7 +210,7 @@ public final class Memtable {
       batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), change.keyValue());
     }
     newest.forEach((key, change) -> index(key, change, batch));
-    nodes.values().forEach(node -> Meta.putNode(batch, node));
+    nodes.forEach((id, node) -> Meta.putNode(batch, id, node));
     leases.forEach((id, ttlSeconds) -> Meta.putLease(batch, id, ttlSeconds));
     sessions.forEach((id, state) -> Meta.putSession(batch, id, state));
     answers.forEach((session, changed) ->
@@ -213,6 +222,9 @@ public final class Memtable {
     }
     if (groups != null) {
       Meta.putGroups(batch, groups);
+    }
+    if (plan != null) {
+      Meta.putPlan(batch, plan);
     }
     if (featureLevel > 0) {
       Meta.putFeatureLevel(batch, featureLevel);

@@ -36,11 +36,12 @@ import io.quorate.store.session.SessionState;
 /// | `META` | 0C, session id, number | the answer to a command of the session |
 /// | `META` | 0D | the [GroupDirectory]; absent if there was never a group beside `default` |
 /// | `META` | 0E, transaction id | a [TransactionRecord] |
+/// | `META` | 0F | the `ClusterPlan`; absent before the first change of members or of a protocol |
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
 /// 00 of a key. This keeps the order of keys, and separates the entries of a key from those of
-/// longer keys. `META` kinds from 0F on are reserved, for example for users.
+/// longer keys. `META` kinds from 10 on are reserved, for example for users.
 public final class Layout {
   static final int FORMAT = 1;
 
@@ -68,6 +69,7 @@ public final class Layout {
   static final Bytes META_GROUPS = META_ANSWERS_END;
   static final Bytes META_TRANSACTIONS = Bytes.of(new byte[] {14});
   static final Bytes META_TRANSACTIONS_END = Bytes.of(new byte[] {15});
+  static final Bytes META_PLAN = META_TRANSACTIONS_END;
 
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;

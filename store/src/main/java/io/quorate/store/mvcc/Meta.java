@@ -14,6 +14,7 @@ import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.commit.TransactionRecord;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Engine.Family;
@@ -157,6 +158,10 @@ public final class Meta {
         view.get(Family.META, Layout.META_GROUPS), GroupDirectory.CODEC, GroupDirectory.EMPTY);
   }
 
+  public static ClusterPlan plan(EngineView view) {
+    return read(view.get(Family.META, Layout.META_PLAN), ClusterPlan.CODEC, ClusterPlan.NONE);
+  }
+
   public static List<Alarm> alarms(EngineView view) {
     var alarms = new ArrayList<Alarm>();
     try (var cursor = view.cursor(Family.META, Layout.META_ALARMS, Layout.META_ALARMS_END)) {
@@ -298,7 +303,14 @@ public final class Meta {
     batch.put(Family.META, Layout.META_GROUPS, GroupDirectory.CODEC.encode(groups));
   }
 
-  public static void putNode(Batch batch, NodeEntry node) {
-    batch.put(Family.META, Layout.node(node.id()), NodeEntry.CODEC.encode(node));
+  public static void putPlan(Batch batch, ClusterPlan plan) {
+    if (plan.hasBegun()) {
+      batch.put(Family.META, Layout.META_PLAN, ClusterPlan.CODEC.encode(plan));
+    }
+  }
+
+  /// @param node null to delete the entry
+  public static void putNode(Batch batch, long id, @Nullable NodeEntry node) {
+    put(batch, Layout.node(id), node == null ? null : NodeEntry.CODEC.encode(node));
   }
 }

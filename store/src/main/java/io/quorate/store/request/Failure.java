@@ -26,6 +26,38 @@ public enum Failure {
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "too large lease TTL"),
   MEMBER_NOT_FOUND(Code.NOT_FOUND, "member not found"),
+  MEMBER_EXISTS(Code.FAILED_PRECONDITION, "member ID already exist"),
+  PEER_URL_EXISTS(Code.FAILED_PRECONDITION, "Peer URLs already exists"),
+  INVALID_PEER_URLS(Code.INVALID_ARGUMENT, "given member URLs are invalid"),
+  TOO_MANY_LEARNERS(Code.FAILED_PRECONDITION, "too many learner members in cluster"),
+  NOT_A_LEARNER(Code.FAILED_PRECONDITION, "can only promote a learner member"),
+  LEARNER_NOT_READY(
+      Code.FAILED_PRECONDITION, "can only promote a learner member which is in sync with leader"),
+  UNHEALTHY(Code.UNAVAILABLE, "unhealthy cluster"),
+
+  /// The code is the one that etcd sends (etcd-C9).
+  NOT_ENOUGH_STARTED(Code.UNKNOWN, "re-configuration failed due to not enough started members"),
+  TOO_MANY_NODES(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate",
+      "the cluster has %s nodes: remove one that is not needed".formatted(WriteLimits.MAX_NODES)),
+  FOUNDER_NEVER_STARTED(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "a node of --initial-cluster has never started: start it or remove it, see quorate member"
+          + " list"),
+  MEMBERS_CHANGED(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "the members are changing, and too few of those that stay can vote yet: try again"),
+
+  /// Some nodes run an earlier version.
+  NO_CHANGES_YET(
+      Code.UNAVAILABLE,
+      "quorate",
+      "the cluster supports changes of members and protocols once all nodes have started with a"
+          + " version that does: upgrade the others, and remove or replace those that are lost"),
+
   /// The bytes are not a valid request. The text is our own, because in etcd gRPC rejects them
   /// first.
   MALFORMED_REQUEST(Code.INTERNAL, "malformed request"),

@@ -38,5 +38,8 @@ public final class WriteLimits {
   /// limit must not depend on the memory of a node.
   public static final long MAX_SESSION_RESPONSE_BYTES = 16 << 20;
 
+  /// Nodes to which a cluster can grow. Each has a replica of every group.
+  public static final int MAX_NODES = 32;
+
   private WriteLimits() {}
 }

@@ -11,6 +11,7 @@ import io.quorate.store.command.Alarm;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.NodeEntry;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.mvcc.Meta;
 import java.util.List;
 
@@ -50,7 +51,8 @@ final class ImageFormat {
       List<Alarm> alarms,
       long origin,
       long featureLevel,
-      GroupDirectory groups) {
+      GroupDirectory groups,
+      ClusterPlan plan) {
     /// The feature level from which on an image has a directory of groups.
     private static final int LEVEL_WITH_GROUPS = 2;
 
@@ -70,6 +72,9 @@ final class ImageFormat {
             out.varint(head.origin);
             if (head.featureLevel >= LEVEL_WITH_GROUPS) {
               GroupDirectory.CODEC.write(head.groups, out);
+            }
+            if (head.featureLevel >= Era.LEVEL_OF_CHANGES) {
+              ClusterPlan.CODEC.write(head.plan, out);
             }
           }
 
@@ -94,7 +99,8 @@ final class ImageFormat {
                 Alarm.LIST_CODEC.read(in),
                 in.count(),
                 level,
-                level >= LEVEL_WITH_GROUPS ? GroupDirectory.CODEC.read(in) : GroupDirectory.EMPTY);
+                level >= LEVEL_WITH_GROUPS ? GroupDirectory.CODEC.read(in) : GroupDirectory.EMPTY,
+                level >= Era.LEVEL_OF_CHANGES ? ClusterPlan.CODEC.read(in) : ClusterPlan.NONE);
           }
         };
   }

@@ -45,7 +45,8 @@ public final class SnapshotReader {
   /// The content of a snapshot.
   ///
   /// @param changes number of changes
-  /// @param groups the cluster's other groups, whose data are not in it
+  /// @param groups the cluster's other groups, whose data are not in it. Each has its confirmed era
+  ///   in place of the first
   public record Summary(SnapshotFormat.Head head, long changes, GroupDirectory groups) {}
 
   /// A group with which a new cluster begins.
@@ -107,7 +108,7 @@ public final class SnapshotReader {
     if (head == null || head.newest() != image.revisions().newest()) {
       throw new MalformedException("its head belongs to another snapshot");
     }
-    return new Summary(head, pieces.count(), image.groups());
+    return new Summary(head, pieces.count(), image.plan().withConfirmedEras(image.groups()));
   }
 
   /// Turns the restored state into the initial state of a new cluster. The sessions of the old

@@ -105,7 +105,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     Meta.putFeatureLevel(batch, head.featureLevel());
     putGroups(batch, head.groups());
     head.alarms().forEach(alarm -> Meta.putAlarm(batch, alarm, true));
-    head.nodes().forEach(node -> Meta.putNode(batch, node));
+    head.nodes().forEach(node -> Meta.putNode(batch, node.id(), node));
+    Meta.putPlan(batch, head.plan());
     finish(head, head.revisions(), batch);
     return head.at();
   }

@@ -1,0 +1,176 @@
+package io.quorate.node;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.journal.DamageException;
+import io.quorate.journal.DiskId;
+import io.quorate.journal.Identity;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// How a node gets its ids. A founder has them from its flags. Any other node asks a running
+/// cluster to let it join, and starts again with the ids in the answer.
+final class Enrolment {
+  private static final long RETRY_NANOS = 250_000_000;
+
+  private final Node.Settings settings;
+  private final Node.Ports ports;
+  private final Peers peers;
+  private final Scheduler scheduler;
+  private final Runnable onJoined;
+
+  /// Answers that were logged, because the same ones come again and again.
+  private final Set<String> logged = new TreeSet<>();
+
+  private Join.@Nullable Accepted accepted;
+  private boolean isWithoutIds;
+  private boolean isAsking;
+  private boolean isOver;
+  private String lastAnswer = "no node has answered yet: check --initial-cluster";
+
+  /// @param onJoined runs when the new ids are durable
+  Enrolment(
+      Node.Settings settings,
+      Node.Ports ports,
+      Peers peers,
+      Scheduler scheduler,
+      Runnable onJoined) {
+    this.settings = settings;
+    this.ports = ports;
+    this.peers = peers;
+    this.scheduler = scheduler;
+    this.onJoined = onJoined;
+  }
+
+  /// Reads or creates the identity of the data directory.
+  ///
+  /// @throws ForeignDiskException if the directory belongs to another node or cluster
+  Identity open() throws DamageException {
+    var disk = ports.disk();
+    var found = Identity.read(disk);
+    var file = JoinFile.read(disk);
+    if (found == null) {
+      if (settings.start().joins()) {
+        file = new JoinFile(null);
+        file.write(disk);
+      }
+      found =
+          Identity.create(disk, peers.self(), peers.cluster(), ports.random(), settings.journal());
+    }
+    var answer = file == null ? null : file.accepted();
+    if (answer != null && answer.disk().equals(found.disk())) {
+      accepted = answer;
+      peers.become(answer.node(), answer.members());
+      return withOwnIds(found);
+    } else if (file != null && answer == null) {
+      isWithoutIds = settings.start().joins();
+      found = withOwnIds(found);
+      if (!isWithoutIds) {
+        JoinFile.delete(disk); // it has never joined, and is to found a cluster now
+      }
+    } else if (!hasOwnIds(found)) {
+      throw new ForeignDiskException(
+          ("the data directory belongs to node %x of cluster %x, but this is node %x of cluster %x:"
+                  + " choose another --data-dir, or start with the --name, --initial-cluster and"
+                  + " --initial-cluster-token with which it was created")
+              .formatted(found.node(), found.cluster(), peers.self(), peers.cluster()));
+    }
+    return found;
+  }
+
+  private boolean hasOwnIds(Identity found) {
+    return found.node() == peers.self() && found.cluster() == peers.cluster();
+  }
+
+  private Identity withOwnIds(Identity found) {
+    return hasOwnIds(found) ? found : found.reassign(ports.disk(), peers.self(), peers.cluster());
+  }
+
+  /// The answer with which the node has joined in an earlier life; null if there is none.
+  Join.@Nullable Accepted accepted() {
+    return accepted;
+  }
+
+  /// Whether the node was started to join, and has not joined yet.
+  boolean isWithoutIds() {
+    return isWithoutIds;
+  }
+
+  boolean isFounder() {
+    return accepted == null && !isWithoutIds;
+  }
+
+  /// Whether the node has new ids, and waits for its next start.
+  boolean isOver() {
+    return isOver;
+  }
+
+  /// Why the node has not joined yet; null if it does not ask.
+  @Nullable String obstacle() {
+    return isAsking ? lastAnswer : null;
+  }
+
+  /// Asks all known nodes again and again, unless it does so already.
+  ///
+  /// @param isEmpty whether the node has still not taken part in any group
+  void ask(DiskId disk, BooleanSupplier isEmpty) {
+    if (!isAsking) {
+      isAsking = true;
+      repeat(new Join(peers.ownName(), peers.ownUrls(), disk, Era.UNDERSTOOD), isEmpty);
+    }
+  }
+
+  private void repeat(Join join, BooleanSupplier isEmpty) {
+    if (isOver || !isEmpty.getAsBoolean()) {
+      isAsking = isOver;
+      return;
+    }
+    for (var url : peers.urls()) {
+      ports
+          .network()
+          .ask(
+              url,
+              Join.CODEC.encode(join),
+              answer -> {
+                if (!isOver && isEmpty.getAsBoolean()) {
+                  onAnswer(url, join, answer);
+                }
+              });
+    }
+    scheduler.after(RETRY_NANOS, () -> repeat(join, isEmpty));
+  }
+
+  private void onAnswer(String url, Join join, Bytes bytes) {
+    try {
+      switch (Join.ANSWER_CODEC.decode(bytes)) {
+        case Join.Accepted answer -> {
+          if (!answer.disk().equals(join.disk()) || answer.era().memberOn(answer.node()) == null) {
+            throw new MalformedException("its answer does not name this node");
+          }
+          new JoinFile(answer).write(ports.disk());
+          isOver = true;
+          lastAnswer = "it has joined, and starts again";
+          scheduler.log(
+              "joined cluster %x as node %x".formatted(answer.members().cluster(), answer.node()));
+          onJoined.run();
+        }
+        case Join.NotYet(var reason) -> note(reason);
+      }
+    } catch (MalformedException e) {
+      note("cannot join through %s: %s".formatted(url, e.getMessage()));
+    }
+  }
+
+  /// @param reason empty if the other node has nothing to say, because it is not a member itself
+  private void note(String reason) {
+    if (!reason.isEmpty()) {
+      lastAnswer = reason;
+      if (logged.add(reason)) {
+        scheduler.log("waiting to join: " + reason);
+      }
+    }
+  }
+}

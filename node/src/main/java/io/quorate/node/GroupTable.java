@@ -1,0 +1,337 @@
+package io.quorate.node;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Self;
+import io.quorate.journal.DamageException;
+import io.quorate.journal.Journal;
+import io.quorate.replica.ImageLimits;
+import io.quorate.replica.JournalHistory;
+import io.quorate.replica.Liveness;
+import io.quorate.replica.Outbox;
+import io.quorate.replica.Replica;
+import io.quorate.replica.ReplicaListener;
+import io.quorate.replica.SharedBudget;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The groups of a node: opens their replicas, knows which are awake, and deletes their data.
+///
+/// @param <R> the result of a command
+public final class GroupTable<R> {
+  /// The memory of requests that wait for a group, and of their commands.
+  private static final long REQUEST_BYTES = 160 << 20;
+
+  /// The memory of entries that wait to be applied. Later ones are read back from the journal.
+  private static final long UNAPPLIED_BYTES = 32 << 20;
+
+  /// The memory of messages that wait for their era.
+  private static final long EARLY_BYTES = 8 << 20;
+
+  /// The undecided entries of all groups may take as much memory as those of this many full groups.
+  private static final int FULL_GROUPS = 4;
+
+  /// If more groups are awake, they share the memory for decided entries of this many.
+  private static final int FULL_WINDOWS = 32;
+
+  /// What the groups need from their node.
+  interface Owner extends Liveness {
+    long id();
+
+    long incarnation();
+
+    Journal journal();
+
+    Outbox outboxOf(int group, ReplicaId from);
+
+    /// Sends a message, unless the other node does not understand it.
+    void send(int group, ReplicaId from, ReplicaId to, GroupMessage message);
+
+    /// A group beside `default` is open now.
+    void onOtherGroup();
+  }
+
+  private final Owner node;
+  private final Node.Settings settings;
+  private final Node.Ports ports;
+  private final Node.StateMachines<R> stateMachines;
+  private final SharedBudget requests = new SharedBudget(REQUEST_BYTES);
+  private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
+  private final SharedBudget early = new SharedBudget(EARLY_BYTES);
+  private final SharedBudget undecided;
+  private final ImageLimits images;
+
+  /// What earlier lives of the node have journaled, by group. Empty after the start.
+  private final Map<Integer, JournalHistory> histories = new TreeMap<>();
+
+  /// The open groups, by number.
+  private final Map<Integer, Group<R>> byNumber = new TreeMap<>();
+
+  /// The same groups. Replaced by each change, so a callback may open a group during a turn.
+  private List<Group<R>> groups = List.of();
+
+  /// The groups that do not sleep. Rounds handle only these.
+  private List<Group<R>> awake = List.of();
+
+  private boolean isAwakeCurrent;
+
+  /// Groups that are out of service, and may still have data here.
+  private final Map<Integer, Group<R>> retired = new TreeMap<>();
+
+  private @Nullable Group<R> ofDefault;
+  private boolean isWithheld;
+
+  GroupTable(
+      Owner node, Node.Settings settings, Node.Ports ports, Node.StateMachines<R> stateMachines) {
+    this.node = node;
+    this.settings = settings;
+    this.ports = ports;
+    this.stateMachines = stateMachines;
+    this.undecided = new SharedBudget(FULL_GROUPS * settings.limits().undecidedBytes());
+    this.images = new ImageLimits(settings.catchUpBytesPerSecond());
+  }
+
+  // The start of the node
+
+  /// Takes an item that an earlier life has journaled.
+  void replay(long frame, int number, int type, Bytes content) throws MalformedException {
+    histories.computeIfAbsent(number, this::emptyHistory).add(frame, type, content);
+  }
+
+  private JournalHistory emptyHistory(int number) {
+    return new JournalHistory(settings.protocols().apply(number));
+  }
+
+  /// Opens `default` and all groups in the journal. A new segment of the journal must contain a
+  /// checkpoint of each, so this cannot wait for the directory of groups.
+  ///
+  /// @param own the replica of `default`
+  /// @param era the era with which it begins, unless the journal knows it
+  void openAll(ReplicaId own, Era era) throws DamageException {
+    var known = histories.remove(Node.DEFAULT_GROUP);
+    ofDefault =
+        add(Node.DEFAULT_GROUP, own, known == null ? emptyHistory(Node.DEFAULT_GROUP) : known, era);
+    for (var each : histories.entrySet()) {
+      var history = each.getValue();
+      var last = history.era();
+      if (last != null) {
+        add(each.getKey(), new ReplicaId(node.id(), history.addedIn()), history, last);
+      }
+    }
+    histories.clear();
+  }
+
+  // Groups beside the default one
+
+  /// Begins this node's replica of a group's first era.
+  ///
+  /// @param firstEra the same on all nodes
+  /// @throws DamageException if the store is damaged, or has another origin than the group
+  public Group<R> begin(int number, Era firstEra) throws DamageException {
+    var made = add(number, new ReplicaId(node.id(), 1), emptyHistory(number), firstEra);
+    made.replica().requireOrigin(firstEra.origin());
+    made.replica().withhold(isWithheld);
+    made.replica().begin();
+    return made;
+  }
+
+  /// Opens a replica that a later era has added. It has no state until it has received an image.
+  ///
+  /// @param era a confirmed era that names the replica
+  /// @throws DamageException if the store is damaged
+  public Group<R> join(int number, ReplicaId own, Era era) throws DamageException {
+    var made = add(number, own, emptyHistory(number), era);
+    made.replica().withhold(isWithheld);
+    made.replica().join();
+    return made;
+  }
+
+  /// Takes the replica of another group out of service. Its data stay until [#delete].
+  public void retire(int number) {
+    require(number != Node.DEFAULT_GROUP, "the default group cannot be deleted");
+    var closed = byNumber.remove(number);
+    if (closed != null) {
+      onChange();
+      closed.replica().withhold(true); // its listeners learn that it has no leader any more
+      closed.stop();
+      retired.put(number, closed);
+    }
+  }
+
+  /// Deletes the data of a retired group. Before this call, the directory must be durable without
+  /// the replica, because no start can open it afterwards.
+  public void delete(int number) {
+    var closed = retired.get(number);
+    if (closed != null) {
+      closed.replica().delete(() -> retired.remove(number));
+    }
+  }
+
+  /// Deletes the data of all groups up to a number that are neither open nor retired. A crash may
+  /// have undone their removal after the journal had forgotten them. All replicas of the durable
+  /// directory must be open.
+  public void deleteRemains(int lastNumber) {
+    var kept = new TreeSet<>(byNumber.keySet());
+    kept.addAll(retired.keySet());
+    kept.add(lastNumber + 1);
+    for (int number : kept.headSet(lastNumber + 1)) {
+      int next = kept.tailSet(number + 1).first();
+      if (number + 1 < next) {
+        ports.storage().run(() -> stateMachines.deleteRemains(number + 1, next), () -> {});
+      }
+    }
+  }
+
+  private Group<R> add(int number, ReplicaId id, JournalHistory history, Era era)
+      throws DamageException {
+    require(
+        !byNumber.containsKey(number) && !retired.containsKey(number),
+        "group %s is opened twice",
+        number);
+    var self =
+        new Self(id, node.incarnation(), ports.random(), settings.timing(), settings.limits());
+    var made =
+        new Group<R>(
+            number,
+            id,
+            node.incarnation(),
+            settings.timing().electionNanos(),
+            ports.clock(),
+            ports.wallClock(),
+            requests,
+            new ToNodes(number, id),
+            listener -> openReplica(number, self, history, era, listener));
+    byNumber.put(number, made);
+    onChange();
+    if (number != Node.DEFAULT_GROUP) {
+      node.onOtherGroup();
+    }
+    return made;
+  }
+
+  private Replica<R> openReplica(
+      int number, Self self, JournalHistory history, Era era, ReplicaListener<R> listener)
+      throws DamageException {
+    var stateMachine = stateMachines.open(number, history.directory());
+    return new Replica<>(
+        new Replica.Settings(
+            number,
+            self,
+            settings.protocols().apply(number),
+            settings.snapshotBytes(),
+            number == Node.DEFAULT_GROUP),
+        new Replica.Ports(
+            node.journal(),
+            node.outboxOf(number, self.id()),
+            ports.storage(),
+            ports.reader(),
+            ports.clock(),
+            node,
+            new Replica.Memory(undecided.part(), unapplied.part(), early.part(), this::windowBytes),
+            images),
+        history,
+        era.number() == 1 ? era.withOrigin(stateMachine.origin()) : era,
+        stateMachine,
+        listener);
+  }
+
+  private void onChange() {
+    groups = List.copyOf(byNumber.values());
+    isAwakeCurrent = false;
+  }
+
+  private long windowBytes() {
+    long most = settings.limits().windowBytes();
+    return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
+  }
+
+  private final class ToNodes implements Group.Sender {
+    private final int number;
+    private final ReplicaId from;
+
+    ToNodes(int number, ReplicaId from) {
+      this.number = number;
+      this.from = from;
+    }
+
+    @Override
+    public void send(ReplicaId to, GroupMessage message) {
+      node.send(number, from, to, message);
+    }
+
+    @Override
+    public long roundTripNanos(ReplicaId to) {
+      return ports.network().roundTripNanos(to.node());
+    }
+
+    @Override
+    public void onSleepChange() {
+      isAwakeCurrent = false;
+    }
+  }
+
+  // All groups
+
+  boolean hasStarted() {
+    return ofDefault != null;
+  }
+
+  Group<R> ofDefault() {
+    if (ofDefault == null) {
+      throw new IllegalStateException("the node has not started");
+    }
+    return ofDefault;
+  }
+
+  /// An open group; null if there is none with this number.
+  public @Nullable Group<R> get(int number) {
+    return byNumber.get(number);
+  }
+
+  List<Group<R>> all() {
+    return groups;
+  }
+
+  List<Group<R>> awake() {
+    if (!isAwakeCurrent) {
+      isAwakeCurrent = true;
+      awake = groups.stream().filter(each -> !each.replica().isAsleep()).toList();
+    }
+    return awake;
+  }
+
+  /// The bytes of images that the node has received since its start.
+  public long receivedBytes() {
+    return images.receivedBytes();
+  }
+
+  boolean isWithheld() {
+    return isWithheld;
+  }
+
+  /// See [Replica#withhold].
+  void withhold(boolean isWithheldNow) {
+    if (isWithheld != isWithheldNow) {
+      isWithheld = isWithheldNow;
+      groups.forEach(each -> each.replica().withhold(isWithheldNow));
+    }
+  }
+
+  /// More frames of the journal are durable.
+  void onDurable() {
+    awake().forEach(each -> each.replica().onDurable());
+    List.copyOf(retired.values()).forEach(each -> each.replica().onDurable());
+  }
+
+  void close() {
+    groups.forEach(each -> each.replica().close());
+    retired.values().forEach(each -> each.replica().close());
+  }
+}

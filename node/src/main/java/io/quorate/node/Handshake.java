@@ -1,0 +1,375 @@
+package io.quorate.node;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.journal.DiskId;
+import io.quorate.node.Hello.Answer.Cause;
+import io.quorate.node.Hello.Answer.Exclusion;
+import io.quorate.node.Hello.Answer.Outdated;
+import io.quorate.node.Hello.Answer.Refusal;
+import io.quorate.node.Hello.Answer.Welcome;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Exchanges hellos with other nodes, and decides whom this node welcomes.
+///
+/// A node welcomes another one only once that node's disk id is durable in its own journal. A
+/// founder takes part in a group only once more than half of the *other* voters have welcomed it.
+/// So a node whose disk was wiped cannot rejoin under its old id: see
+/// `docs/decisions/0002-identity-follows-the-disk.md`.
+final class Handshake {
+  private static final int MAX_LOGGED = 64;
+
+  /// The state of this node.
+  interface Subject {
+    /// The era that the group `default` is in here, or will begin with.
+    Era era();
+
+    /// Whether the group `default` has begun here, in this life or an earlier one.
+    boolean hasBegun();
+
+    /// Whether the node has its ids from its flags.
+    boolean isFounder();
+
+    /// Whether the node was started to join, and has not joined yet.
+    boolean isWithoutIds();
+
+    /// The feature level of the group `default`.
+    long featureLevel();
+
+    Join.Answer onJoin(Join join);
+  }
+
+  private record PendingWelcome(long frame, long from, Network.Greeting greeting) {}
+
+  private final Subject node;
+  private final Peers peers;
+  private final PeerDisks disks;
+  private final Admission admission;
+  private final String version;
+  private final Consumer<String> log;
+
+  /// The last hello of each node, which says what it supports.
+  private final Map<Long, Hello> hellos = new TreeMap<>();
+
+  private final ArrayDeque<PendingWelcome> pendingWelcomes = new ArrayDeque<>();
+
+  /// The lines that were logged since the last welcome, so that each is logged once: refused nodes
+  /// try repeatedly.
+  private final Set<String> logged = new TreeSet<>();
+
+  private @Nullable String outdatedReason;
+  private @Nullable String disownedReason;
+
+  /// @param version the software version, for people
+  Handshake(
+      Subject node,
+      Peers peers,
+      PeerDisks disks,
+      Admission admission,
+      String version,
+      Consumer<String> log) {
+    this.node = node;
+    this.peers = peers;
+    this.disks = disks;
+    this.admission = admission;
+    this.version = version;
+    this.log = log;
+  }
+
+  /// Why another node says that this data directory is an older copy; null if none does.
+  @Nullable String outdatedReason() {
+    return outdatedReason;
+  }
+
+  /// Why a hello has shown that the cluster runs with another data directory in this node's place;
+  /// null if none has.
+  @Nullable String disownedReason() {
+    return disownedReason;
+  }
+
+  /// Whether another node supports a message, as its last hello said.
+  boolean understands(long other, GroupMessage message) {
+    var hello = hellos.get(other);
+    return message.kind() <= (hello == null ? GroupMessage.KINDS_OF_0_1_0 : hello.kinds());
+  }
+
+  /// Whether a node supports a feature level, as its last hello said.
+  boolean supports(long other, long level) {
+    var hello = hellos.get(other);
+    return other == peers.self() || (hello == null ? 0 : hello.understands()) >= level;
+  }
+
+  /// Whether another node does not support the feature level of the group.
+  boolean isOutgrown(long other) {
+    var hello = hellos.get(other);
+    return hello != null && hello.understands() < node.featureLevel();
+  }
+
+  Bytes hello(long to) {
+    return Hello.CODEC.encode(helloTo(to));
+  }
+
+  private Hello helloTo(long to) {
+    return new Hello(
+        peers.cluster(),
+        peers.self(),
+        to,
+        disks.disk(),
+        disks.incarnation(),
+        version,
+        Hello.agreementOf(node.era()),
+        Era.UNDERSTOOD,
+        disks.starts(),
+        disks.isReplaced(to),
+        GroupMessage.KINDS,
+        new Hello.Situation(peers.ownUrls(), node.hasBegun(), peers.boundDisk(to)));
+  }
+
+  // Hellos from other nodes
+
+  void onHello(Bytes bytes, Network.Greeting greeting) {
+    try {
+      if (Join.isJoin(bytes)) {
+        greeting.refuse(Join.ANSWER_CODEC.encode(node.onJoin(Join.CODEC.decode(bytes))));
+      } else {
+        onHello(Hello.CODEC.decode(bytes), greeting);
+      }
+    } catch (MalformedException e) {
+      var reason = "node %x got an invalid hello: %s".formatted(peers.self(), e.getMessage());
+      logOnce("refused a peer: " + reason);
+      greeting.refuse(Hello.Answer.CODEC.encode(new Refusal(reason)));
+    }
+  }
+
+  private void onHello(Hello hello, Network.Greeting greeting) {
+    var objection = objection(hello);
+    if (objection != null) {
+      greeting.refuse(Hello.Answer.CODEC.encode(understoodBy(hello, objection)));
+      return;
+    }
+    pendingWelcomes.addLast(new PendingWelcome(learn(hello), hello.from(), greeting));
+    onDurable(disks.durable());
+  }
+
+  private static Hello.Answer understoodBy(Hello hello, Hello.Answer answer) {
+    return switch (answer) {
+      case Outdated(var reason) when hello.starts().isEmpty() -> new Refusal(reason);
+      case Exclusion(_, var reason) when hello.situation() == null -> new Refusal(reason);
+      default -> answer;
+    };
+  }
+
+  /// @return the journal frame that holds the node's disk and its latest start
+  private long learn(Hello hello) {
+    hellos.put(hello.from(), hello);
+    learnAddresses(hello);
+    return disks.learn(hello);
+  }
+
+  private void learnAddresses(Hello hello) {
+    if (hello.situation() != null) {
+      peers.onHello(hello.from(), hello.situation().peerUrls());
+    }
+  }
+
+  /// Journal frames up to this one are durable. Sends the welcomes that waited for them.
+  void onDurable(long frame) {
+    while (!pendingWelcomes.isEmpty() && pendingWelcomes.getFirst().frame <= frame) {
+      var next = pendingWelcomes.removeFirst();
+      next.greeting.accept(next.from, Hello.Answer.CODEC.encode(new Welcome(helloTo(next.from))));
+    }
+  }
+
+  /// The refusal of a hello, which is logged; null if the sender is welcome.
+  private Hello.@Nullable Answer objection(Hello hello) {
+    if (isWaitingFor(hello)) {
+      return new Exclusion(
+          Cause.NOT_JOINED,
+          "the node at the address of node %x has not joined yet".formatted(hello.to()));
+    }
+    var objection = objectionToIds(hello);
+    if (objection == null) {
+      objection = objectionToSettings(hello);
+    }
+    if (objection == null) {
+      objection = objectionToData(hello);
+    }
+    switch (objection) {
+      case Refusal(var reason) -> logOnce("refused a peer: " + reason);
+      case Outdated(var reason) -> logOnce("refused a peer: " + reason);
+      case Exclusion(_, var reason) -> logOnce("refused a peer: " + reason);
+      case null, default -> {}
+    }
+    return objection;
+  }
+
+  /// Whether a running cluster expects another node here, which this empty one may become. A sole
+  /// founder learns only in this way that its cluster exists already.
+  private boolean isWaitingFor(Hello hello) {
+    if (node.isWithoutIds()) {
+      return true;
+    }
+    var situation = hello.situation();
+    if (situation == null
+        || !situation.hasBegun()
+        || hello.cluster() != peers.cluster()
+        || peers.isRemoved(hello.from())) {
+      return false;
+    }
+    boolean isOtherId = hello.to() != peers.self();
+    boolean isOtherDisk =
+        !isOtherId
+            && situation.receiverDisk() != null
+            && !situation.receiverDisk().equals(disks.disk());
+    boolean isEmptyFounder = node.isFounder() && !node.hasBegun();
+    if (isOtherDisk || (isOtherId && isEmptyFounder && node.era().members().size() == 1)) {
+      disownedReason =
+          "node %x belongs to a running cluster that had another data directory in this node's place: %s"
+              .formatted(hello.from(), cure(peers.self()));
+      logOnce(disownedReason);
+      learnAddresses(hello);
+      return true;
+    }
+    return isOtherId && isEmptyFounder && admission.isExcluded();
+  }
+
+  private Hello.@Nullable Answer objectionToIds(Hello hello) {
+    long self = peers.self();
+    if (hello.cluster() != peers.cluster()) {
+      var reason =
+          "cluster ID mismatch: node %x is in cluster %x, but node %x is in cluster %x: check"
+                  .formatted(hello.from(), hello.cluster(), self, peers.cluster())
+              + " --initial-cluster and --initial-cluster-token on both; a node of a restored"
+              + " cluster needs the data directory that was restored there";
+      return node.hasBegun() ? new Exclusion(Cause.OTHER_CLUSTER, reason) : new Refusal(reason);
+    } else if (peers.isRemoved(hello.from())) {
+      return new Exclusion(
+          Cause.REMOVED, "node %x was removed from the cluster".formatted(hello.from()));
+    } else if (hello.to() != self) {
+      return new Refusal(
+          "expected node %x at this address, but it is node %x: check --initial-cluster"
+              .formatted(hello.to(), self));
+    }
+    // All nodes that this one knows may have left while it was down. So an unknown one is welcome,
+    // if it says where it is.
+    boolean isUnknown = !peers.members().contains(hello.from()) && hello.situation() == null;
+    return isUnknown || hello.from() == self
+        ? new Refusal(
+            "node %x is not another member of cluster %x: check --initial-cluster on both"
+                .formatted(hello.from(), peers.cluster()))
+        : null;
+  }
+
+  private Hello.@Nullable Answer objectionToSettings(Hello hello) {
+    var agreement = Hello.agreementOf(node.era());
+    if (!hello.agreesWith(agreement)) {
+      return new Refusal(
+          "node %x uses %s, but node %x uses %s: start all nodes of a new cluster with the same --protocol and the same flags for quorums, leader leases and reads; if you restore a snapshot, restore the same one on every node"
+              .formatted(hello.from(), hello.agreement(), peers.self(), agreement));
+    } else if (hello.understands() < node.featureLevel()) {
+      return new Refusal(
+          "node %x runs a version that supports feature levels up to %s, but the cluster has feature level %s: run the version that the node ran before, or a newer one"
+              .formatted(hello.from(), hello.understands(), node.featureLevel()));
+    }
+    return null;
+  }
+
+  private Hello.@Nullable Answer objectionToData(Hello hello) {
+    var proper = otherDisk(hello);
+    if (proper != null) {
+      return new Exclusion(
+          Cause.OTHER_DISK,
+          ("node %x has data directory %s, but belongs to the cluster with data directory %s. A"
+               + " node whose data directory was wiped or replaced cannot rejoin under its old id:"
+               + " put back the latest one, or %s")
+              .formatted(hello.from(), hello.disk(), proper, cure(hello.from())));
+    }
+    var missing = disks.missingFrom(hello);
+    return missing == null
+        ? null
+        : new Outdated(
+            ("node %x has an older copy of its data directory: node %x knows its %s, which the copy"
+                 + " lacks. The copy may lack acknowledged writes, so the node cannot take part:"
+                 + " put back its latest data directory, or empty it, start the node again, and %s")
+                .formatted(hello.from(), peers.self(), missing, cure(hello.from())));
+  }
+
+  /// The data directory that belongs to the sender's id, if the sender has another one. A node that
+  /// joined later may have met a founder only after its disk was wiped, so it trusts the directory
+  /// alone.
+  private @Nullable DiskId otherDisk(Hello hello) {
+    var bound = peers.boundDisk(hello.from());
+    if (bound != null && !bound.equals(hello.disk())) {
+      return bound;
+    }
+    var met = disks.diskOf(hello.from());
+    boolean isFinal = node.isFounder() && node.hasBegun();
+    return met != null && !met.equals(hello.disk()) && isFinal ? met : null;
+  }
+
+  private String cure(long lost) {
+    return "run quorate member replace " + peers.members().label(lost);
+  }
+
+  private void logOnce(String line) {
+    if (logged.size() >= MAX_LOGGED) {
+      logged.clear();
+    }
+    if (logged.add(line)) {
+      log.accept(line);
+    }
+  }
+
+  // Answers from other nodes
+
+  /// @return whether the link may be used
+  boolean onAnswer(long from, Bytes bytes) {
+    try {
+      switch (Hello.Answer.CODEC.decode(bytes)) {
+        case Welcome(var hello) -> {
+          return onWelcome(from, hello);
+        }
+        case Refusal(var reason) -> onRefusal(from, reason);
+        case Outdated(var reason) -> {
+          outdatedReason = reason;
+          onRefusal(from, reason);
+        }
+        case Exclusion exclusion -> {
+          admission.onExclusion(from, exclusion);
+          if (exclusion.cause() != Cause.NOT_JOINED) {
+            onRefusal(from, exclusion.reason());
+          }
+        }
+      }
+    } catch (MalformedException e) {
+      logOnce("node %x sent an invalid answer: %s".formatted(from, e.getMessage()));
+    }
+    return false;
+  }
+
+  private void onRefusal(long from, String reason) {
+    admission.onRefusal(from, reason);
+    logOnce("node %x refuses this node: %s".formatted(from, reason));
+  }
+
+  private boolean onWelcome(long from, Hello hello) {
+    if (hello.from() != from) {
+      logOnce("refused a peer: node %x answers for node %x".formatted(hello.from(), from));
+      return false;
+    } else if (objection(hello) != null) {
+      return false;
+    }
+    learn(hello);
+    if (admission.onWelcome(from, hello.replaces())) {
+      logged.clear();
+    }
+    return true;
+  }
+}

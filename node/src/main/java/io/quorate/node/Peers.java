@@ -1,0 +1,192 @@
+package io.quorate.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.journal.DiskId;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes that this one knows, and its links to them.
+///
+/// Addresses come from hellos, from the directory and from the flags, and all are tried. A node
+/// that was down for long may know no address of a present member, until that member sends a hello.
+final class Peers {
+  /// Nodes that are known from their hellos alone.
+  private static final int MAX_STRANGERS = 64;
+
+  private final Network network;
+  private final LongConsumer onAdded;
+  private final List<String> ownUrls;
+  private final String ownName;
+  private final Map<Long, List<String>> fromHellos = new TreeMap<>();
+
+  /// The addresses that the network has for each node.
+  private final Map<Long, List<String>> linked = new TreeMap<>();
+
+  private long self;
+
+  /// The nodes of the flags, or of the answer to a request to join.
+  private Members first;
+
+  private Members members;
+  private @Nullable Roster roster;
+  private boolean isOpen;
+
+  /// @param onAdded takes each node to which a link is kept from now on
+  Peers(long self, Members configured, Network network, LongConsumer onAdded) {
+    this.self = self;
+    this.first = configured;
+    this.members = configured;
+    this.network = network;
+    this.onAdded = onAdded;
+    var own = requireNonNull(configured.nodes().get(self));
+    this.ownUrls = own.peerUrls();
+    this.ownName = own.name();
+  }
+
+  /// This node has joined a cluster, whose ids replace those of the flags.
+  void become(long id, Members joined) {
+    self = id;
+    first = withSelf(joined.cluster(), joined.nodes().values());
+    members = first;
+  }
+
+  private Members withSelf(long cluster, Collection<Members.Member> nodes) {
+    var all = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
+    nodes.forEach(node -> all.put(node.id(), node));
+    all.put(self, new Members.Member(self, ownName, ownUrls));
+    return new Members(cluster, all);
+  }
+
+  /// Keeps links to all known nodes from now on.
+  void open() {
+    isOpen = true;
+    relink();
+  }
+
+  long self() {
+    return self;
+  }
+
+  long cluster() {
+    return members.cluster();
+  }
+
+  String ownName() {
+    return ownName;
+  }
+
+  List<String> ownUrls() {
+    return ownUrls;
+  }
+
+  Members members() {
+    return members;
+  }
+
+  @Nullable Roster roster() {
+    return roster;
+  }
+
+  void follow(Roster now) {
+    roster = now;
+    members = withSelf(cluster(), now.nodes().stream().map(this::named).toList());
+    fromHellos.keySet().removeAll(now.removed());
+    relink();
+  }
+
+  /// A founder that has not published its name has the one from the flags.
+  private Members.Member named(Members.Member listed) {
+    var known = first.nodes().get(listed.id());
+    return known == null || !listed.name().isEmpty()
+        ? listed
+        : new Members.Member(listed.id(), known.name(), listed.peerUrls());
+  }
+
+  /// A node of this cluster has named its addresses.
+  void onHello(long node, List<String> urls) {
+    boolean hasRoom = fromHellos.size() < MAX_STRANGERS || members.contains(node);
+    if (!urls.isEmpty() && hasRoom && !urls.equals(fromHellos.put(node, urls))) {
+      relink();
+    }
+  }
+
+  boolean isRemoved(long node) {
+    return roster != null && roster.removed().contains(node);
+  }
+
+  /// The data directory that the directory binds to an id; null if it names none.
+  @Nullable DiskId boundDisk(long node) {
+    return roster == null ? null : roster.disks().get(node);
+  }
+
+  /// Whether a node is known, but will never be asked: it is removed, or its successor has its
+  /// addresses.
+  boolean isGone(long node) {
+    return isRemoved(node) || (members.contains(node) && !linked.containsKey(node));
+  }
+
+  /// The addresses of all other nodes.
+  List<String> urls() {
+    return known().stream().flatMap(node -> urlsOf(node).stream()).distinct().toList();
+  }
+
+  private Set<Long> known() {
+    var known = new TreeSet<>(first.nodes().keySet());
+    known.addAll(members.nodes().keySet());
+    known.addAll(fromHellos.keySet());
+    known.addAll(linked.keySet());
+    known.remove(self);
+    return known;
+  }
+
+  private List<String> urlsOf(long node) {
+    var urls = new LinkedHashSet<>(fromHellos.getOrDefault(node, List.of()));
+    for (var source : List.of(members, first)) {
+      var member = source.nodes().get(node);
+      urls.addAll(member == null ? List.of() : member.peerUrls());
+    }
+    if (roster != null) {
+      for (var other : roster.nodes()) {
+        if (rank(roster, other.id()) > rank(roster, node)) {
+          other.peerUrls().forEach(urls::remove);
+        }
+      }
+    }
+    ownUrls.forEach(urls::remove);
+    return isRemoved(node) ? List.of() : List.copyOf(urls);
+  }
+
+  /// Decides who has a URL that a leaving node shares with its successor. The leaving node may
+  /// still run there, and be needed for a quorum, until the successor has joined.
+  private static int rank(Roster roster, long node) {
+    return roster.leaving().contains(node) ? 1 : roster.disks().containsKey(node) ? 2 : 0;
+  }
+
+  private void relink() {
+    if (!isOpen) {
+      return;
+    }
+    // Links are closed first, because a successor may have the same addresses.
+    for (long node : List.copyOf(linked.keySet())) {
+      if (urlsOf(node).isEmpty()) {
+        linked.remove(node);
+        network.disconnect(node);
+      }
+    }
+    for (long node : known()) {
+      var urls = urlsOf(node);
+      if (!urls.isEmpty() && !urls.equals(linked.put(node, urls))) {
+        onAdded.accept(node);
+        network.connect(node, urls);
+      }
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.quorate.node;
+
+import io.quorate.node.Hello.Answer.Cause;
+import io.quorate.replica.Replica;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Decides from when a node takes part in its groups, and whether it must stay out.
+///
+/// - A founder begins its first era when the other founders have admitted it.
+/// - An empty node that meets a running cluster founds no other one, and asks to join instead.
+/// - A node with data first listens to the other voters. An older copy of a data directory lacks
+///   the latest promises of its node, and one of them may know that.
+final class Startup {
+  private final Node.Settings settings;
+  private final GroupTable<?> groups;
+  private final Peers peers;
+  private final Enrolment enrolment;
+  private final Handshake handshake;
+  private final Admission admission;
+  private final PeerDisks disks;
+  private final Runnable onRemoved;
+  private boolean isAwaitingAdmission;
+  private boolean isRemoved;
+  private long startedAt;
+
+  /// Until then a node with data waits for these voters.
+  private long listensUntil = Long.MAX_VALUE;
+
+  private Set<Long> otherVoters = new TreeSet<>();
+
+  /// The parts of the node that know its peers.
+  record Contacts(
+      Peers peers,
+      Enrolment enrolment,
+      Handshake handshake,
+      Admission admission,
+      PeerDisks disks) {}
+
+  /// @param onRemoved runs once, when a node of the cluster says that this one is removed
+  Startup(Node.Settings settings, GroupTable<?> groups, Contacts contacts, Runnable onRemoved) {
+    this.settings = settings;
+    this.groups = groups;
+    this.peers = contacts.peers();
+    this.enrolment = contacts.enrolment();
+    this.handshake = contacts.handshake();
+    this.admission = contacts.admission();
+    this.disks = contacts.disks();
+    this.onRemoved = onRemoved;
+  }
+
+  private Replica<?> replica() {
+    return groups.ofDefault().replica();
+  }
+
+  /// The groups of the journal are open.
+  void begin(long now) {
+    startedAt = now;
+    otherVoters = new TreeSet<>();
+    groups
+        .all()
+        .forEach(group ->
+            group.replica().era().voters().forEach(voter -> otherVoters.add(voter.node())));
+    otherVoters.remove(peers.self());
+    if (enrolment.isWithoutIds()) {
+      askToJoin();
+      return;
+    }
+    peers.open();
+    if (replica().hasBegun()) {
+      if (!hasHeardVoters()) {
+        groups.withhold(true);
+        listensUntil = now + settings.timing().electionNanos();
+      }
+    } else if (enrolment.isFounder()) {
+      isAwaitingAdmission = true;
+    } else {
+      replica().join();
+    }
+  }
+
+  private void askToJoin() {
+    enrolment.ask(disks.disk(), () -> !replica().hasBegun());
+  }
+
+  /// See [io.quorate.replica.Liveness#hasAnswered].
+  boolean hasAnswered(long node) {
+    return admission.hasHeardFrom(node) || peers.isGone(node);
+  }
+
+  private boolean hasHeardVoters() {
+    return otherVoters.stream().allMatch(this::hasAnswered);
+  }
+
+  /// Acts on the latest answers of other nodes.
+  void turn(long now) {
+    if (isAwaitingAdmission) {
+      found(now);
+    } else if (!isRemoved
+        && (peers.isRemoved(peers.self()) || admission.exclusion(Cause.REMOVED) != null)) {
+      isRemoved = true;
+      onRemoved.run();
+    }
+    if (isRemoved || handshake.outdatedReason() != null || handshake.disownedReason() != null) {
+      listensUntil = Long.MAX_VALUE;
+      groups.withhold(true);
+    } else if (listensUntil != Long.MAX_VALUE && (now >= listensUntil || hasHeardVoters())) {
+      listensUntil = Long.MAX_VALUE;
+      groups.withhold(false);
+    }
+  }
+
+  /// Learners do not count for the admission, because what they store may be lost without harm.
+  private void found(long now) {
+    // A restored node has data, and may meet the cluster that it is to replace.
+    boolean isEmpty = replica().era().origin() == 0;
+    if (isEmpty && (admission.isExcluded() || handshake.disownedReason() != null)) {
+      askToJoin();
+    }
+    boolean hasMetCluster =
+        handshake.disownedReason() != null
+            || admission.exclusion(Cause.REMOVED) != null
+            || (isEmpty && admission.exclusion(Cause.OTHER_CLUSTER) != null);
+    if (!hasMetCluster
+        && !enrolment.isOver()
+        && admission.isAdmittedBy(otherVoters)
+        && now >= foundsAt()) {
+      isAwaitingAdmission = false;
+      replica().begin();
+    }
+  }
+
+  /// Any of the other founders may belong to a running cluster. A sole founder has nobody to ask,
+  /// so it waits for the hellos of the members that its lost data directory may have had.
+  private long foundsAt() {
+    if (otherVoters.isEmpty()) {
+      return startedAt + settings.start().listenNanos();
+    }
+    return hasHeardVoters() ? startedAt : startedAt + settings.timing().electionNanos();
+  }
+
+  long nextDeadline(long now) {
+    return isAwaitingAdmission && foundsAt() > now ? foundsAt() : listensUntil;
+  }
+
+  boolean isAwaitingAdmission() {
+    return isAwaitingAdmission;
+  }
+
+  /// See [Node#outOfService].
+  @Nullable String outOfService() {
+    var obstacle = enrolment.obstacle();
+    if (obstacle != null && !replica().hasBegun()) {
+      var wiped = admission.exclusion(Cause.OTHER_DISK);
+      return wiped != null ? wiped : "it waits to join the cluster: " + obstacle;
+    } else if (handshake.disownedReason() != null) {
+      return handshake.disownedReason();
+    } else if (isRemoved || replica().hasLeft()) {
+      return "it is leaving the cluster: use another node";
+    }
+    return replica().isJoining() ? "it has just joined, and is still catching up" : null;
+  }
+}

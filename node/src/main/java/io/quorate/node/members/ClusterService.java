@@ -1,0 +1,238 @@
+package io.quorate.node.members;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.api.Member;
+import io.quorate.api.MemberAddRequest;
+import io.quorate.api.MemberAddResponse;
+import io.quorate.api.MemberListRequest;
+import io.quorate.api.MemberListResponse;
+import io.quorate.api.MemberPromoteRequest;
+import io.quorate.api.MemberPromoteResponse;
+import io.quorate.api.MemberRemoveRequest;
+import io.quorate.api.MemberRemoveResponse;
+import io.quorate.api.MemberUpdateRequest;
+import io.quorate.api.MemberUpdateResponse;
+import io.quorate.base.Bytes;
+import io.quorate.node.Rpc;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Seat;
+import io.quorate.store.request.Failure;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// etcd's `Cluster` (etcd-C2 to C14). Its clients see roles, not eras: an added voter is listed as
+/// a voter at once, but counts in no quorum until it is in step.
+final class ClusterService {
+  private final EtcdMember member;
+  private final EtcdMember ofDefault;
+  private final Planner planner;
+  private final int maxLearners;
+  private final BooleanSupplier isRemoved;
+
+  /// @param member that of the group which the calls name; it only gives the headers
+  /// @param isRemoved whether another node has told this one that it is removed
+  ClusterService(
+      EtcdMember member,
+      EtcdMember ofDefault,
+      Planner planner,
+      int maxLearners,
+      BooleanSupplier isRemoved) {
+    this.member = member;
+    this.ofDefault = ofDefault;
+    this.planner = planner;
+    this.maxLearners = maxLearners;
+    this.isRemoved = isRemoved;
+  }
+
+  void addTo(Map<String, Rpc> rpcs) {
+    rpcs.put("etcdserverpb.Cluster/MemberList", this::list);
+    rpcs.put("etcdserverpb.Cluster/MemberAdd", this::add);
+    rpcs.put("etcdserverpb.Cluster/MemberPromote", this::promote);
+    rpcs.put("etcdserverpb.Cluster/MemberRemove", this::remove);
+    rpcs.put("etcdserverpb.Cluster/MemberUpdate", this::update);
+  }
+
+  private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var request =
+        member.admit(
+            metadata, bytes, each -> MemberListRequest.parseFrom(each.asByteBuffer()), reply);
+    Runnable answer =
+        () ->
+            complete(
+                MemberListResponse.newBuilder()
+                    .setHeader(member.header(0))
+                    .addAllMembers(members()),
+                reply);
+    if (request == null) {
+      return;
+    } else if (request.getLinearizable()) {
+      ofDefault.afterBarrier(reply, answer);
+    } else {
+      answer.run();
+    }
+  }
+
+  private void add(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var request =
+        member.admit(
+            metadata, bytes, each -> MemberAddRequest.parseFrom(each.asByteBuffer()), reply);
+    if (request == null || !areValid(request.getPeerURLsList(), reply)) {
+      return;
+    }
+    long id = planner.newId();
+    var urls = PeerUrls.sorted(request.getPeerURLsList());
+    var added =
+        Member.newBuilder().setID(id).addAllPeerURLs(urls).setIsLearner(request.getIsLearner());
+    var result =
+        replyTo(
+            reply,
+            () ->
+                complete(
+                    MemberAddResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .setMember(added)
+                        .addAllMembers(members()),
+                    reply));
+    planner.consider(
+        result,
+        check ->
+            proposeUnless(
+                check.ofAddition(request.getIsLearner()),
+                new PlanChange.Add(id, urls, request.getIsLearner(), maxLearners),
+                result));
+  }
+
+  private void promote(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var request =
+        member.admit(
+            metadata, bytes, each -> MemberPromoteRequest.parseFrom(each.asByteBuffer()), reply);
+    if (request == null) {
+      return;
+    }
+    long id = request.getID();
+    var result =
+        replyTo(
+            reply,
+            () ->
+                complete(
+                    MemberPromoteResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .addAllMembers(members()),
+                    reply));
+    planner.consider(
+        result,
+        check -> {
+          var seat = check.plan().seats().get(id);
+          if (seat == null || seat.isLeaving()) {
+            EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
+          } else if (!seat.isLearner()) {
+            EtcdMember.fail(Failure.NOT_A_LEARNER, reply);
+          } else {
+            proposeUnless(check.ofPromotion(id), new PlanChange.Promote(id), result);
+          }
+        });
+  }
+
+  /// Answers only when no group names the node any more, because tools such as kubeadm then wipe
+  /// its disk.
+  private void remove(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var request =
+        member.admit(
+            metadata, bytes, each -> MemberRemoveRequest.parseFrom(each.asByteBuffer()), reply);
+    if (request == null) {
+      return;
+    }
+    long id = request.getID();
+    // A node that removes itself leaves the directory before the directory says so.
+    BooleanSupplier isGone =
+        () ->
+            ofDefault.store().plan().removed().contains(id)
+                || (id == member.node().id() && isRemoved.getAsBoolean());
+    Runnable answer =
+        () ->
+            complete(
+                MemberRemoveResponse.newBuilder()
+                    .setHeader(member.header(0))
+                    .addAllMembers(members().stream().filter(each -> each.getID() != id).toList()),
+                reply);
+    var result = replyTo(reply, () -> planner.await(isGone, "the removal", reply, answer));
+    planner.consider(
+        result,
+        check -> {
+          var seat = check.plan().seats().get(id);
+          if (seat == null) {
+            EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
+          } else if (seat.isLeaving()) {
+            result.onPlanned();
+          } else {
+            planner.proposeWithout(id, check, new PlanChange.Remove(id), result);
+          }
+        });
+  }
+
+  private void update(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var request =
+        member.admit(
+            metadata, bytes, each -> MemberUpdateRequest.parseFrom(each.asByteBuffer()), reply);
+    if (request == null || !areValid(request.getPeerURLsList(), reply)) {
+      return;
+    }
+    var result =
+        replyTo(
+            reply,
+            () ->
+                complete(
+                    MemberUpdateResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .addAllMembers(members()),
+                    reply));
+    planner.consider(
+        result,
+        check ->
+            planner.propose(
+                new PlanChange.Update(request.getID(), PeerUrls.sorted(request.getPeerURLsList())),
+                result));
+  }
+
+  private static boolean areValid(List<String> urls, Rpc.Reply reply) {
+    var objection = PeerUrls.check(urls);
+    if (objection != null) {
+      objection.sendWithEtcdsText(reply);
+    }
+    return objection == null;
+  }
+
+  private Planner.Result replyTo(Rpc.Reply reply, Runnable planned) {
+    return planner.replyTo(reply, Objection::sendWithEtcdsText, planned);
+  }
+
+  private void proposeUnless(
+      @Nullable Objection objection, PlanChange change, Planner.Result result) {
+    if (objection == null) {
+      planner.propose(change, result);
+    } else {
+      result.onRefused(objection);
+    }
+  }
+
+  private List<Member> members() {
+    var learners = planner.plan().nodes(Seat::isLearner);
+    return planner.nodes().stream()
+        .map(entry ->
+            Member.newBuilder()
+                .setID(entry.id())
+                .setName(entry.name())
+                .addAllPeerURLs(entry.peerUrls())
+                .addAllClientURLs(entry.clientUrls())
+                .setIsLearner(learners.contains(entry.id()))
+                .build())
+        .toList();
+  }
+
+  static void complete(MessageLite.Builder response, Rpc.Reply reply) {
+    reply.complete(Bytes.of(response.build().toByteArray()));
+  }
+}

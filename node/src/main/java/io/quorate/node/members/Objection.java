@@ -1,0 +1,26 @@
+package io.quorate.node.members;
+
+import io.quorate.node.Rpc;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+
+/// Why a change is refused.
+///
+/// @param failure the error that etcd's clients know
+/// @param reason a sentence for the operator, with what to do
+record Objection(Failure failure, String reason) {
+  /// The response metadata with the reason.
+  private static final String REASON_KEY = "quorate-reason";
+
+  /// Fails a call of etcd's API, whose clients match on the exact text.
+  void sendWithEtcdsText(Rpc.Reply reply) {
+    reply.metadata(REASON_KEY, reason);
+    EtcdMember.fail(failure, reply);
+  }
+
+  /// Fails a call of Quorate's own API.
+  void sendTo(Rpc.Reply reply) {
+    reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + reason);
+  }
+}

@@ -1,0 +1,46 @@
+package io.quorate.node.members;
+
+import io.quorate.store.request.Failure;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the peer URLs in a request (etcd-C4).
+final class PeerUrls {
+  /// All URLs of a node travel in each of its hellos.
+  private static final int MAX_LENGTH = 1_000;
+
+  private static final int MAX_PORT = 65_535;
+  private static final Pattern URL =
+      Pattern.compile("http://(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,5})");
+
+  private PeerUrls() {}
+
+  /// @return null if they are valid
+  static @Nullable Objection check(List<String> urls) {
+    if (urls.isEmpty() || urls.stream().mapToLong(String::length).sum() > MAX_LENGTH) {
+      return invalid(
+          "a member needs peer URLs of at most %s characters together, such as http://10.0.0.1:2380"
+              .formatted(MAX_LENGTH));
+    }
+    for (var url : urls) {
+      var parts = URL.matcher(url);
+      int port = parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
+      if (port < 1 || port > MAX_PORT) {
+        return invalid(
+            "the peer URL \"%s\" must consist of http://, host and port only, as in http://10.0.0.1:2380"
+                .formatted(url));
+      }
+    }
+    return null;
+  }
+
+  /// The URLs as the directory holds them.
+  static List<String> sorted(List<String> urls) {
+    return urls.stream().distinct().sorted().toList();
+  }
+
+  private static Objection invalid(String reason) {
+    return new Objection(Failure.INVALID_PEER_URLS, reason);
+  }
+}

@@ -1,0 +1,129 @@
+package io.quorate.node.members;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.node.Members;
+import io.quorate.node.Node;
+import io.quorate.node.NodeReport;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Placement;
+import io.quorate.store.directory.Seat;
+import io.quorate.store.request.Failure;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a change against the nodes that are up now. Each method returns null if the change may go
+/// on.
+///
+/// This view may be outdated at once, so safety does not depend on it. It spares the operator a
+/// change that would wait for ever: [NextEra] never leaves a group without a quorum.
+///
+/// @param up the reports of the nodes that are up
+record QuorumCheck(
+    ClusterPlan plan, GroupDirectory groups, Members members, SortedMap<Long, NodeReport> up) {
+  boolean isUp(long node) {
+    return up.containsKey(node);
+  }
+
+  /// Whether a group can decide a stop-sign.
+  @Nullable Objection ofGroup(int number) {
+    return ofEra(number, plan.of(number).confirmed());
+  }
+
+  @Nullable Objection ofEra(int number, Era era) {
+    if (Quorum.ofElectedTerms(era).suffices(voter -> isUp(voter.node()))) {
+      return null;
+    }
+    var down = down(Placement.of(era).voters());
+    if (number == Node.DEFAULT_GROUP) {
+      return unhealthy(
+          "the cluster has no quorum without %s: start what is down; if that is lost for good, see --force-new-cluster in docs/operations.md"
+              .formatted(down));
+    }
+    var name =
+        groups.groups().stream()
+            .filter(each -> each.number() == number)
+            .findAny()
+            .orElseThrow()
+            .name();
+    return unhealthy(
+        "group %s has no quorum without %s: start what is down, or give the group up with quorate group delete --force %s"
+            .formatted(name, down, name));
+  }
+
+  /// etcd's rules for a new member (etcd-C6, C7).
+  @Nullable Objection ofAddition(boolean isLearner) {
+    var voters = plan.nodes(seat -> !seat.isLearner() && !seat.isLeaving());
+    var started = plan.nodes(Seat::isVoter);
+    int needed = (voters.size() + 1) / 2 + 1;
+    if (voters.size() == 1) {
+      return null;
+    } else if (!isLearner && started.size() < needed) {
+      var waiting = new TreeSet<>(voters);
+      waiting.removeAll(started);
+      return new Objection(
+          Failure.NOT_ENOUGH_STARTED,
+          "%s was added and has not started: start or remove it before you add another voter"
+              .formatted(labels(waiting)));
+    } else if (voters.stream().filter(this::isUp).count() < needed) {
+      return unhealthy(
+          "a larger cluster would have no quorum without %s: start what is down, or use quorate member replace or quorate member remove first"
+              .formatted(down(voters)));
+    }
+    return null;
+  }
+
+  /// Whether all groups can go on without a node (etcd-C8).
+  @Nullable Objection ofRemoval(long node) {
+    var left = plan.nodes(Seat::isVoter);
+    boolean votes = left.remove(node);
+    if (left.isEmpty()) {
+      return new Objection(
+          Failure.NOT_ENOUGH_STARTED,
+          "%s is the only voter: add another node first".formatted(members.label(node)));
+    } else if (votes && left.stream().filter(this::isUp).count() <= left.size() / 2) {
+      return unhealthy(
+          "the voters that remain after %s would have no quorum without %s: start, replace or remove what is down first"
+              .formatted(members.label(node), down(left)));
+    }
+    for (var each : plan.groups().entrySet()) {
+      var objection =
+          each.getValue().confirmed().memberOn(node) == null ? null : ofGroup(each.getKey());
+      if (objection != null) {
+        return objection;
+      }
+    }
+    return null;
+  }
+
+  /// Whether all replicas of a learner are in step (etcd-C13).
+  @Nullable Objection ofPromotion(long node) {
+    var report = up.get(node);
+    if (report == null) {
+      return new Objection(
+          Failure.LEARNER_NOT_READY, "%s is not running: start it".formatted(members.label(node)));
+    }
+    return report.currentGroups() >= plan.groups().size()
+        ? null
+        : new Objection(
+            Failure.LEARNER_NOT_READY,
+            "%s has caught up with %s of %s groups: try again later"
+                .formatted(members.label(node), report.currentGroups(), plan.groups().size()));
+  }
+
+  /// The names of those nodes that are down.
+  String down(Collection<Long> nodes) {
+    return labels(nodes.stream().filter(node -> !isUp(node)).toList());
+  }
+
+  private String labels(Collection<Long> nodes) {
+    return String.join(", ", nodes.stream().map(members::label).sorted().toList());
+  }
+
+  private static Objection unhealthy(String reason) {
+    return new Objection(Failure.UNHEALTHY, reason);
+  }
+}

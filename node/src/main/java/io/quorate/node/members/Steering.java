@@ -1,0 +1,158 @@
+package io.quorate.node.members;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Status;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.store.KvStore;
+import io.quorate.store.directory.GroupPlan;
+import io.quorate.store.directory.Placement;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Leads the groups whose leader is on this node to their plan, one era at a time.
+///
+/// A leader confirms its era in the directory once the era has decided an entry. It proposes a
+/// stop-sign only when its own directory shows that confirmation. Otherwise a leader whose
+/// directory lags could undo a later change. A group sleeps only when it has reached its plan.
+final class Steering {
+  /// The time between two looks at groups that have not reached their plan.
+  private static final long INTERVAL_NANOS = 10_000_000;
+
+  /// Stop-signs that a node has open at a time. Each era costs flushes of the journal, which the
+  /// clients share.
+  private static final int MAX_OPEN = 16;
+
+  private static final int MAX_CONFIRMED_AT_ONCE = 256;
+
+  /// A stop-sign or a no-op that this node has proposed.
+  private record Proposal(long term, long at) {}
+
+  private final Node<Outcome> node;
+  private final KvStore store;
+
+  /// By the number of the group. They count as lost after an election timeout.
+  private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
+
+  private boolean isPlanned;
+  private boolean isConfirming;
+
+  /// @param store that of the group `default`
+  Steering(Node<Outcome> node, KvStore store) {
+    this.node = node;
+    this.store = store;
+  }
+
+  /// The plan or a leader has changed.
+  void onChange() {
+    if (store.plan().hasBegun()) {
+      planIn(0);
+    }
+  }
+
+  private void planIn(long delayNanos) {
+    if (!isPlanned) {
+      isPlanned = true;
+      node.after(delayNanos, this::steer);
+    }
+  }
+
+  private void steer() {
+    isPlanned = false;
+    var plan = store.plan();
+    if (!plan.hasBegun()) {
+      return;
+    }
+    stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
+    var ofOthers = plan.placement(Node.DEFAULT_GROUP + 1);
+    var unconfirmed = new TreeMap<Integer, Era>();
+    boolean isUnderWay = false;
+    for (var group : node.groups()) {
+      var its = plan.groups().get(group.number());
+      if (its != null && group.isLeader()) {
+        var wanted =
+            group.number() == Node.DEFAULT_GROUP ? plan.placement(Node.DEFAULT_GROUP) : ofOthers;
+        isUnderWay |= steer(group, its, wanted, unconfirmed);
+      }
+    }
+    confirm(unconfirmed);
+    if (isUnderWay) {
+      planIn(INTERVAL_NANOS);
+    }
+  }
+
+  private boolean isOver(int number, Proposal proposal) {
+    var group = node.table().get(number);
+    return group == null
+        || group.leadership().term() != proposal.term
+        || node.now() - proposal.at > node.timing().electionNanos();
+  }
+
+  /// @param unconfirmed takes the group's era if it is to be confirmed
+  /// @return whether the group has not reached its plan
+  private boolean steer(
+      Group<Outcome> group, GroupPlan plan, Placement wanted, Map<Integer, Era> unconfirmed) {
+    var replica = group.replica();
+    var era = replica.era();
+    if (era.number() == plan.confirmed().number()
+        && plan.target().isMetBy(era)
+        && Placement.of(era).equals(wanted)) {
+      return false;
+    }
+    replica.wake();
+    if (replica.decided() == era.base()) {
+      // A leader of Zab appends no entry of its own accord.
+      if (replica.status().last() == era.base()
+          && replica.status().leadership().isLedBy(replica.id())) {
+        replica.proposeNoOp();
+      }
+    } else if (era.number() > plan.confirmed().number()) {
+      if (unconfirmed.size() < MAX_CONFIRMED_AT_ONCE) {
+        unconfirmed.put(group.number(), era);
+      }
+    } else if (era.number() == plan.confirmed().number()
+        && stopSigns.size() < MAX_OPEN
+        && !stopSigns.containsKey(group.number())) {
+      var next =
+          NextEra.after(
+              era,
+              plan.target(),
+              wanted,
+              replica.id(),
+              replica.membersInStep(),
+              voters -> mostComplete(group, voters));
+      if (next != null) {
+        stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
+        replica.proposeStopSign(next);
+      }
+    }
+    return true;
+  }
+
+  /// Among equals, the groups take turns, so that one node does not get all of them.
+  private static ReplicaId mostComplete(Group<Outcome> group, List<ReplicaId> voters) {
+    var peers =
+        group.replica().status().peers().stream()
+            .filter(peer -> voters.contains(peer.id()))
+            .toList();
+    long most = peers.stream().mapToLong(Status.Peer::matched).max().orElseThrow();
+    var best = peers.stream().filter(peer -> peer.matched() == most).toList();
+    return best.get(group.number() % best.size()).id();
+  }
+
+  private void confirm(SortedMap<Integer, Era> eras) {
+    if (!eras.isEmpty() && !isConfirming) {
+      isConfirming = true;
+      node.group()
+          .propose(
+              new PlanChange.Confirm(eras).command(),
+              Callback.of(outcome -> isConfirming = false, why -> isConfirming = false));
+    }
+  }
+}

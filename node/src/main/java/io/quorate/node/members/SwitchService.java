@@ -1,0 +1,160 @@
+package io.quorate.node.members;
+
+import io.quorate.api.quorate.SwitchGroupRequest;
+import io.quorate.api.quorate.SwitchGroupResponse;
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.paxos.MultiPaxos;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.node.Rpc;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Target;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// Changes the protocol and the options of a group.
+final class SwitchService {
+  /// The clock drift of leader leases if the request names none, as for the flag.
+  private static final int DEFAULT_DRIFT_PPM = 10_000;
+
+  private final EtcdMember member;
+  private final Planner planner;
+
+  /// @param member that of the group `default`
+  SwitchService(EtcdMember member, Planner planner) {
+    this.member = member;
+    this.planner = planner;
+  }
+
+  void addTo(Map<String, Rpc> rpcs) {
+    rpcs.put("quorate.v1.Groups/Switch", this::call);
+  }
+
+  private void call(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var request =
+        member.admit(
+            metadata, bytes, each -> SwitchGroupRequest.parseFrom(each.asByteBuffer()), reply);
+    if (request != null) {
+      planner.consider(
+          planner.replyTo(reply, Objection::sendTo, () -> {}),
+          check -> decide(request, check, reply));
+    }
+  }
+
+  private void decide(SwitchGroupRequest request, QuorumCheck check, Rpc.Reply reply) {
+    var entry = check.groups().named(request.getName());
+    if (entry == null
+        && !request.getName().isEmpty()
+        && !request.getName().equals(GroupEntry.DEFAULT)) {
+      EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+      return;
+    }
+    int number = entry == null ? Node.DEFAULT_GROUP : entry.number();
+    var present = check.plan().of(number);
+    var voters = check.plan().placement(number).voters();
+    Era wanted;
+    try {
+      wanted = eraFor(request, present.target(), voters);
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      return;
+    }
+    var target = Target.of(wanted);
+    boolean isChange = !target.isMetBy(present.confirmed());
+    var result =
+        planner.replyTo(reply, Objection::sendTo, () -> await(number, target, isChange, reply));
+    var objection = check.ofGroup(number);
+    if (present.target().isMetBy(wanted)) {
+      await(number, present.target(), isChange, reply);
+    } else if (objection != null) {
+      result.onRefused(objection);
+    } else if (!Quorum.ofElectedTerms(wanted).suffices(voter -> check.isUp(voter.node()))) {
+      result.onRefused(
+          new Objection(
+              Failure.UNHEALTHY,
+              "with these options, the group would have no quorum without %s: start what is down, or choose smaller quorums"
+                  .formatted(check.down(voters))));
+    } else {
+      planner.propose(new PlanChange.Retarget(number, target), result);
+    }
+  }
+
+  /// An era on these nodes with what the request asks for.
+  ///
+  /// @throws IllegalArgumentException with a sentence that says why it is not possible
+  private static Era eraFor(SwitchGroupRequest request, Target present, Set<Long> voters) {
+    var protocol =
+        Protocols.named(
+            request.getProtocol().isEmpty() ? present.protocol() : request.getProtocol());
+    var old = present.optionsFor(voters.size());
+    int lease = request.hasLeaderLeaseMillis() ? request.getLeaderLeaseMillis() : old.leaseMillis();
+    int oldDrift = old.leaseMillis() == 0 ? DEFAULT_DRIFT_PPM : old.leaseDriftPpm();
+    int drift = request.hasClockDriftPpm() ? request.getClockDriftPpm() : oldDrift;
+    var options =
+        new Era.Options(
+            request.hasElectingQuorum() ? request.getElectingQuorum() : old.electing(),
+            request.hasDecidingQuorum() ? request.getDecidingQuorum() : old.deciding(),
+            lease,
+            lease == 0 ? 0 : drift,
+            request.hasLeaderlessReads() ? request.getLeaderlessReads() : old.leaderlessReads());
+    var era =
+        Era.first(
+            protocol.name(),
+            voters.stream().map(node -> new ReplicaId(node, 1)).toList(),
+            List.of(),
+            options);
+    try {
+      if (options.leaderlessReads() && !protocol.equals(MultiPaxos.PROTOCOL)) {
+        throw new IllegalArgumentException("only Multi-Paxos supports leaderless reads");
+      }
+      protocol.requireMayBegin(era);
+    } catch (IllegalArgumentException e) {
+      throw old.equals(Era.Options.DEFAULT)
+          ? e
+          : new IllegalArgumentException(
+              "%s; the group has options that stay unless the same command changes them: %s"
+                  .formatted(e.getMessage(), old.describe()),
+              e);
+    }
+    return era;
+  }
+
+  private void await(int number, Target target, boolean isChange, Rpc.Reply reply) {
+    BooleanSupplier isOver =
+        () -> {
+          var its = planner.plan().groups().get(number);
+          return its == null || !its.target().equals(target) || target.isMetBy(its.confirmed());
+        };
+    planner.await(isOver, "the switch", reply, () -> answer(number, target, isChange, reply));
+  }
+
+  private void answer(int number, Target target, boolean isChange, Rpc.Reply reply) {
+    var its = planner.plan().groups().get(number);
+    if (its == null) {
+      EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+    } else if (!target.isMetBy(its.confirmed())) {
+      reply.fail(
+          Code.ABORTED.number(),
+          "quorate: a later switch has replaced this one: see quorate status");
+    } else {
+      var era = its.confirmed();
+      ClusterService.complete(
+          SwitchGroupResponse.newBuilder()
+              .setHeader(member.header(0))
+              .setEra(era.number())
+              .setProtocol(era.protocol())
+              .setOptions(era.options().describe())
+              .setChanged(isChange),
+          reply);
+    }
+  }
+}

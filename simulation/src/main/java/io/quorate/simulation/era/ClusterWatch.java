@@ -1,0 +1,285 @@
+package io.quorate.simulation.era;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.watch.Coverage;
+import io.quorate.simulation.watch.JournalFrames;
+import io.quorate.simulation.watch.PeerFrames;
+import io.quorate.simulation.watch.Watch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Checks all groups of a cluster through all their eras, and what holds between the groups when
+/// nodes join and leave.
+public final class ClusterWatch implements Watch {
+  private final Function<Era, ConsensusWatch<?>> watches;
+  private final Coverage coverage = new Coverage();
+  private final Map<Integer, GroupWatch> groups = new TreeMap<>();
+  private final Set<Long> lost = new TreeSet<>();
+
+  /// The nodes that a command may have taken out of the cluster.
+  private final Set<Long> released = new TreeSet<>();
+
+  private final Set<Long> removed = new TreeSet<>();
+
+  /// Groups from this number on may be deleted.
+  private int firstDeletable = Integer.MAX_VALUE;
+
+  /// @param watches creates the checks of an era's protocol
+  public ClusterWatch(Function<Era, ConsensusWatch<?>> watches) {
+    this.watches = watches;
+  }
+
+  /// The watch for the protocol machines and the states of one group.
+  public Watch ofGroup(int number) {
+    return group(number);
+  }
+
+  private GroupWatch group(int number) {
+    return groups.computeIfAbsent(number, each -> new GroupWatch(each, this, coverage));
+  }
+
+  ConsensusWatch<?> watchOf(Era era) {
+    var watch = watches.apply(era);
+    watch.begin(era, lost);
+    return watch;
+  }
+
+  /// The groups that have begun and must still exist.
+  private List<GroupWatch> lasting() {
+    return groups.values().stream()
+        .filter(group -> group.number() < firstDeletable && !group.eras().isEmpty())
+        .toList();
+  }
+
+  // What the operator does
+
+  /// A command to delete a group with this number or a higher one may take effect from now on.
+  public void allowDeletions(int from) {
+    firstDeletable = from;
+  }
+
+  /// A command to remove a node may take effect from now on.
+  public void allowRemoval(long node) {
+    released.add(node);
+  }
+
+  /// Whether a command may have taken a node out of the cluster, or its data are lost.
+  public boolean isReleased(long node) {
+    return released.contains(node);
+  }
+
+  /// N1: the cluster has called a node removed, so that its disk may be wiped.
+  public void onRemoved(long node) {
+    removed.add(node);
+    lasting().forEach(group -> checkUnneeded(group, node, "N1", "is removed"));
+  }
+
+  // Events of the world
+
+  @Override
+  public void onDurable(long node, Bytes frame) {
+    JournalFrames.forEach(
+        frame,
+        (number, type, content) -> {
+          if (number >= Node.DEFAULT_GROUP) {
+            group(number).onDurableItem(node, type, content);
+          }
+        });
+  }
+
+  @Override
+  public void onCrash(long node) {
+    groups.values().forEach(group -> group.onCrash(node));
+  }
+
+  @Override
+  public void onDataLost(long node) {
+    lost.add(node);
+    released.add(node);
+    groups.values().forEach(group -> group.onDataLost(node));
+  }
+
+  @Override
+  public void onSent(long from, long to, Bytes frame) {
+    PeerFrames.forEach(
+        to,
+        frame,
+        new PeerFrames.Visitor() {
+          @Override
+          public void onProtocolMessage(int number, long era, ReplicaId receiver, Bytes message)
+              throws MalformedException {
+            group(number).onProtocolMessage(from, era, receiver, message);
+          }
+
+          @Override
+          public void onBarrierRequest(int number, long barrier) {}
+        });
+  }
+
+  /// A node has ended a turn with this replica.
+  public void onTurn(long node, Group<?> group) {
+    var replica = group.replica();
+    group(group.number())
+        .onTurn(node, replica.era().number(), replica.applied(), group.leadership().term());
+  }
+
+  // Events of the groups
+
+  /// A group has begun, or has decided a stop-sign.
+  void onEra(GroupWatch group, @Nullable Era before, Era era) {
+    for (var voter : era.voters()) {
+      check(
+          !removed.contains(voter.node()) || group.number() >= firstDeletable,
+          "N1",
+          "the removed node %x is a voter in era %d of group %d",
+          voter.node(),
+          era.number(),
+          group.number());
+    }
+    if (before == null) {
+      return;
+    }
+    checkSuccession(group.number(), before, era);
+    if (group.number() == Node.DEFAULT_GROUP) {
+      before.members().stream()
+          .filter(id -> !era.isMember(id))
+          .forEach(this::checkNoVoterElsewhere);
+    }
+    if (!era.protocol().equals(before.protocol())) {
+      coverage.record("switch from %s to %s".formatted(before.protocol(), era.protocol()));
+    } else if (!era.options().equals(before.options())) {
+      coverage.record("options changed");
+    }
+    if (era.voters().size() != before.voters().size()) {
+      coverage.record(
+          "voters from %s to %s".formatted(before.voters().size(), era.voters().size()));
+    }
+  }
+
+  /// N3: a new voter was a learner, and only a command takes a vote away.
+  private void checkSuccession(int group, Era before, Era era) {
+    for (var voter : era.voters()) {
+      check(
+          before.isMember(voter),
+          "N3",
+          "%s votes in era %d of group %d without having been a learner",
+          voter,
+          era.number(),
+          group);
+    }
+    for (var voter : before.voters()) {
+      check(
+          era.voters().contains(voter) || released.contains(voter.node()),
+          "N3",
+          "era %d of group %d drops the voter %s, which no command has taken out",
+          era.number(),
+          group,
+          voter);
+    }
+  }
+
+  /// N4: each voter of a group receives the directory.
+  private void checkNoVoterElsewhere(ReplicaId dropped) {
+    for (var group : lasting()) {
+      check(
+          lost.contains(dropped.node())
+              || !WatchedEra.names(group.eras().getLast().era.voters(), dropped.node()),
+          "N4",
+          "node %x leaves the group default, but still votes in group %d",
+          dropped.node(),
+          group.number());
+    }
+  }
+
+  /// N2: a member's replica is not deleted.
+  void onDeleted(GroupWatch group, long node) {
+    coverage.record("replica deleted");
+    if (group.number() < firstDeletable) {
+      checkUnneeded(group, node, "N2", "deletes its replica");
+    }
+  }
+
+  /// E4: a node holds the past until an era without it has decided an entry.
+  private static void checkUnneeded(GroupWatch group, long node, String invariant, String what) {
+    var eras = group.eras();
+    var newest = eras.getLast();
+    check(
+        !newest.names(node),
+        invariant,
+        "node %x %s, but is a member in era %d of group %d",
+        node,
+        what,
+        newest.era.number(),
+        group.number());
+    check(
+        newest.hasDecided() || eras.size() == 1 || !eras.get(eras.size() - 2).names(node),
+        "E4",
+        "node %x %s before era %d of group %d has decided an entry",
+        node,
+        what,
+        newest.era.number(),
+        group.number());
+  }
+
+  // What is known
+
+  /// The eras that need a quorum now or may need one: the newest of each group, those that
+  /// stop-signs propose, and the one before the newest until that has decided an entry.
+  public List<Era> neededEras() {
+    var needed = new ArrayList<Era>();
+    for (var group : groups.values()) {
+      var eras = group.eras();
+      if (!eras.isEmpty()) {
+        needed.add(eras.getLast().era);
+        needed.addAll(eras.getLast().proposed);
+        if (eras.size() > 1 && !eras.getLast().hasDecided()) {
+          needed.add(eras.get(eras.size() - 2).era);
+        }
+      }
+    }
+    return needed;
+  }
+
+  /// The newest era of a group that has begun.
+  public Era era(int group) {
+    return group(group).eras().getLast().era;
+  }
+
+  private Stream<WatchedEra> allEras() {
+    return groups.values().stream().flatMap(group -> group.eras().stream());
+  }
+
+  /// The number of terms with a leader, in all groups.
+  public int leaderships() {
+    return allEras().mapToInt(era -> era.watch.leaderships()).sum();
+  }
+
+  /// The number of decided entries, in all groups.
+  public long decided() {
+    return allEras().mapToLong(era -> era.last() - era.era.base()).sum();
+  }
+
+  /// The important situations that occurred, in any era.
+  public Map<String, Integer> coverage() {
+    var all = new TreeMap<>(coverage.counts());
+    allEras()
+        .forEach(era ->
+            era.watch.coverage().counts().forEach((what, n) -> all.merge(what, n, Integer::sum)));
+    return all;
+  }
+}

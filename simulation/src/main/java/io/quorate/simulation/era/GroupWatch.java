@@ -1,0 +1,382 @@
+package io.quorate.simulation.era;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Input;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Status;
+import io.quorate.simulation.consensus.Fold;
+import io.quorate.simulation.watch.Coverage;
+import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.watch.JournalFrames;
+import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.watch.Watch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Checks one group through all its eras. It passes each event to the checks of the era that the
+/// event belongs to.
+final class GroupWatch implements Watch {
+  /// A node's replica over all its restarts.
+  private static final class Holder {
+    int life;
+
+    /// The era of its protocol machine; null if it has had none since its start.
+    @Nullable WatchedEra era;
+
+    /// The latest era whose end it has learnt since its start.
+    long ended;
+
+    /// The latest era that it has entered durably.
+    long durableEra;
+
+    /// Its durable data are known to hold all entries up to this index.
+    long durablePast;
+
+    long applied;
+    long term;
+    boolean isDeleted;
+  }
+
+  private final int number;
+  private final ClusterWatch cluster;
+  private final Coverage coverage;
+  private final List<WatchedEra> eras = new ArrayList<>();
+  private final Map<Long, Holder> holders = new TreeMap<>();
+  private final Map<Long, Long> digests = new TreeMap<>();
+
+  GroupWatch(int number, ClusterWatch cluster, Coverage coverage) {
+    this.number = number;
+    this.cluster = cluster;
+    this.coverage = coverage;
+  }
+
+  int number() {
+    return number;
+  }
+
+  /// The first era, and those that decided stop-signs have named, in order. Empty until a replica
+  /// has begun.
+  List<WatchedEra> eras() {
+    return eras;
+  }
+
+  private Holder of(long node) {
+    return holders.computeIfAbsent(node, id -> new Holder());
+  }
+
+  private long decidedUpTo() {
+    return eras.isEmpty() ? 0 : eras.getLast().last();
+  }
+
+  private WatchedEra numbered(long node, long era) {
+    check(
+        era >= 1 && era <= eras.size(),
+        "E1",
+        "node %x is in era %d of group %d, which no decided stop-sign names",
+        node,
+        era,
+        number);
+    return eras.get((int) era - 1);
+  }
+
+  /// E1: all replicas know the same era by each number.
+  private WatchedEra known(long node, Era era) {
+    if (eras.isEmpty() && era.number() == 1) {
+      begin(era);
+    }
+    var known = numbered(node, era.number());
+    check(
+        known.era.equals(era),
+        "E1",
+        "node %x is in %s of group %d, but others are in %s",
+        node,
+        era,
+        number,
+        known.era);
+    return known;
+  }
+
+  private WatchedEra containing(long node, long index) {
+    check(
+        index <= decidedUpTo(),
+        "E7",
+        "node %x takes entry %d of group %d as decided, but its log ends at %d",
+        node,
+        index,
+        number,
+        decidedUpTo());
+    return eras.reversed().stream()
+        .filter(each -> each.era.base() < index)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void begin(Era era) {
+    var before = eras.isEmpty() ? null : eras.getLast().era;
+    eras.add(new WatchedEra(era, cluster.watchOf(era)));
+    cluster.onEra(this, before, era);
+  }
+
+  // Protocol machines
+
+  @Override
+  public void onStart(long node, Era era, Point decided, List<JournalRecord> records) {
+    var holder = of(node);
+    var entered = known(node, era);
+    check(entered.names(node), "C10", "node %x takes part in %s of group %d", node, era, number);
+    check(!holder.isDeleted, "N2", "node %x opens its deleted replica of group %d", node, number);
+    check(
+        era.number() >= holder.durableEra,
+        "C12",
+        "node %x returns to era %d of group %d after era %d",
+        node,
+        era.number(),
+        number,
+        holder.durableEra);
+    if (era.number() > 1 && holder.era != null && decided.index() > era.base()) {
+      coverage.record("era entered beyond its base");
+    }
+    holder.era = entered;
+    holder.ended = Math.max(holder.ended, era.number() - 1);
+    entered.watch.onStart(node, era, decided, records);
+  }
+
+  private WatchedEra eraOf(long node) {
+    return requireNonNull(of(node).era);
+  }
+
+  @Override
+  public void onStepTime(long node, long trueTime) {
+    eraOf(node).watch.onStepTime(node, trueTime);
+  }
+
+  @Override
+  public void onStep(long node, List<Input> inputs, List<Emission> emissions, Status after) {
+    var holder = of(node);
+    var era = eraOf(node);
+    check(
+        holder.ended < era.era.number()
+            || emissions.stream().noneMatch(each -> each instanceof Emission.SentDurably),
+        "E5",
+        "node %x knows the end of era %d of group %d, but still answers in it",
+        node,
+        era.era.number(),
+        number);
+    try {
+      era.watch.onStep(node, inputs, emissions, after);
+    } catch (ViolationException e) {
+      throw e.within("era %s of group %s".formatted(era.era.number(), number));
+    }
+    for (var emission : emissions) {
+      switch (emission) {
+        case Emission.Journaled(var record) -> record.entries().forEach(each -> onHeld(era, each));
+        case Emission.Decided(var entries) -> entries.forEach(each -> onDecided(holder, era, each));
+        case Emission.Led(var now) when now.leader() != null && now.leader().node() == node ->
+            era.onLeading(node, holder.life, now.term());
+        default -> {}
+      }
+    }
+  }
+
+  private void onHeld(WatchedEra era, Entry entry) {
+    if (entry.payload() instanceof Payload.StopSign(var next)
+        && era.proposed.add(next)
+        && era.proposed.size() > 1) {
+      coverage.record("stop-signs name different eras");
+    }
+  }
+
+  private void onDecided(Holder holder, WatchedEra era, Entry entry) {
+    if (entry.index() == era.last() + 1 && !era.hasEnded()) {
+      era.add(entry);
+      if (entry.payload() instanceof Payload.StopSign(var next)) {
+        check(
+            next.number() == era.era.number() + 1,
+            "E1",
+            "a stop-sign in era %d of group %d names %s",
+            era.era.number(),
+            number,
+            next);
+        begin(withBase(next, entry.index()));
+      }
+    } else if (entry.index() > era.last()) {
+      coverage.record("entry decided behind a stop-sign");
+    }
+    if (era.hasEnded() && entry.index() >= era.last()) {
+      holder.ended = era.era.number();
+    }
+  }
+
+  private static Era withBase(Era era, long base) {
+    return new Era(
+        era.number(),
+        era.protocol(),
+        base,
+        era.voters(),
+        era.learners(),
+        era.firstLeader(),
+        era.firstTerm(),
+        era.featureLevel(),
+        era.options(),
+        era.origin());
+  }
+
+  // Disks
+
+  void onDurableItem(long node, int type, Bytes content) throws MalformedException {
+    var in = new WireReader(content);
+    switch (type) {
+      case JournalFrames.RECORD ->
+          numbered(node, in.count()).watch.onDurableItem(node, type, content);
+      case JournalFrames.FETCHED -> onFetched(node, content);
+      case JournalFrames.INSTALLED -> {
+        long index = Point.CODEC.read(in).index();
+        containing(node, index).watch.onDurableItem(node, type, content);
+        of(node).durablePast = Math.max(of(node).durablePast, index);
+      }
+      case JournalFrames.ERA_START, JournalFrames.CHECKPOINT -> onEntered(node, Era.CODEC.read(in));
+      case JournalFrames.DELETED -> {
+        of(node).isDeleted = true;
+        cluster.onDeleted(this, node);
+      }
+      default -> {}
+    }
+  }
+
+  /// E2: a fetched entry is the one of the era that has decided its index.
+  private void onFetched(long node, Bytes content) throws MalformedException {
+    var entries = Entry.LIST_CODEC.decode(content);
+    var era = containing(node, entries.getFirst().index());
+    for (var entry : entries) {
+      check(
+          entry.index() <= era.last()
+              && era.entry(entry.index()).hash() == Fold.hash(entry.payload()),
+          "E2",
+          "node %x fetches %s of group %d, which era %d has not decided",
+          node,
+          entry.point(),
+          number,
+          era.era.number());
+    }
+    era.watch.onDurableItem(node, JournalFrames.FETCHED, content);
+  }
+
+  private void onEntered(long node, Era era) {
+    var holder = of(node);
+    known(node, era);
+    if (holder.durableEra > 0 && era.number() > holder.durableEra + 1) {
+      coverage.record("era skipped by an image");
+    }
+    holder.durableEra = Math.max(holder.durableEra, era.number());
+  }
+
+  @Override
+  public void onCrash(long node) {
+    var holder = of(node);
+    if (holder.era != null && holder.ended >= holder.durableEra && holder.ended > 0) {
+      coverage.record("crash between two eras");
+    }
+    holder.life++;
+    holder.era = null;
+    holder.ended = 0;
+    holder.applied = 0;
+    holder.term = 0;
+    eras.forEach(era -> era.watch.onCrash(node));
+  }
+
+  @Override
+  public void onDataLost(long node) {
+    eras.forEach(era -> era.watch.onDataLost(node));
+  }
+
+  // The network
+
+  /// E3: a message of an era needs the era's start and the complete past on the sender's disk.
+  void onProtocolMessage(long from, long eraNumber, ReplicaId to, Bytes message)
+      throws MalformedException {
+    var holder = of(from);
+    var era = numbered(from, eraNumber);
+    check(
+        holder.durableEra >= eraNumber,
+        "E3",
+        "node %x sends a message of era %d of group %d, but only era %d is durable",
+        from,
+        eraNumber,
+        number,
+        holder.durableEra);
+    while (holder.durablePast < era.era.base()) {
+      long index = ++holder.durablePast;
+      var past = containing(from, index);
+      check(
+          past.watch.holdsDurably(from, index, past.entry(index)),
+          "E3",
+          "node %x sends a message of era %d of group %d, but entry %d is not durable there",
+          from,
+          eraNumber,
+          number,
+          index);
+    }
+    era.watch.onMessageSent(from, to, message);
+  }
+
+  // State
+
+  /// E7: nothing behind a stop-sign is applied in its era. E8: the term that clients see never
+  /// falls while a node runs.
+  ///
+  /// @param term 0 if the node shows none
+  void onTurn(long node, long era, long applied, long term) {
+    var holder = of(node);
+    check(
+        applied == 0 || applied <= numbered(node, era).last(),
+        "E7",
+        "node %x has applied entry %d in era %d of group %d, which has not decided it",
+        node,
+        applied,
+        era,
+        number);
+    check(
+        applied >= holder.applied,
+        "C2",
+        "node %x applied entry %d of group %d after entry %d",
+        node,
+        applied,
+        number,
+        holder.applied);
+    check(
+        term == 0 || term >= holder.term,
+        "E8",
+        "the term of group %d at node %x falls from %x to %x",
+        number,
+        node,
+        holder.term,
+        term);
+    holder.applied = applied;
+    holder.term = Math.max(holder.term, term);
+  }
+
+  @Override
+  public void onApplied(long node, long index, long digest) {
+    var before = digests.putIfAbsent(index, digest);
+    check(
+        before == null || before == digest,
+        "C1",
+        "at entry %d of group %d, the state of node %x differs from that of other nodes",
+        index,
+        number,
+        node);
+  }
+}

@@ -1,0 +1,84 @@
+package io.quorate.simulation.era;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.consensus.Fold;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// One era of a group, with the checks of its protocol.
+final class WatchedEra {
+  /// One run of a node.
+  private record Life(long node, int number) {}
+
+  final Era era;
+  final ConsensusWatch<?> watch;
+
+  /// The eras that stop-signs in any member's records have named. Each may still be decided.
+  final Set<Era> proposed = new LinkedHashSet<>();
+
+  /// The decided entries up to the first stop-sign, from the base on.
+  private final List<Fold.Held> entries = new ArrayList<>();
+
+  private final Map<Long, Life> leaders = new TreeMap<>();
+  private boolean hasEnded;
+
+  WatchedEra(Era era, ConsensusWatch<?> watch) {
+    this.era = era;
+    this.watch = watch;
+  }
+
+  /// The index of the last decided entry that is not void.
+  long last() {
+    return era.base() + entries.size();
+  }
+
+  boolean hasDecided() {
+    return !entries.isEmpty();
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  Fold.Held entry(long index) {
+    return entries.get((int) (index - era.base() - 1));
+  }
+
+  boolean names(long node) {
+    return names(era.members(), node);
+  }
+
+  static boolean names(List<ReplicaId> ids, long node) {
+    return ids.stream().anyMatch(id -> id.node() == node);
+  }
+
+  /// The next entry is decided.
+  void add(Entry entry) {
+    entries.add(Fold.Held.of(entry));
+    hasEnded = entry.payload() instanceof Payload.StopSign;
+  }
+
+  /// E6: a term is led by one run of one node. The first term has no election that ensures it.
+  void onLeading(long node, int life, long term) {
+    var now = new Life(node, life);
+    var before = leaders.putIfAbsent(term, now);
+    check(
+        before == null || before.equals(now),
+        "E6",
+        "node %x leads term %d of era %d, which %s has led",
+        node,
+        term,
+        era.number(),
+        before);
+  }
+}

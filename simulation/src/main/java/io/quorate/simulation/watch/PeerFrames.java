@@ -1,0 +1,55 @@
+package io.quorate.simulation.watch;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Node;
+
+/// Decodes the frames between nodes independently of the node's own code, for the checks.
+public final class PeerFrames {
+  private static final int REPLICA_LAYER = 1;
+  private static final int PROTOCOL_MESSAGE = 1;
+  private static final int GROUP_LAYER = 2;
+  private static final int BARRIER_REQUEST = 3;
+
+  /// Receives the messages of a frame that the checks know.
+  public interface Visitor {
+    /// @param era the number of the era whose machine sent it
+    void onProtocolMessage(int group, long era, ReplicaId to, Bytes message)
+        throws MalformedException;
+
+    void onBarrierRequest(int group, long number);
+  }
+
+  private PeerFrames() {}
+
+  /// @param to the id of the receiving node
+  public static void forEach(long to, Bytes frame, Visitor visitor) {
+    try {
+      var in = new WireReader(frame.from(4));
+      while (in.remaining() > 0) {
+        visit(to, new WireReader(in.raw(in.u32())), visitor);
+      }
+    } catch (MalformedException e) {
+      throw new ViolationException("wire", "unreadable frame: " + e.getMessage());
+    }
+  }
+
+  private static void visit(long to, WireReader message, Visitor visitor)
+      throws MalformedException {
+    int group = (int) message.count();
+    message.count();
+    var receiver = new ReplicaId(to, message.count());
+    if (group < Node.DEFAULT_GROUP) {
+      return;
+    }
+    int layer = message.u8();
+    int kind = message.u8();
+    if (layer == REPLICA_LAYER && kind == PROTOCOL_MESSAGE) {
+      visitor.onProtocolMessage(group, message.count(), receiver, message.raw(message.remaining()));
+    } else if (layer == GROUP_LAYER && kind == BARRIER_REQUEST) {
+      visitor.onBarrierRequest(group, message.count());
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.store.directory;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+
+/// The role of a node in the cluster.
+///
+/// @param isLearner whether it should follow without a vote
+/// @param hasJoined whether a data directory belongs to its id. A founder has joined from the
+///   start, because it may have voted
+/// @param isLeaving whether it is being removed, which cannot be undone
+/// @param formerName the name of the member that it replaces; empty if there is none
+public record Seat(boolean isLearner, boolean hasJoined, boolean isLeaving, String formerName) {
+  /// Whether it should vote in all groups.
+  public boolean isVoter() {
+    return isMember() && !isLearner;
+  }
+
+  /// Whether it should have a replica of each group.
+  public boolean isMember() {
+    return hasJoined && !isLeaving;
+  }
+
+  Seat joined() {
+    return new Seat(isLearner, true, isLeaving, formerName);
+  }
+
+  Seat promoted() {
+    return new Seat(false, hasJoined, isLeaving, formerName);
+  }
+
+  Seat leaving() {
+    return new Seat(isLearner, hasJoined, true, formerName);
+  }
+
+  static final Codec<Seat> CODEC =
+      new Codec<>() {
+        @Override
+        public void write(Seat seat, WireWriter out) {
+          out.bool(seat.isLearner);
+          out.bool(seat.hasJoined);
+          out.bool(seat.isLeaving);
+          out.string(seat.formerName);
+        }
+
+        @Override
+        public Seat read(WireReader in) throws MalformedException {
+          return new Seat(in.bool(), in.bool(), in.bool(), in.string());
+        }
+      };
+}
