@@ -153,8 +153,7 @@ final class Enrolment {
           new JoinFile(answer).write(ports.disk());
           isOver = true;
           lastAnswer = "it has joined, and starts again";
-          scheduler.log(
-              "joined cluster %x as node %x".formatted(answer.members().cluster(), answer.node()));
+
           onJoined.run();
         }
         case Join.NotYet(var reason) -> note(reason);

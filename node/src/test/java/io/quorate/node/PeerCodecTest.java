@@ -7,12 +7,14 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,38 @@ class PeerCodecTest {
     refuseOthers(GroupMessage.CODEC, MESSAGES);
   }
 
+  @Test
+  void requestToJoinAndItsAnswersAreReadBack() throws MalformedException {
+    var disk = new DiskId(4, -5);
+    var join = new Join("n4", List.of("http://a:1", "http://b:2"), disk, 5);
+    var era = Era.first("zab", List.of(BATCH.origin()));
+    List<Join.Answer> answers =
+        List.of(
+            new Join.NotYet("wait"),
+            new Join.Accepted(
+                -7, disk, Members.of("token", Map.of("n1", List.of("http://c:3"))), era));
+    comesBack(Join.CODEC, join);
+    for (var answer : answers) {
+      comesBack(Join.ANSWER_CODEC, answer);
+    }
+    refuseOthers(Join.CODEC, List.of(join));
+    refuseOthers(Join.ANSWER_CODEC, answers);
+    assertThat(Join.isJoin(Hello.CODEC.encode(HELLO))).isFalse();
+  }
+
+  @Test
+  void onlyTheOriginMustAgreeAfterTheFirstEra() {
+    var first = Era.first("raft", List.of(BATCH.origin())).withOrigin(7);
+    var later = first.next("zab", Era.Options.DEFAULT, first.voters(), List.of(), BATCH.origin());
+    var hello =
+        new Hello(
+            1, 2, 3, new DiskId(4, 5), 6, "", Hello.agreementOf(first), 5, STARTS, false, 14, null);
+    assertThat(hello.agreesWith(Hello.agreementOf(later))).isTrue();
+    assertThat(hello.agreesWith(Hello.agreementOf(later.withOrigin(8)))).isFalse();
+    assertThat(hello.agreesWith(Hello.agreementOf(Era.first("zab", first.voters()).withOrigin(7))))
+        .isFalse();
+  }
+
   /// Every value that can be decoded is equal after encoding it again.
   private static <T> void refuseOthers(Codec<T> codec, List<? extends T> values) {
     var random = new Random(1);
@@ -139,7 +173,7 @@ class PeerCodecTest {
 
   @Test
   void unknownKindIsNamed() {
-    refused(Hello.Answer.CODEC, Bytes.of(new byte[] {4}), "unknown kind of answer to a hello: 4");
+    refused(Hello.Answer.CODEC, Bytes.of(new byte[] {5}), "unknown kind of answer to a hello: 5");
     refused(GroupMessage.CODEC, Bytes.of(new byte[] {99}), "unknown kind of group message: 99");
     var refusal =
         GroupMessage.CODEC

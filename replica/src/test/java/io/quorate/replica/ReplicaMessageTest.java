@@ -36,7 +36,7 @@ class ReplicaMessageTest {
       assertThat(ReplicaMessage.CODEC.decode(ReplicaMessage.CODEC.encode(message)))
           .isEqualTo(message);
     }
-    assertThatThrownBy(() -> ReplicaMessage.CODEC.decode(Bytes.of(new byte[] {9, 1, 1})))
+    assertThatThrownBy(() -> ReplicaMessage.CODEC.decode(Bytes.of(new byte[] {10, 1, 1})))
         .isInstanceOf(MalformedException.class)
         .hasMessage("unknown kind of replica message: 10");
   }

@@ -306,7 +306,7 @@ final class KvState {
       case DIRECTORY -> doneUnless(cluster.create(NodeEntry.LIST_CODEC.decode(bytes)));
       case PUBLISH -> doneUnless(cluster.publish(Publication.CODEC.decode(bytes)));
       case RAISE_LEVEL -> raiseLevel(new WireReader(bytes).count());
-      case ADOPT_LEVEL -> adoptLevel(new WireReader(bytes).count());
+
       case CREATE_GROUP -> doneUnless(cluster.createGroup(GroupEntry.CODEC.decode(bytes)));
       case DELETE_GROUP -> doneUnless(cluster.deleteGroup(GroupDeletion.CODEC.decode(bytes)));
       case CHANGE_PLAN -> doneUnless(cluster.change(PlanChange.CODEC.decode(bytes), featureLevel));
@@ -461,11 +461,7 @@ final class KvState {
   /// Checks the directory again: a node may have returned to an earlier version since the command
   /// was proposed.
   private Outcome raiseLevel(long level) {
-    return cluster.allSupport(level) ? adoptLevel(level) : done();
-  }
-
-  private Outcome adoptLevel(long level) {
-    if (level > featureLevel) {
+    if (level > featureLevel && cluster.allSupport(level)) {
       require(
           level <= Era.UNDERSTOOD,
           "the cluster has feature level %s, but this version supports only up to %s: install a"

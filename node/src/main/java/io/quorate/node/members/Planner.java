@@ -159,14 +159,11 @@ final class Planner {
       propose(change, result);
       return;
     }
-    var lost = entry.get();
-    var publication =
-        new Publication(
-            leaving, lost.name(), lost.clientUrls(), lost.version(), Era.LEVEL_OF_CHANGES);
+
     member
         .group()
         .propose(
-            Command.of(Command.Type.PUBLISH, Publication.CODEC.encode(publication)).encode(),
+            Publication.inNameOf(entry.get(), Era.LEVEL_OF_CHANGES).command(),
             step(result, () -> raiseLevel(check, () -> propose(change, result), result)));
   }
 

@@ -15,15 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Leads the groups whose leader is on this node to their plan, one era at a time.
 ///
 /// A leader confirms its era in the directory once the era has decided an entry. It proposes a
 /// stop-sign only when its own directory shows that confirmation. Otherwise a leader whose
-/// directory lags could undo a later change. A group sleeps only when it has reached its plan.
+/// directory lags could undo a later change. A group sleeps only when it has reached its plan, or
+/// waits for a node that is down.
 final class Steering {
-  /// The time between two looks at groups that have not reached their plan.
-  private static final long INTERVAL_NANOS = 10_000_000;
+  /// The time between two looks at groups that have not reached their plan. It doubles while none
+  /// of them moves, because a node may be down for days.
+  private static final long MIN_INTERVAL_NANOS = 10_000_000;
+
+  private static final long MAX_INTERVAL_NANOS = 160_000_000;
 
   /// Stop-signs that a node has open at a time. Each era costs flushes of the journal, which the
   /// clients share.
@@ -40,7 +45,8 @@ final class Steering {
   /// By the number of the group. They count as lost after an election timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
 
-  private boolean isPlanned;
+  private long intervalNanos = MIN_INTERVAL_NANOS;
+  private long plannedAt = Long.MAX_VALUE;
   private boolean isConfirming;
 
   /// @param store that of the group `default`
@@ -52,23 +58,29 @@ final class Steering {
   /// The plan or a leader has changed.
   void onChange() {
     if (store.plan().hasBegun()) {
-      planIn(0);
+      planIn(MIN_INTERVAL_NANOS);
     }
   }
 
+  /// Of several planned looks, only the earliest takes place.
   private void planIn(long delayNanos) {
-    if (!isPlanned) {
-      isPlanned = true;
-      node.after(delayNanos, this::steer);
+    intervalNanos = delayNanos;
+    long at = node.now() + delayNanos;
+    if (at < plannedAt) {
+      plannedAt = at;
+      node.after(
+          delayNanos,
+          () -> {
+            if (plannedAt == at) {
+              plannedAt = Long.MAX_VALUE;
+              steer();
+            }
+          });
     }
   }
 
   private void steer() {
-    isPlanned = false;
     var plan = store.plan();
-    if (!plan.hasBegun()) {
-      return;
-    }
     stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
     var ofOthers = plan.placement(Node.DEFAULT_GROUP + 1);
     var unconfirmed = new TreeMap<Integer, Era>();
@@ -83,7 +95,8 @@ final class Steering {
     }
     confirm(unconfirmed);
     if (isUnderWay) {
-      planIn(INTERVAL_NANOS);
+      boolean moves = !stopSigns.isEmpty() || !unconfirmed.isEmpty();
+      planIn(moves ? MIN_INTERVAL_NANOS : Math.min(2 * intervalNanos, MAX_INTERVAL_NANOS));
     }
   }
 
@@ -104,6 +117,8 @@ final class Steering {
         && plan.target().isMetBy(era)
         && Placement.of(era).equals(wanted)) {
       return false;
+    } else if (era.number() == plan.confirmed().number() && isBlocked(group, plan, wanted)) {
+      return true;
     }
     replica.wake();
     if (replica.decided() == era.base()) {
@@ -133,6 +148,15 @@ final class Steering {
       }
     }
     return true;
+  }
+
+  /// Whether there would be no next era even if all members that are up were in step.
+  private boolean isBlocked(Group<Outcome> group, GroupPlan plan, Placement wanted) {
+    var era = group.replica().era();
+    var up = new TreeSet<>(era.members());
+    up.removeIf(member -> !node.isReachable(member.node()));
+    return NextEra.after(era, plan.target(), wanted, group.replica().id(), up, List::getFirst)
+        == null;
   }
 
   /// Among equals, the groups take turns, so that one node does not get all of them.

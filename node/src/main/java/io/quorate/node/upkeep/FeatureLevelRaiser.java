@@ -8,6 +8,7 @@ import io.quorate.node.Node;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.NodeEntry;
+import io.quorate.store.command.Publication;
 import io.quorate.store.request.Outcome;
 import java.util.function.Consumer;
 
@@ -41,15 +42,28 @@ public final class FeatureLevelRaiser {
       return;
     }
     isWaiting = true;
-    // The list of nodes in another group is that of its first era, and may name nodes that are
-    // gone.
-    long ofDefault = node.group().replica().featureLevel();
-    boolean adopts = group.number() != Node.DEFAULT_GROUP && ofDefault >= Era.LEVEL_OF_CHANGES;
-    long level = adopts ? ofDefault : commonLevel();
+    long level = commonLevel();
     if (level > store.featureLevel()) {
-      propose(adopts ? Command.Type.ADOPT_LEVEL : Command.Type.RAISE_LEVEL, level);
+      propose(level);
     } else {
+      publishForAbsentNodes();
       retry();
+    }
+  }
+
+  /// Another group lists the nodes of its first era. Some may be lost or removed, and never publish
+  /// a level again. But no node below the level of `default` can take part, so they all count as
+  /// having it.
+  private void publishForAbsentNodes() {
+    long level = node.group().replica().featureLevel();
+    if (group.number() == Node.DEFAULT_GROUP || level < Era.LEVEL_OF_CHANGES) {
+      return;
+    }
+    for (var entry : store.directory()) {
+      if (entry.understands() < level) {
+        group.propose(
+            Publication.inNameOf(entry, level).command(), Callback.of(outcome -> {}, why -> {}));
+      }
     }
   }
 
@@ -78,9 +92,10 @@ public final class FeatureLevelRaiser {
         });
   }
 
-  private void propose(Command.Type type, long level) {
+  private void propose(long level) {
+
     group.propose(
-        Command.ofNumber(type, level).encode(),
+        Command.ofNumber(Command.Type.RAISE_LEVEL, level).encode(),
         new Callback<>() {
           @Override
           public void onResult(Outcome outcome) {

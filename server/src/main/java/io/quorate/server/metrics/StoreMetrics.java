@@ -135,7 +135,7 @@ final class StoreMetrics {
       case OPEN_SESSION -> "OpenSession";
       case SETTLE -> "Settle";
       case ACKNOWLEDGE -> "Acknowledge";
-      case RAISE_LEVEL, ADOPT_LEVEL -> "ClusterVersionSet";
+      case RAISE_LEVEL -> "ClusterVersionSet";
       case CHANGE_PLAN -> "ChangePlan";
       case CREATE_GROUP -> "CreateGroup";
       case DELETE_GROUP -> "DeleteGroup";

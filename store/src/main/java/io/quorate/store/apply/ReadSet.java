@@ -112,7 +112,6 @@ public final class ReadSet {
           DIRECTORY,
           PUBLISH,
           RAISE_LEVEL,
-          ADOPT_LEVEL,
           CHANGE_PLAN,
           CREATE_GROUP,
           DELETE_GROUP,

@@ -57,11 +57,7 @@ public record Command(
     NOTICE(27),
 
     /// Changes the members, or a group's protocol. The request is a `directory.PlanChange`.
-    CHANGE_PLAN(28),
-
-    /// The feature level rises to the number in the request, which is the level of the group
-    /// `default`.
-    ADOPT_LEVEL(29);
+    CHANGE_PLAN(28);
 
     private final int number;
 
@@ -96,7 +92,7 @@ public record Command(
         case 26 -> TXN_RESERVE;
         case 27 -> NOTICE;
         case 28 -> CHANGE_PLAN;
-        case 29 -> ADOPT_LEVEL;
+
         default -> throw new MalformedException("unknown command type " + number);
       };
     }

@@ -1,5 +1,6 @@
 package io.quorate.store.command;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
@@ -36,5 +37,16 @@ public record Publication(
   public NodeEntry over(NodeEntry present) {
     return new NodeEntry(
         present.id(), present.disk(), name, present.peerUrls(), clientUrls, version, understands);
+  }
+
+  /// What a node has published before, with another feature level.
+  public static Publication inNameOf(NodeEntry entry, long understands) {
+    return new Publication(
+        entry.id(), entry.name(), entry.clientUrls(), entry.version(), understands);
+  }
+
+  /// The encoded command.
+  public Bytes command() {
+    return Command.of(Command.Type.PUBLISH, CODEC.encode(this)).encode();
   }
 }
