@@ -196,10 +196,10 @@ final class Handshake {
     }
     var objection = objectionToIds(hello);
     if (objection == null) {
-      objection = objectionToSettings(hello);
+      objection = objectionToData(hello); // a wiped node has lost its settings, too
     }
     if (objection == null) {
-      objection = objectionToData(hello);
+      objection = objectionToSettings(hello);
     }
     switch (objection) {
       case Refusal(var reason) -> logOnce("refused a peer: " + reason);
