@@ -47,7 +47,7 @@ final class Admission {
     }
   }
 
-  /// The reason of a refusal with this cause that still stands; null if there is none.
+  /// The reason of a refusal with this cause that is still valid; null if there is none.
   @Nullable String exclusion(Hello.Answer.Cause cause) {
     for (var each : excludedBy.entrySet()) {
       if (each.getValue() == cause) {

@@ -55,7 +55,7 @@ final class Handshake {
   private final String version;
   private final Consumer<String> log;
 
-  /// The last hello of each node, which says what it supports.
+  /// The last hello of each node, with its feature level and its kinds of messages.
   private final Map<Long, Hello> hellos = new TreeMap<>();
 
   private final ArrayDeque<PendingWelcome> pendingWelcomes = new ArrayDeque<>();

@@ -212,7 +212,7 @@ final class Applier<R> {
       return new InProgress(null, false, List.of(), next);
     }
     if (!era.get().isMember(id.origin())) {
-      // Its window is gone, so nobody knows whether the batch has taken effect before.
+      // Its window is gone, so the batch may have taken effect before.
       return new InProgress(null, false, List.of(), next);
     }
     boolean isOwn = id.origin().equals(self) && id.incarnation() == incarnation;

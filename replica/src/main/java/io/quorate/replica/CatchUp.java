@@ -118,7 +118,7 @@ final class CatchUp implements ImageLimits.Receiver {
     return target;
   }
 
-  /// The replica is in another era. A request that is under way goes on.
+  /// The replica is in another era. A request that is under way continues.
   ///
   /// @param members the other members of that era
   void onEra(List<ReplicaId> members) {

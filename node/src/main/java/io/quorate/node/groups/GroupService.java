@@ -61,7 +61,7 @@ final class GroupService {
     }
     var own = member.group().replica().era();
     var voters = staying(own.voters());
-    // The removal of another node would wait for ever for a group without a quorum.
+    // The removal of another node would wait forever for a group without a quorum.
     if (member.store().plan().hasBegun()
         && voters.stream().filter(voter -> member.node().isReachable(voter.node())).count()
             <= voters.size() / 2) {

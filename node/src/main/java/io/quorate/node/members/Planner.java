@@ -40,7 +40,7 @@ final class Planner {
 
   /// What a request wants, once this node is up to date.
   interface Intent {
-    /// Answers with [Result#onRefused], or goes on with [Planner#propose].
+    /// Answers with [Result#onRefused], or continues with [Planner#propose].
     void decide(QuorumCheck check);
   }
 
@@ -146,8 +146,8 @@ final class Planner {
   }
 
   /// The same for a change that takes a node out, unless the others cannot go on without it. If
-  /// that node is down, it may run an earlier version and would block the feature level for ever.
-  /// So the level is first published in its name.
+  /// that node is down, it may run an earlier version and would block the feature level forever. So
+  /// the level is first published in its name.
   void proposeWithout(long leaving, QuorumCheck check, PlanChange change, Result result) {
     var objection = check.ofRemoval(leaving);
     if (objection != null) {
@@ -217,8 +217,8 @@ final class Planner {
 
   // Waiting for the groups
 
-  /// Continues once a condition holds, or fails the call after some time. The change goes on in any
-  /// case.
+  /// Continues once a condition holds, or fails the call after some time. The change continues in
+  /// any case.
   ///
   /// @param what the change, for the message
   void await(BooleanSupplier isDone, String what, Rpc.Reply reply, Runnable then) {
@@ -233,7 +233,7 @@ final class Planner {
           if (waiters.remove(waiter)) {
             reply.fail(
                 Code.UNAVAILABLE.number(),
-                "quorate: %s has not finished yet, and goes on by itself: see quorate status"
+                "quorate: %s has not finished yet, and continues by itself: see quorate status"
                     .formatted(what));
           }
         };

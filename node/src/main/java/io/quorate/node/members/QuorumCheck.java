@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// on.
 ///
 /// This view may be outdated at once, so safety does not depend on it. It spares the operator a
-/// change that would wait for ever: [NextEra] never leaves a group without a quorum.
+/// change that would wait forever: [NextEra] never leaves a group without a quorum.
 ///
 /// @param up the reports of the nodes that are up
 record QuorumCheck(

@@ -8,7 +8,7 @@
 /// | [QuorumCheck], [Reports] | refuse a change that would lose a quorum |
 /// | [Steering], [NextEra] | lead each group to its plan, one era at a time |
 ///
-/// A request only changes the plan. So the change goes on if its node or its client fails.
+/// A request only changes the plan. So the change continues if its node or its client fails.
 /// `docs/decisions/0006-changes-are-eras.md` has the rules and their reasons.
 @NullMarked
 package io.quorate.node.members;
