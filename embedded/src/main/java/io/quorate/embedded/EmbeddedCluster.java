@@ -1,15 +1,16 @@
 package io.quorate.embedded;
 
+import io.quorate.client.Changes;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.Trees;
-import io.quorate.server.local.LocalMember;
-import io.quorate.server.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster whose nodes run in this JVM. They use free ports of this machine, so that other
@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedCluster implements AutoCloseable {
   private static final int MAX_NODES = 9;
   private static final int START_SECONDS = 30;
+  private static final int POLL_MILLIS = 20;
+  private static final Duration OPERATOR_RETRIES = Duration.ofSeconds(10);
 
   private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -56,7 +58,8 @@ public final class EmbeddedCluster implements AutoCloseable {
       return this;
     }
 
-    /// Keeps the data in this directory. The next cluster with it continues with them.
+    /// Keeps the data in this directory. The next cluster with it continues with them, also with
+    /// the nodes that were added or removed. It may name the first or the present number of nodes.
     public Builder directory(Path kept) {
       directory = kept;
       return this;
@@ -74,7 +77,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private final Builder settings;
   private final Path directory;
-  private final List<Integer> ports = new ArrayList<>();
+  private final Roster roster;
+
+  /// Nobody else can lead while a node is alone, so short timeouts only make its start faster.
+  private boolean hasShortTimeouts;
 
   /// The running nodes by their numbers from 1 on.
   private final Map<Integer, Server> servers = new TreeMap<>();
@@ -84,9 +90,10 @@ public final class EmbeddedCluster implements AutoCloseable {
   private EmbeddedCluster(Builder settings) throws IOException {
     this.settings = settings;
     directory = settings.directory == null ? temporary() : settings.directory;
-    readOrChoosePorts();
+    roster = new Roster(directory, settings.nodes);
+    hasShortTimeouts = roster.numbers().size() == 1;
     try {
-      for (int node = 1; node <= settings.nodes; node++) {
+      for (int node : roster.numbers()) {
         servers.put(node, launch(node));
       }
       awaitReady();
@@ -111,39 +118,10 @@ public final class EmbeddedCluster implements AutoCloseable {
         : Files.createTempDirectory("quorate-");
   }
 
-  /// The identity of a node depends on the addresses of all, so a kept cluster keeps its ports.
-  private void readOrChoosePorts() throws IOException {
-    Files.createDirectories(directory);
-    var file = directory.resolve("ports");
-    if (Files.exists(file)) {
-      for (var line : Files.readAllLines(file)) {
-        ports.add(Integer.parseInt(line));
-      }
-      if (ports.size() != 2 * settings.nodes) {
-        throw new IllegalArgumentException(
-            "%s holds a cluster of %s nodes, not %s"
-                .formatted(directory, ports.size() / 2, settings.nodes));
-      }
-      return;
-    }
-    while (ports.size() < 2 * settings.nodes) {
-      ports.add(FreePorts.next());
-    }
-    Files.write(file, ports.stream().map(String::valueOf).toList());
-  }
-
-  private List<LocalMember> members() {
-    return IntStream.range(0, settings.nodes)
-        .mapToObj(i -> LocalMember.onLoopback(i + 1, ports.get(2 * i), ports.get(2 * i + 1)))
-        .toList();
-  }
-
   private Server launch(int node) throws IOException {
-    var member = members().get(node - 1);
-    var flags = member.flags(members(), "quorate-embedded", directory.resolve(member.name()));
+    var flags = roster.flags(node);
     flags.add("--protocol=" + settings.protocol);
-    if (settings.nodes == 1) {
-      // Nobody else can lead, so a short timeout only makes the start faster.
+    if (hasShortTimeouts) {
       flags.addAll(List.of("--heartbeat-interval=10", "--election-timeout=100"));
     }
     try {
@@ -170,10 +148,15 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
+  /// The numbers of the nodes, in the order of [#addresses()].
+  public List<Integer> nodes() {
+    return roster.numbers();
+  }
+
   /// The addresses for clients, such as `127.0.0.1:17042`.
   public List<String> addresses() {
     var addresses = new ArrayList<String>();
-    members().forEach(member -> addresses.add(member.endpoint()));
+    roster.members().forEach(member -> addresses.add(member.endpoint()));
     return addresses;
   }
 
@@ -186,7 +169,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   ///
   /// @param node from 1 on
   public void stop(int node) {
-    requireExisting(node);
+    roster.member(node); // fails if there is none
     var server = servers.remove(node);
     if (server != null) {
       stop(List.of(server));
@@ -201,7 +184,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     stop(node);
     try {
       servers.put(node, launch(node));
-      if (servers.size() > settings.nodes / 2) {
+      if (servers.size() > nodes().size() / 2) {
         awaitReady();
       }
     } catch (IOException e) {
@@ -209,11 +192,87 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  private void requireExisting(int node) {
-    if (node < 1 || node > settings.nodes) {
-      throw new IllegalArgumentException(
-          "there is no node %s, only 1 to %s".formatted(node, settings.nodes));
+  /// Adds a node, and waits until it votes in all groups. A cluster that began with one node
+  /// restarts that node first, with the timeouts that several nodes need.
+  ///
+  /// Clients reach the new node only if they [follow the
+  /// members][io.quorate.client.ClientBuilder#followingMembers()], or are created afterwards.
+  ///
+  /// @return its number, which no node has had before
+  /// @throws QuorateException if the cluster refuses it, for example because a node is stopped
+  public int add() {
+    if (nodes().size() == MAX_NODES) {
+      throw new IllegalStateException("a cluster has at most %s nodes".formatted(MAX_NODES));
     }
+    if (hasShortTimeouts) {
+      hasShortTimeouts = false;
+      List.copyOf(servers.keySet()).forEach(this::restart);
+    }
+    try (var client = operator()) {
+      var member = roster.next();
+      long id = client.membership().add(List.of(member.peerUrl())).nodeId();
+      int node = roster.add(member);
+      servers.put(node, launch(node));
+      awaitReady();
+      awaitVotes(client, id);
+      return node;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void awaitVotes(QuorateClient client, long id) throws IOException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    while (!hasVotes(client.membership().changes(), id)) {
+      if (System.nanoTime() > end) {
+        throw new IOException(
+            "the new node did not vote after %s seconds".formatted(START_SECONDS));
+      }
+      try {
+        Thread.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("interrupted while a node caught up", e);
+      }
+    }
+  }
+
+  private static boolean hasVotes(Changes changes, long id) {
+    return changes.node(id).filter(each -> each.stage() == Changes.Stage.MEMBER).isPresent();
+  }
+
+  /// Removes a node for good, and deletes its data. It may be running or stopped. The other nodes
+  /// keep their numbers.
+  ///
+  /// @throws QuorateException if the cluster refuses it, because it would lose its quorum
+  public void remove(int node) {
+    var url = roster.member(node).peerUrl();
+    var data = roster.data(node);
+    try (var client = operator()) {
+      client.membership().list().stream()
+          .filter(each -> each.peerUrls().contains(url))
+          .forEach(each -> client.membership().remove(each.nodeId()));
+      stop(node);
+      roster.remove(node);
+      Trees.delete(data);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Switches the group `default` to another protocol, and waits until it uses it.
+  /// [io.quorate.client.Groups#switchProtocol] also changes other groups and options.
+  ///
+  /// @param name `raft`, `paxos` or `zab`
+  public void switchProtocol(String name) {
+    try (var client = operator()) {
+      client.groups().switchProtocol("default", name);
+    }
+  }
+
+  /// Repeats calls, because a cluster refuses changes until all its nodes have met.
+  private QuorateClient operator() {
+    return QuorateClient.builder().endpoints(addresses()).retryFor(OPERATOR_RETRIES).build();
   }
 
   /// All at once: a leader that stops first would wait for a successor among stopping nodes.

@@ -3,6 +3,8 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.client.Member;
+import io.quorate.client.QuorateException;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,40 @@ class EmbeddedClusterTest {
       assertThat(client.get("key")).isPresent();
     } finally {
       Locale.setDefault(before);
+    }
+  }
+
+  @Test
+  void directoryKeepsChangedMembersAndProtocol(@TempDir Path directory) {
+    var builder = EmbeddedCluster.builder().directory(directory);
+    try (var cluster = builder.start()) {
+      try (var client = cluster.connect()) {
+        client.put("key", "value");
+      }
+      assertThat(cluster.add()).isEqualTo(2);
+      assertThat(cluster.add()).isEqualTo(3);
+      cluster.switchProtocol("zab");
+      cluster.remove(1);
+      assertThatThrownBy(() -> cluster.restart(1)).hasMessage("there is no node 1, only [2, 3]");
+    }
+    try (var cluster = builder.start();
+        var client = cluster.connect()) {
+      assertThat(cluster.nodes()).containsExactly(2, 3);
+      assertThat(client.get("key")).isPresent();
+      assertThat(client.groups().list().getFirst().protocol()).isEqualTo("zab");
+      assertThat(cluster.add()).isEqualTo(4);
+      cluster.stop(2);
+      cluster.remove(2);
+      assertThat(client.membership().list()).extracting(Member::name).containsOnly("n3", "n4");
+    }
+  }
+
+  @Test
+  void lastNodeIsNotRemoved() {
+    try (var cluster = EmbeddedCluster.start();
+        var client = cluster.connect()) {
+      assertThatThrownBy(() -> cluster.remove(1)).isInstanceOf(QuorateException.Refused.class);
+      assertThat(client.put("key", "value").revision()).isEqualTo(2);
     }
   }
 

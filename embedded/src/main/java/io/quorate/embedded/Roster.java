@@ -1,0 +1,138 @@
+package io.quorate.embedded;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import io.quorate.server.local.LocalMember;
+import io.quorate.server.net.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The nodes of an embedded cluster by their numbers, which begin with 1 and are never reused.
+///
+/// The other nodes know a node by its ports, so the directory keeps them. The file `ports` has two
+/// lines for each founder. The file `changes` has a line `add NUMBER CLIENT_PORT PEER_PORT` or
+/// `remove NUMBER` for each later change.
+final class Roster {
+  private static final String TOKEN = "quorate-embedded";
+
+  private final Path directory;
+  private final List<LocalMember> founders;
+  private final Map<Integer, LocalMember> members = new TreeMap<>();
+  private int lastNumber;
+
+  /// Reads the nodes of a directory, or chooses those of a new cluster.
+  ///
+  /// @param size for a kept cluster, its first or its present number of nodes
+  Roster(Path directory, int size) throws IOException {
+    this.directory = directory;
+    founders = readOrChooseFounders(directory.resolve("ports"), size);
+    founders.forEach(each -> members.put(++lastNumber, each));
+    if (Files.exists(changes())) {
+      Files.readAllLines(changes()).forEach(this::apply);
+    }
+    if (size != founders.size() && size != members.size()) {
+      throw new IllegalArgumentException(
+          "%s holds a cluster of %s nodes, not %s".formatted(directory, members.size(), size));
+    }
+  }
+
+  private static List<LocalMember> readOrChooseFounders(Path file, int size) throws IOException {
+    if (!Files.exists(file)) {
+      var chosen = new ArrayList<String>();
+      while (chosen.size() < 2 * size) {
+        chosen.add(String.valueOf(FreePorts.next()));
+      }
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      Files.write(file, chosen);
+    }
+    var ports = Files.readAllLines(file).stream().map(Integer::valueOf).toList();
+    var founders = new ArrayList<LocalMember>();
+    for (int i = 0; i + 1 < ports.size(); i += 2) {
+      founders.add(LocalMember.onLoopback(founders.size() + 1, ports.get(i), ports.get(i + 1)));
+    }
+    return founders;
+  }
+
+  private Path changes() {
+    return directory.resolve("changes");
+  }
+
+  private void apply(String change) {
+    var words = change.split(" ", -1);
+    int number = Integer.parseInt(words[1]);
+    if (words[0].equals("add")) {
+      lastNumber = number;
+      members.put(
+          number,
+          LocalMember.onLoopback(number, Integer.parseInt(words[2]), Integer.parseInt(words[3])));
+    } else {
+      members.remove(number);
+    }
+  }
+
+  private void record(String change) throws IOException {
+    Files.write(changes(), List.of(change), CREATE, APPEND);
+    apply(change);
+  }
+
+  List<Integer> numbers() {
+    return List.copyOf(members.keySet());
+  }
+
+  List<LocalMember> members() {
+    return List.copyOf(members.values());
+  }
+
+  /// @throws IllegalArgumentException if there is no such node
+  LocalMember member(int number) {
+    var member = members.get(number);
+    if (member == null) {
+      throw new IllegalArgumentException(
+          "there is no node %s, only %s".formatted(number, members.keySet()));
+    }
+    return member;
+  }
+
+  Path data(int number) {
+    return directory.resolve(member(number).name());
+  }
+
+  /// The flags that start a node. The caller may add to the list.
+  List<String> flags(int number) {
+    return number <= founders.size()
+        ? member(number).flags(founders, TOKEN, data(number))
+        : member(number).joinFlags(members(), TOKEN, data(number));
+  }
+
+  /// Chooses the name and the ports for [#add].
+  LocalMember next() throws IOException {
+    return LocalMember.onLoopback(lastNumber + 1, unusedPort(), unusedPort());
+  }
+
+  /// The ports of a stopped node are free, too.
+  private int unusedPort() throws IOException {
+    while (true) {
+      int port = FreePorts.next();
+      if (members().stream()
+          .noneMatch(each -> each.clientPort() == port || each.peerPort() == port)) {
+        return port;
+      }
+    }
+  }
+
+  /// @return its number
+  int add(LocalMember next) throws IOException {
+    record("add %s %s %s".formatted(lastNumber + 1, next.clientPort(), next.peerPort()));
+    return lastNumber;
+  }
+
+  void remove(int number) throws IOException {
+    record("remove " + number);
+  }
+}
