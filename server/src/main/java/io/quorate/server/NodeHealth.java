@@ -36,6 +36,11 @@ final class NodeHealth implements Health {
   }
 
   @Override
+  public boolean lacksVotes() {
+    return started.groups().filter(groups -> !groups.isSettled()).isPresent();
+  }
+
+  @Override
   public List<String> alarms() {
     return started.groups().stream()
         .flatMap(groups -> groups.ofDefault().store().alarms().stream())

@@ -151,6 +151,11 @@ class FaultsTest {
           }
 
           @Override
+          public boolean lacksVotes() {
+            return false;
+          }
+
+          @Override
           public boolean isLearner() {
             throw fault();
           }

@@ -15,6 +15,9 @@ public interface Health {
 
   boolean isLearner();
 
+  /// Whether the node lacks a vote that its role gives it, for example while it joins.
+  boolean lacksVotes();
+
   /// The active alarms, by their names in etcd.
   List<String> alarms();
 

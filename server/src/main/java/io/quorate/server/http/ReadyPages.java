@@ -36,9 +36,15 @@ final class ReadyPages {
     ready.put("data_corruption", undamaged);
     ready.put("serializable_read", local);
     ready.put("linearizable_read", result -> health.read(true, result));
-    ready.put(
-        "non_learner",
-        result -> result.onResult(health.isLearner() ? "not supported for learner" : null));
+    ready.put("non_learner", result -> result.onResult(whyNoVoter(health)));
+  }
+
+  /// A rollout must not stop the next node before a new one has all its votes.
+  private static @Nullable String whyNoVoter(Health health) {
+    if (health.lacksVotes()) {
+      return "this node does not vote in all groups";
+    }
+    return health.isLearner() ? "not supported for learner" : null;
   }
 
   void addTo(Map<String, HttpPages.Page> pages) {

@@ -17,6 +17,7 @@ class HttpPagesTest {
     boolean leader = true;
     boolean begun = true;
     boolean learner;
+    boolean lacksVotes;
     List<String> alarms = List.of();
     @Nullable String outOfService;
     @Nullable String linearizable;
@@ -35,6 +36,11 @@ class HttpPagesTest {
     @Override
     public boolean isLearner() {
       return learner;
+    }
+
+    @Override
+    public boolean lacksVotes() {
+      return lacksVotes;
     }
 
     @Override
@@ -172,6 +178,16 @@ class HttpPagesTest {
     says("/livez", 200, "ok\n");
     node.alarms = List.of("NOSPACE");
     says("/readyz?exclude=linearizable_read&exclude=non_learner", 200, "ok\n");
+  }
+
+  @Test
+  void newNodeIsNotReadyBeforeItHasAllVotes() {
+    node.lacksVotes = true;
+    says(
+        "/readyz/non_learner",
+        503,
+        "[-]non_learner failed: this node does not vote in all groups\n");
+    says("/livez", 200, "ok\n");
   }
 
   @Test
