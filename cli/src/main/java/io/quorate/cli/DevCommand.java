@@ -211,7 +211,7 @@ final class DevCommand implements Callable<Integer> {
 
   private Server start(ServerConfig config, FirstFailure failure) throws InterruptedException {
     try {
-      return Server.start(config, failure);
+      return Server.start(config, failure.of(config.name()));
     } catch (IOException e) {
       throw new UsageException(
           "%s; all nodes get the same flags after --".formatted(e.getMessage()));

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Logs the first fatal error of a node, and lets the process end.
-final class FirstFailure implements Consumer<Throwable> {
+final class FirstFailure {
   private static final Logger LOG = LoggerFactory.getLogger(FirstFailure.class);
   private static final int FAILED = 1;
 
@@ -21,18 +21,20 @@ final class FirstFailure implements Consumer<Throwable> {
     this.end = end;
   }
 
-  @Override
-  public void accept(Throwable failure) {
-    if (failed.compareAndSet(false, true)) {
-      LOG.error("this node stops: {}", explain(failure), failure);
-      end.countDown();
-    }
+  /// Takes the failures of the node with this name.
+  Consumer<Throwable> of(String node) {
+    return failure -> {
+      if (failed.compareAndSet(false, true)) {
+        LOG.error("this node stops: {}", explain(node, failure), failure);
+        end.countDown();
+      }
+    };
   }
 
-  static String explain(Throwable failure) {
+  static String explain(String node, Throwable failure) {
     var text = failure.getMessage() + "; acknowledged writes are safe";
     return failure instanceof EngineException engine && RocksEngines.isDamage(engine)
-        ? text + "; a restart does not repair the damage; " + Server.AFTER_DAMAGE
+        ? text + "; a restart does not repair the damage; " + Server.afterDamage(node)
         : text;
   }
 

@@ -88,7 +88,7 @@ final class ServerCommand implements Callable<Integer> {
     Server server;
     try {
       prepare(config);
-      server = Server.start(config, failure);
+      server = Server.start(config, failure.of(config.name()));
     } catch (DiskException e) {
       // Without a cause, the directory does not belong to this node. With one, the disk failed.
       if (e.getCause() == null) {

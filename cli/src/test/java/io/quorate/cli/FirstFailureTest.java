@@ -10,12 +10,12 @@ import org.rocksdb.Status;
 class FirstFailureTest {
   @Test
   void saysWhatToDoAfterDamage() {
-    assertThat(FirstFailure.explain(failure(Status.Code.Corruption)))
+    assertThat(FirstFailure.explain("n2", failure(Status.Code.Corruption)))
         .isEqualTo(
             "cannot read data/store; acknowledged writes are safe; a restart does not repair the"
-                + " damage; to get back to the full number of nodes, restore a snapshot of another"
-                + " node into a new cluster");
-    assertThat(FirstFailure.explain(failure(Status.Code.IOError)))
+                + " damage; if the other nodes have a quorum, empty this node's data directory,"
+                + " start it again, and run quorate member replace n2");
+    assertThat(FirstFailure.explain("n2", failure(Status.Code.IOError)))
         .isEqualTo("cannot read data/store; acknowledged writes are safe");
   }
 

@@ -127,7 +127,7 @@ final class Life {
       LOG.error(
           "{}; this node stays out of the cluster, and the others continue without it; {}",
           started.outOfService(),
-          Server.AFTER_DAMAGE);
+          Server.afterDamage(config.name()));
     }
     parts.listeners.open(started.rpcs(), new NodeHealth(parts.node, started), metrics()::text);
     if (started.isInService()) {

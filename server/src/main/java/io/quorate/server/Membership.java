@@ -36,7 +36,8 @@ public record Membership(Members members, long self) {
   private static final int VERSION = 1;
   private static final int MOST_BYTES = 1 << 20;
 
-  static Membership of(ServerConfig config, Disk disk) {
+  /// The stored members, or those of the flags if the directory has none.
+  public static Membership of(ServerConfig config, Disk disk) {
     var configured = Members.of(config.token(), config.cluster());
     var identity = identityOrNull(disk);
     if (identity != null && identity.cluster() != configured.cluster()) {

@@ -3,6 +3,7 @@ package io.quorate.server;
 import io.quorate.journal.DiskException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.ForcedCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +15,6 @@ import org.slf4j.LoggerFactory;
 /// A node in this process. It has one [Life] at a time: a node that joins a cluster gets new ids,
 /// and starts again with them. All methods may be called on any thread but the node's loop.
 public final class Server {
-  /// What to do about a node whose files are damaged.
-  public static final String AFTER_DAMAGE =
-      "to get back to the full number of nodes, restore a snapshot of another node into a new"
-          + " cluster";
-
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
   private final ServerConfig config;
@@ -47,11 +43,19 @@ public final class Server {
   /// @throws IOException if an address is not available; the message names it
   /// @throws DiskException if the data directory or its content is not usable
   /// @throws UsageException if the node has no data, and can neither begin nor join a cluster with
-  ///   these flags
+  ///   these flags, or if `--force-new-cluster` cannot use its data
   public static Server start(ServerConfig config, Consumer<Throwable> failed)
       throws IOException, InterruptedException {
     StartupChecks.requireWayIntoCluster(config);
+    ForcedCluster.prepare(config);
     return new Server(config, failed);
+  }
+
+  /// What to do about a node whose files are damaged.
+  public static String afterDamage(String name) {
+    return "if the other nodes have a quorum, empty this node's data directory, start it again, and"
+        + " run quorate member replace "
+        + name;
   }
 
   /// Completes when the node serves clients. Never completes while the node is out of service.

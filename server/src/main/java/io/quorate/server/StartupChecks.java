@@ -7,6 +7,7 @@ import io.quorate.node.Members;
 import io.quorate.node.Protocols;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.ForcedCluster;
 import io.quorate.server.restore.Restore;
 import java.nio.file.Files;
 import org.slf4j.Logger;
@@ -28,6 +29,11 @@ final class StartupChecks {
     if (Files.exists(config.dataDir().resolve(Restore.BUILDING))) {
       throw new UsageException(
           "the restore of a snapshot into %s did not finish: run quorate snapshot restore again, or delete the directory"
+              .formatted(config.dataDir().toAbsolutePath()));
+    }
+    if (config.forceNewCluster()) {
+      throw new UsageException(
+          "--force-new-cluster requires a node with data, and %s has none: check --data-dir, or remove the flag"
               .formatted(config.dataDir().toAbsolutePath()));
     }
     if (config.existing()) {
@@ -53,7 +59,7 @@ final class StartupChecks {
   }
 
   /// The flags for protocol and options describe the first era of a cluster. They are ignored once
-  /// that era has ended, because they stay in manifests.
+  /// that era has ended or a new cluster was forced, because they stay in manifests.
   ///
   /// @param kept the stored era
   /// @throws DiskException if the flags differ from the first era
@@ -62,7 +68,7 @@ final class StartupChecks {
     var options = config.options().orElse(kept.options());
     if (protocol.equals(kept.protocol()) && options.equals(kept.options())) {
       warnIfOutdated(kept);
-    } else if (kept.number() > 1) {
+    } else if (kept.number() > 1 || ForcedCluster.isForced(config.dataDir())) {
       LOG.info(
           "ignored the flags for protocol, quorums, leases and reads, which describe a new cluster:"
               + " this one uses {}; quorate protocol switch changes that",

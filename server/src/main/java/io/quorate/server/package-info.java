@@ -9,7 +9,7 @@
 /// | `disk`, `rocksdb` | files and storage |
 /// | `metrics` | what `/metrics` shows |
 /// | `warmup` | runs the node's code before the start |
-/// | `restore` | data directories from snapshot files |
+/// | `restore` | data directories from snapshot files, and `--force-new-cluster` |
 ///
 /// Between two turns, the loop reads all sockets that are ready, up to 32 KiB from each client
 /// connection. An exception in an input handler ends the node, as an exception in a turn does,

@@ -25,6 +25,7 @@ import java.util.Optional;
 /// @param token distinguishes clusters whose nodes have the same addresses
 /// @param existing whether the cluster exists already, so that a node without data joins it
 /// @param autoJoin whether this node adds or replaces a node without data that asks to join
+/// @param forceNewCluster whether the node makes a new cluster from its own data
 /// @param protocol the consensus protocol, if configured
 /// @param options the consensus options, if configured
 /// @param heartbeatMillis heartbeat interval of the leader
@@ -54,6 +55,7 @@ public record ServerConfig(
     String token,
     boolean existing,
     boolean autoJoin,
+    boolean forceNewCluster,
     Optional<String> protocol,
     Optional<Era.Options> options,
     long heartbeatMillis,
@@ -194,6 +196,7 @@ public record ServerConfig(
             flags.text("initial-cluster-token"),
             existing || (autoJoin && cluster.omitsSelf()),
             autoJoin,
+            flags.isTrue("force-new-cluster"),
             protocol(flags),
             options(flags),
             heartbeat,

@@ -61,6 +61,13 @@ final class ServerFlags {
               "whether the running nodes add or replace a node without data that asks to join; this"
                   + " trusts whoever reaches the peer port"),
           flag(
+              "force-new-cluster",
+              "true|false",
+              "false",
+              "after a quorum is lost for good: makes a new cluster of only this node from its"
+                  + " data, which may lack acknowledged writes; acts once until a start without"
+                  + " it"),
+          flag(
               "protocol",
               String.join("|", Protocols.names()),
               "",

@@ -1,13 +1,14 @@
 package io.quorate.server.restore;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.node.FirstEra;
 import io.quorate.node.Members;
+import io.quorate.node.Node;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.snapshot.SnapshotReader;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
@@ -29,39 +30,42 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
   static final String GROUPS = "groups";
   private static final String FIRST = "1";
 
+  /// Has a snapshot of each group.
+  interface Source {
+    /// Passes all parts of a group's snapshot to a reader.
+    ///
+    /// @return bytes that identify the snapshot
+    Bytes readInto(int number, String group, SnapshotReader reader) throws MalformedException;
+  }
+
   /// @param building the data directory that gets the stores
   /// @param groups the groups beside `default` to restore
   /// @return the initial state of each group, by its name
-  Map<String, Restored> fill(Path building, ClusterSnapshot snapshot, GroupDirectory groups)
+  Map<String, Restored> fill(Path building, Source source, GroupDirectory groups)
       throws MalformedException {
     var restored = new LinkedHashMap<String, Restored>();
     try (var engines = new RocksEngines(building.resolve(STORE))) {
       var others = new GroupEngines(engines.in(building.resolve(GROUPS)));
       var entries = new ArrayList<GroupEntry>();
       for (var entry : groups.groups()) {
-        var file = snapshot.of(entry.name());
-        var its = restore(file, others.of(entry.number()), GroupDirectory.EMPTY);
+        var reader = new SnapshotReader(others.of(entry.number()), FIRST);
+        var trailer = source.readInto(entry.number(), entry.name(), reader);
+        var its = reader.finish(trailer, bump, markCompacted, GroupDirectory.EMPTY);
         restored.put(entry.name(), its);
         var era = firstEra(entry.firstEra()).withOrigin(its.origin());
         entries.add(new GroupEntry(entry.number(), entry.name(), era));
       }
       var directory = new GroupDirectory(groups.lastNumber(), entries);
-      var file = snapshot.of(GroupEntry.DEFAULT);
-      restored.put(GroupEntry.DEFAULT, restore(file, engines, directory));
+      var reader = new SnapshotReader(engines, FIRST);
+      var trailer = source.readInto(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, reader);
+      restored.put(GroupEntry.DEFAULT, reader.finish(trailer, bump, markCompacted, directory));
     }
     return restored;
   }
 
-  private Restored restore(SnapshotFile file, Engines engines, GroupDirectory groups)
-      throws MalformedException {
-    var reader = new SnapshotReader(engines, FIRST);
-    var trailer = file.readInto(reader);
-    return reader.finish(trailer, bump, markCompacted, groups);
-  }
-
   /// The group's protocol and options with the new members. Quorum sizes are kept only for the same
   /// number of voters.
-  private Era firstEra(Era old) {
+  Era firstEra(Era old) {
     var options = old.options();
     if (old.voters().size() != members.nodes().size()) {
       options =

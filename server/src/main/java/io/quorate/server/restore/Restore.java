@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates the data directory for a member of a new cluster from a snapshot.
 ///
@@ -42,6 +44,8 @@ import java.util.Set;
 /// @param bump number by which the revisions are increased
 /// @param markCompacted whether history up to the new revisions counts as compacted
 public record Restore(ServerConfig config, long bump, boolean markCompacted) {
+  private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
+
   private static final String JOURNAL = "journal";
 
   /// The subdirectory of a restore that is running, or was killed.
@@ -155,13 +159,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   private Map<String, Restored> fill(
       Path building, ClusterSnapshot snapshot, GroupDirectory groups, Members members, long self)
       throws IOException {
-    try (var disk =
-        new FileDisk(
-            building,
-            Runnable::run,
-            e -> {
-              throw new IllegalStateException(e);
-            })) {
+    try (var disk = open(building)) {
       Identity.create(
           disk,
           self,
@@ -171,7 +169,9 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       Membership.keep(disk, members);
     }
     try {
-      var restored = new GroupStores(members, bump, markCompacted).fill(building, snapshot, groups);
+      var restored =
+          new GroupStores(members, bump, markCompacted)
+              .fill(building, (_, group, reader) -> snapshot.of(group).readInto(reader), groups);
       force(building);
       return restored;
     } catch (MalformedException e) {
@@ -179,7 +179,14 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
     }
   }
 
-  private static void force(Path directory) throws IOException {
+  /// Opens a directory for a caller without a loop. Nothing waits for its background work, and the
+  /// next start repeats that.
+  static FileDisk open(Path directory) {
+    return new FileDisk(
+        directory, _ -> {}, e -> LOG.warn("cannot prepare a journal file: {}", e.getMessage()));
+  }
+
+  static void force(Path directory) throws IOException {
     try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

@@ -1,4 +1,5 @@
-/// Reads snapshot files and creates the data of a new cluster from them.
+/// Reads snapshot files and creates the data of a new cluster from them or from the replicas of one
+/// node.
 @NullMarked
 package io.quorate.server.restore;
 

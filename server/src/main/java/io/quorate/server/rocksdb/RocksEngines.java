@@ -81,6 +81,35 @@ public final class RocksEngines implements Engines, AutoCloseable {
         && e.getStatus().getCode() == Status.Code.Corruption;
   }
 
+  /// Copies a directory of closed engines, if it exists. The copy is not durable. Files that
+  /// RocksDB never changes are linked, so they need no space.
+  public static void copy(Path from, Path to) throws IOException {
+    if (Files.isDirectory(from)) {
+      Files.createDirectory(to, OwnerOnly.DIRECTORY);
+      try (var inside = Files.newDirectoryStream(from)) {
+        for (var each : inside) {
+          copy(each, to.resolve(each.getFileName()));
+        }
+      }
+    } else if (Files.exists(from) && !(isImmutable(from) && link(from, to))) {
+      Files.copy(from, to);
+    }
+  }
+
+  private static boolean isImmutable(Path file) {
+    return file.toString().endsWith(".sst") || file.toString().endsWith(".blob");
+  }
+
+  /// @return false if the file system cannot link the file
+  private static boolean link(Path from, Path to) {
+    try {
+      Files.createLink(to, from);
+      return true;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
   /// The durations of all engines.
   public StorageTimes times() {
     return times;

@@ -165,7 +165,6 @@ class FlagsTest {
     "peer-cert-allowed-hostname, n1, TLS",
     "discovery-srv, example.org, discovery; list the nodes in --initial-cluster",
     "host-whitelist, example.org, a list of allowed host names",
-    "force-new-cluster, true, a new cluster from the data of one node",
   })
   void whatWouldBeMissedIsRefusedUntilItIsThere(String flag, String value, String what) {
     refused(

@@ -82,6 +82,7 @@ class ServerConfigTest {
           Example.of("--initial-cluster-state=existing", ServerConfig::existing, true),
           Example.of("--initial-cluster-token=t", ServerConfig::token, "t"),
           Example.of("--auto-join=true", ServerConfig::autoJoin, true),
+          Example.of("--force-new-cluster=true", ServerConfig::forceNewCluster, true),
           Example.of("--protocol=raft", ServerConfig::protocol, Optional.of("raft")),
           new Example(
               List.of("--electing-quorum=1", "--deciding-quorum=1"),

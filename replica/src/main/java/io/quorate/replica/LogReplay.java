@@ -1,0 +1,157 @@
+package io.quorate.replica;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.Protocol;
+import io.quorate.journal.DamageException;
+import io.quorate.journal.Journal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/// Applies a replica's log without consensus, for a group that has lost its quorum for good.
+///
+/// Undecided entries are applied too, because other members may have known them to be decided. So
+/// the resulting state must never take part in the old group again.
+public final class LogReplay {
+  /// What the replays of a node share.
+  ///
+  /// @param keptBy the last index of the log before a record that the record keeps
+  /// @param work the worker of the state machines
+  public record Ports(
+      Journal journal,
+      Function<String, Protocol> protocols,
+      ToLongFunction<JournalRecord> keptBy,
+      WorkQueue work) {}
+
+  private final Ports ports;
+  private final StateMachine<?> machine;
+  private final BatchWindows windows;
+  private Point applied;
+
+  /// How many commands of the next entry the state holds already.
+  private int appliedCommands;
+
+  public LogReplay(Ports ports, StateMachine<?> machine) {
+    this.ports = ports;
+    this.machine = machine;
+    var durable = machine.durableState();
+    applied = durable.applied();
+    appliedCommands = durable.appliedCommands();
+    windows =
+        durable.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(durable).windows();
+  }
+
+  /// Journals that a group has begun, as if its replica had been admitted.
+  public static void begin(Journal journal, int group, Era first) {
+    Era.CODEC.write(first, journal.begin(group, JournalItems.ERA_START));
+    journal.end();
+  }
+
+  /// Applies the log up to its first gap or undecided stop-sign, each batch once.
+  ///
+  /// @param era the era in which the replica was last
+  /// @return the last era that is known to be decided
+  /// @throws DamageException if the journal lacks decided entries that the state needs
+  public Era run(int group, JournalHistory history, Era era) throws DamageException {
+    var state = machine.durableState();
+    var ofState = state.metadata().isEmpty() ? era : ReplicaMetadata.of(state).era();
+    if (ofState.number() > era.number()) {
+      return ofState; // the state has passed the stop-sign, so the rest of the log is void
+    }
+    long decided = Math.max(history.decided(), applied.index() + (appliedCommands > 0 ? 1 : 0));
+    long last = lastWithoutGap(history, decided);
+    if (last < decided) {
+      throw new DamageException(
+          "journal",
+          0,
+          "entry %s of group %s is decided, but neither the journal nor the store holds it"
+              .formatted(last + 1, group));
+    }
+    var reader =
+        new EntryReader(
+            ports.journal, group, history.index(), history.eras(), ports.protocols, ports.work);
+
+    while (applied.index() < last) {
+      var entries = new ArrayList<Entry>();
+      reader.read(applied.index() + 1, last, entries::addAll);
+      ports.work.runUntil(() -> !entries.isEmpty());
+      for (var entry : entries) {
+        if (entry.payload() instanceof Payload.StopSign(var next)) {
+          if (entry.index() > decided) {
+            return era;
+          } else if (next.number() > era.number()) {
+            apply(entry);
+            return next; // entries behind it are void, because the replica has not entered `next`
+          }
+        }
+        apply(entry);
+      }
+    }
+    return era;
+  }
+
+  /// The journal still holds entries that a later record has cut off the log. They do not count.
+  private long lastWithoutGap(JournalHistory history, long decided) {
+    long end = 0;
+    for (var record : history.records()) {
+      end = Math.min(end, ports.keptBy.applyAsLong(record));
+      for (var entry : record.entries()) {
+        end = Math.max(end, entry.index());
+      }
+    }
+    long last = applied.index();
+    while (last < Math.max(end, decided) && history.index().holds(last + 1)) {
+      last++;
+    }
+    return last;
+  }
+
+  private void apply(Entry entry) {
+    if (entry.payload() instanceof Payload.Batch(var id, var commands) && windows.admits(id)) {
+      var all = split(commands);
+      apply(all.subList(appliedCommands, all.size()));
+      windows.add(id);
+    }
+    finish(entry.point());
+  }
+
+  /// As in a running replica, an invalid batch has no effect.
+  private static List<Bytes> split(Bytes commands) {
+    try {
+      return Commands.split(commands);
+    } catch (MalformedException e) {
+      return List.of();
+    }
+  }
+
+  private void apply(List<Bytes> commands) {
+    if (commands.isEmpty()) {
+      return;
+    }
+    ports.work.runUntil(() -> machine.isReady(commands, false, () -> {}));
+    machine.apply(commands.getFirst(), false);
+    for (var command : commands.subList(1, commands.size())) {
+      ports.work.runUntil(() -> machine.hasRoom(command, false, () -> {}));
+      machine.apply(command, false);
+    }
+  }
+
+  private void finish(Point point) {
+    applied = point;
+    appliedCommands = 0;
+    machine.onEntryApplied(point, () -> Bytes.EMPTY);
+  }
+
+  /// Applies a command as a further entry after the log.
+  public void append(Bytes command) {
+    apply(List.of(command));
+    finish(new Point(applied.index() + 1, applied.term()));
+  }
+}
