@@ -101,7 +101,10 @@ final class ExtremeRequest {
     return switch (field.getName()) {
       case "key" ->
           message.equals("SeenRange") ? "unused" + element : KEY + (element == 0 ? "" : element);
-      case "name", "value" -> field.getName();
+      case "name" -> message.equals("SwitchGroupRequest") ? GROUP : "name";
+      case "value" -> field.getName();
+      case "protocol" -> message.equals("SwitchGroupRequest") ? "raft" : "";
+      case "peerURLs", "peer_urls" -> "http://new%s:2380".formatted(element);
       case "group" -> element % 2 == 0 ? GROUP : GroupEntry.DEFAULT;
       case "session" -> context.session;
       case "id" -> context.session.substring(context.session.indexOf('-') + 1) + "-1";

@@ -62,7 +62,15 @@ class ExtremeRequestsTest {
 
   /// These methods fail also without an extreme value, because their target does not exist.
   private static final Set<String> NEVER_SUCCEED =
-      Set.of("MoveLeader", "Downgrade", "Delete", "Resolve");
+      Set.of(
+          "MoveLeader",
+          "Downgrade",
+          "Delete",
+          "Resolve",
+          "MemberRemove",
+          "MemberUpdate",
+          "MemberPromote",
+          "Replace");
 
   /// A request that takes longer has made a node loop forever.
   private static final Duration HANG = Duration.ofMinutes(1);
