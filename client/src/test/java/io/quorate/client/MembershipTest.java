@@ -55,14 +55,26 @@ class MembershipTest {
   }
 
   @Test
-  void refusalHasItsReason() throws Exception {
+  void refusalForAQuorumIsFinalAndHasItsReason() throws Exception {
     var trailers = new Metadata();
     trailers.put(Metadata.Key.of("quorate-reason", Metadata.ASCII_STRING_MARSHALLER), "n2 is down");
     var unhealthy = Status.UNAVAILABLE.withDescription("etcdserver: unhealthy cluster");
-    try (var fake = new Fake(new Failing(unhealthy.asException(trailers)))) {
-      assertThatThrownBy(() -> fake.client.membership().remove(1))
+    try (var fake = new Fake(new Failing(unhealthy.asException(trailers), notFound));
+        var client = retrying(fake)) {
+      assertThatThrownBy(() -> client.membership().remove(1))
           .isInstanceOf(QuorateException.Refused.class)
           .hasMessage("etcdserver: unhealthy cluster: n2 is down");
+    }
+  }
+
+  @Test
+  void nodeThatIsOutOfServiceDoesNotHideTheAnswerOfAnother() throws Exception {
+    var wiped =
+        Status.UNAVAILABLE.withDescription("etcdserver: this node is out of service: empty");
+    try (var first = new Fake(new Failing(timedOut));
+        var both = new Fake(new Failing(wiped.asException()), first.client.addresses().get(0))) {
+      assertThatThrownBy(() -> both.client.membership().remove(1))
+          .hasMessage("etcdserver: request timed out");
     }
   }
 

@@ -98,6 +98,7 @@ class ClientTest extends ClientScenario {
       boolean isTransient =
           switch (failure) {
             case TOO_MANY_REQUESTS, TOO_MANY_ANSWERS, TOO_MANY_TRANSACTIONS -> true;
+            case UNHEALTHY -> false;
             default -> error.is(Status.Code.UNAVAILABLE);
           };
       assertThat(error)

@@ -81,7 +81,7 @@ public final class Call<Q, A> {
   private @Nullable Exchange<Q, A> answered;
 
   /// The last failure of a request that was sent. It says more than a failed connection to another
-  /// node, for example that there is no leader.
+  /// node, for example that there is no leader. A node that is out of service does not replace it.
   private @Nullable CallError reported;
 
   private @Nullable CallError unreachable;
@@ -372,7 +372,7 @@ public final class Call<Q, A> {
       if (exchange == null) {
         unreachable = why;
       } else {
-        reported = why;
+        reported = reported != null && why.isOutOfService() ? reported : why;
         isSettled = exchange.has("quorate-settled");
       }
       isUncertain |= why.effect() != Effect.NONE;

@@ -28,6 +28,7 @@ public record CallError(Status status, Effect effect, boolean isTransient) {
           false);
 
   private static final String OVERLOADED = "etcdserver: too many requests";
+  private static final String OUT_OF_SERVICE = "etcdserver: this node is out of service";
 
   /// A failure whose status code has other meanings, too. The text decides, as in etcd's clients.
   private record Rule(String prefix, Effect effect, boolean isTransient) {}
@@ -36,9 +37,9 @@ public record CallError(Status status, Effect effect, boolean isTransient) {
       List.of(
           new Rule(OVERLOADED, Effect.NONE, true),
           new Rule("etcdserver: malformed request", Effect.NONE, false),
-          new Rule("etcdserver: this node is out of service", Effect.NONE, true),
+          new Rule(OUT_OF_SERVICE, Effect.NONE, true),
           new Rule("etcdserver: rpc not supported for learner", Effect.NONE, true),
-          new Rule("etcdserver: unhealthy cluster", Effect.NONE, true),
+          new Rule("etcdserver: unhealthy cluster", Effect.NONE, false),
           new Rule("etcdserver: re-configuration failed", Effect.NONE, false),
           new Rule("quorate: the cluster supports", Effect.NONE, true),
           new Rule("quorate: a transaction across groups has locked", Effect.NONE, true),
@@ -92,6 +93,11 @@ public record CallError(Status status, Effect effect, boolean isTransient) {
 
   public boolean is(Status.Code code) {
     return status.getCode() == code;
+  }
+
+  /// Such a node knows nothing about the request or the cluster.
+  boolean isOutOfService() {
+    return String.valueOf(status.getDescription()).startsWith(OUT_OF_SERVICE);
   }
 
   boolean isOverload() {
