@@ -44,7 +44,7 @@ final class ChangeReport {
       case CATCHING_UP ->
           node.isUp()
               ? "%s is catching up: %s".formatted(name, progress(node, all))
-              : name + " has joined, but does not answer: start it again with its data";
+              : name + " has joined, but does not answer";
       case LEAVING -> name + " is leaving";
     };
   }

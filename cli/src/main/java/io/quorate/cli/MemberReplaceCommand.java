@@ -8,7 +8,6 @@ import io.quorate.client.Replacement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,9 +32,6 @@ import picocli.CommandLine.Parameters;
 final class MemberReplaceCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /// The shortest time between two lines of a log about the same step.
-  private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
-
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin Output output = new Output();
 
@@ -52,9 +48,6 @@ final class MemberReplaceCommand implements Callable<Integer> {
   @Option(names = "--no-wait", description = "End as soon as the replacement has begun.")
   boolean endsAtOnce;
 
-  private @Nullable ReplacementProgress logged;
-  private long loggedAt;
-
   @Override
   public Integer call() throws InterruptedException {
     try (var client = cluster.connectToAnyMember()) {
@@ -69,6 +62,7 @@ final class MemberReplaceCommand implements Callable<Integer> {
       if (endsAtOnce) {
         var progress = progress(membership, replacement);
         progress.lines().forEach(output::note);
+        progress.advice().forEach(output::note);
         print(replacement, progress.step() == Step.DONE);
         return 0;
       } else if (!await(membership, replacement)) {
@@ -98,16 +92,10 @@ final class MemberReplaceCommand implements Callable<Integer> {
     var farewell = new Thread(() -> output.note("The replacement continues: see quorate status."));
     Runtime.getRuntime().addShutdownHook(farewell);
     try {
-      var screen = output.screen();
+      var display = new ReplacementDisplay(output, Terminal.isInteractive() && !output.isJson());
       while (true) {
         var progress = progress(membership, replacement);
-        if (Terminal.isInteractive() && !output.isJson() && progress.step() != Step.AWAITING_NODE) {
-          logged = null;
-          screen.show(progress.lines());
-        } else {
-          screen = output.screen(); // the flags are too long for a line of the screen
-          log(progress);
-        }
+        display.show(progress, System.nanoTime());
         if (progress.step() == Step.DONE) {
           return true;
         } else if (progress.step() == Step.UNKNOWN && isRemoved(membership, replacement)) {
@@ -134,17 +122,6 @@ final class MemberReplaceCommand implements Callable<Integer> {
       return membership.list().stream().noneMatch(each -> each.nodeId() == replacement.newNodeId());
     } catch (QuorateException e) {
       return false;
-    }
-  }
-
-  private void log(ReplacementProgress progress) {
-    long now = System.nanoTime();
-    if (logged == null
-        || logged.step() != progress.step()
-        || (!logged.equals(progress) && now - loggedAt >= LOG_INTERVAL.toNanos())) {
-      progress.lines().forEach(output::note);
-      logged = progress;
-      loggedAt = now;
     }
   }
 }

@@ -7,8 +7,9 @@ import java.util.List;
 
 /// How far the replacement of a member is.
 ///
-/// @param lines describe it, and say what the operator has to do
-record ReplacementProgress(Step step, List<String> lines) {
+/// @param lines describe it
+/// @param advice what the operator has to do if this step lasts; empty if it ends by itself
+record ReplacementProgress(Step step, List<String> lines, List<String> advice) {
   private static final int MAX_GROUP_LINES = 3;
 
   enum Step {
@@ -22,7 +23,8 @@ record ReplacementProgress(Step step, List<String> lines) {
   }
 
   static ReplacementProgress unknown(String why) {
-    return new ReplacementProgress(Step.UNKNOWN, List.of("the progress is unknown: " + why));
+    return new ReplacementProgress(
+        Step.UNKNOWN, List.of("the progress is unknown: " + why), List.of());
   }
 
   static ReplacementProgress of(Replacement replacement, Changes changes) {
@@ -39,18 +41,22 @@ record ReplacementProgress(Step step, List<String> lines) {
               changes.node(replacement.oldNodeId()).isEmpty() ? Step.DONE : Step.OLD_LEAVING;
           case LEAVING -> Step.UNKNOWN;
         };
-    if (step == Step.AWAITING_NODE) {
-      lines.addAll(JoinFlags.advice(flags(added, changes)));
-    } else if (step == Step.OLD_LEAVING) {
+    if (step == Step.OLD_LEAVING) {
       ChangeReport.lines(changes, _ -> true).stream()
           .limit(1 + MAX_GROUP_LINES)
           .forEach(lines::add);
     }
-    return new ReplacementProgress(step, List.copyOf(lines));
+    List<String> advice =
+        switch (step) {
+          case AWAITING_NODE -> JoinFlags.advice(flags(added, changes));
+          case NODE_DOWN -> List.of("If its process has ended, start it again with its data.");
+          case UNKNOWN, CATCHING_UP, OLD_LEAVING, DONE -> List.of();
+        };
+    return new ReplacementProgress(step, List.copyOf(lines), advice);
   }
 
   /// The flags with which the empty node joins.
-  static List<String> flags(Changes.Node added, Changes changes) {
+  private static List<String> flags(Changes.Node added, Changes changes) {
     var member = added.member();
     return JoinFlags.of(
         member.name().isEmpty() ? "NAME" : member.name(),

@@ -7,9 +7,13 @@ import io.quorate.client.Changes;
 import io.quorate.client.Changes.Stage;
 import io.quorate.client.Member;
 import io.quorate.client.Replacement;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class ReplacementProgressTest {
   private static final long MIB = 1 << 20;
@@ -27,9 +31,20 @@ class ReplacementProgressTest {
   }
 
   @Test
-  void missingNodeGetsItsFlags() {
-    assertThat(of(List.of(), OTHER, OLD, node(0xb, "n2", Stage.ADDED, 0, 0)).lines())
-        .startsWith("n2 (b) waits for an empty node at http://n2:2380")
+  void missingNodeGetsItsFlagsOnceAfterAWhile() {
+    var err = new StringWriter();
+    var command = new MemberReplaceCommand();
+    new CommandLine(command).setErr(new PrintWriter(err));
+    var display = new ReplacementDisplay(command.output, false);
+    var waiting = of(List.of(), OTHER, OLD, node(0xb, "n2", Stage.ADDED, 0, 0));
+    display.show(waiting, 0);
+    display.show(waiting, TimeUnit.SECONDS.toNanos(4));
+    assertThat(err.toString().lines())
+        .containsExactly("n2 (b) waits for an empty node at http://n2:2380");
+    display.show(waiting, TimeUnit.SECONDS.toNanos(5));
+    display.show(waiting, TimeUnit.SECONDS.toNanos(20));
+    assertThat(err.toString().lines())
+        .hasSize(3)
         .endsWith(
             "  --name=n2 --initial-advertise-peer-urls=http://n2:2380"
                 + " --initial-cluster=n1=http://n1:2380,n2=http://n2:2380"
