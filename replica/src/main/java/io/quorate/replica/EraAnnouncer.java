@@ -14,8 +14,8 @@ import java.util.TreeSet;
 /// - Each message of an earlier era is answered.
 /// - A leader repeats it to members that have not entered its era. A learner, or a follower of
 ///   Zab's leader, might never hear of the era otherwise.
-/// - A replica that is not a member repeats it to the members. It may be the only one that knows
-///   that the stop-sign is decided.
+/// - Any replica repeats it to the members until it knows an entry of the era, and one that is not
+///   a member never does. It may be the only one that knows that the stop-sign is decided.
 final class EraAnnouncer {
   /// The replica whose era is announced.
   interface Subject extends ReplicaMessage.Sender {
@@ -57,7 +57,7 @@ final class EraAnnouncer {
     repeatAt = now + self.timing().electionNanos() / 2;
     var era = replica.era();
     var status = replica.status();
-    if (!era.isMember(self.id()) || status.leadership().isLedBy(self.id())) {
+    if (status.decided() <= era.base() || status.leadership().isLedBy(self.id())) {
       era.members().stream().filter(member -> !hasEntered(member, status, era)).forEach(this::tell);
     }
   }
