@@ -61,7 +61,11 @@ final class Peers {
   private Members withSelf(long cluster, Collection<Members.Member> nodes) {
     var all = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
     nodes.forEach(node -> all.put(node.id(), node));
-    all.put(self, new Members.Member(self, ownName, ownUrls));
+    // After an update of the member, the flags may still have its former addresses.
+    var urls = new LinkedHashSet<>(ownUrls);
+    var listed = all.get(self);
+    urls.addAll(listed == null ? List.of() : listed.peerUrls());
+    all.put(self, new Members.Member(self, ownName, List.copyOf(urls)));
     return new Members(cluster, all);
   }
 
@@ -83,8 +87,9 @@ final class Peers {
     return ownName;
   }
 
+  /// The addresses of this node, from its flags and from the directory.
   List<String> ownUrls() {
-    return ownUrls;
+    return requireNonNull(members.nodes().get(self)).peerUrls();
   }
 
   Members members() {
