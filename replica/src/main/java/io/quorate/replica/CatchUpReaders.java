@@ -105,9 +105,10 @@ final class CatchUpReaders {
     return releases;
   }
 
-  /// Whether the journal keeps nothing for any replica.
+  /// Whether the journal keeps nothing for any replica. One whose image holds all entries needs
+  /// none.
   boolean isIdle() {
-    return readers.isEmpty() && !isKeeping;
+    return !isKeeping && readers.values().stream().allMatch(reader -> reader.next > index.last());
   }
 
   long nextDeadline() {

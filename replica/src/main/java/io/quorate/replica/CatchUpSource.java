@@ -20,7 +20,7 @@ final class CatchUpSource implements ImageLimits.Sender {
   /// An image is closed this long after the last request for a piece of it.
   private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// The same, while another replica waits for an image.
+  /// The same, while another replica waits for an image. Twice this time after the last piece.
   private static final long CROWDED_TIMEOUT_NANOS = 1_000_000_000L;
 
   private static final class OpenImage {
@@ -39,6 +39,10 @@ final class CatchUpSource implements ImageLimits.Sender {
       this.offer = offer;
       this.image = image;
       this.lastRequest = now;
+    }
+
+    long expiresAt() {
+      return lastRequest + (isLast ? 2 * CROWDED_TIMEOUT_NANOS : IMAGE_TIMEOUT_NANOS);
     }
 
     boolean isReading() {
@@ -233,7 +237,7 @@ final class CatchUpSource implements ImageLimits.Sender {
 
   /// Closes images that were not asked for within their timeout.
   void tick(long now) {
-    closeIf(open -> now - open.lastRequest > IMAGE_TIMEOUT_NANOS);
+    closeIf(open -> now > open.expiresAt());
   }
 
   /// Whether no image is open or being taken.
@@ -244,7 +248,7 @@ final class CatchUpSource implements ImageLimits.Sender {
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;
     for (var open : images.values()) {
-      deadline = Math.min(deadline, open.lastRequest + IMAGE_TIMEOUT_NANOS + 1);
+      deadline = Math.min(deadline, open.expiresAt() + 1);
     }
     return deadline;
   }

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 /// A leader confirms its era in the directory once the era has decided an entry. It proposes a
 /// stop-sign only when its own directory shows that confirmation. Otherwise a leader whose
 /// directory lags could undo a later change. A group sleeps only when it has reached its plan, or
-/// waits for a node that is down.
+/// waits for its turn or for a node that is down.
 final class Steering {
   /// The time between two looks at groups that have not reached their plan. It doubles while none
   /// of them moves, because a node may be down for days.
@@ -34,6 +34,14 @@ final class Steering {
   /// clients share.
   private static final int MAX_OPEN = 16;
 
+  /// Groups whose members a node changes at a time. The others sleep until their turn, because the
+  /// heartbeats of 1,000 groups would leave little time for catching up.
+  private static final int MAX_MOVING = 8;
+
+  /// After this time a group no longer counts as one of them, so that a slow one does not block the
+  /// others.
+  private static final long TURN_NANOS = 10_000_000_000L;
+
   private static final int MAX_CONFIRMED_AT_ONCE = 256;
 
   /// A stop-sign or a no-op that this node has proposed.
@@ -44,6 +52,9 @@ final class Steering {
 
   /// By the number of the group. They count as lost after an election timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
+
+  /// When each group got its turn, by number, until it has reached its plan.
+  private final Map<Integer, Long> moving = new TreeMap<>();
 
   private long intervalNanos = MIN_INTERVAL_NANOS;
   private long plannedAt = Long.MAX_VALUE;
@@ -84,6 +95,7 @@ final class Steering {
     stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
     var ofOthers = plan.placement(Node.DEFAULT_GROUP + 1);
     var unconfirmed = new TreeMap<Integer, Era>();
+    moving.keySet().removeIf(number -> !leads(number));
     boolean isUnderWay = false;
     for (var group : node.groups()) {
       var its = plan.groups().get(group.number());
@@ -107,6 +119,11 @@ final class Steering {
         || node.now() - proposal.at > node.timing().electionNanos();
   }
 
+  private boolean leads(int number) {
+    var group = node.table().get(number);
+    return group != null && group.isLeader();
+  }
+
   /// @param unconfirmed takes the group's era if it is to be confirmed
   /// @return whether the group has not reached its plan
   private boolean steer(
@@ -116,8 +133,9 @@ final class Steering {
     if (era.number() == plan.confirmed().number()
         && plan.target().isMetBy(era)
         && Placement.of(era).equals(wanted)) {
+      moving.remove(group.number());
       return false;
-    } else if (era.number() == plan.confirmed().number() && isBlocked(group, plan, wanted)) {
+    } else if (era.number() == plan.confirmed().number() && !mayMove(group, plan, wanted)) {
       return true;
     }
     replica.wake();
@@ -147,6 +165,24 @@ final class Steering {
         replica.proposeStopSign(next);
       }
     }
+    return true;
+  }
+
+  /// Whether it is the turn of a group. `default` and a switch of protocol never wait.
+  private boolean mayMove(Group<Outcome> group, GroupPlan plan, Placement wanted) {
+    long now = node.now();
+    boolean isUrgent =
+        group.number() == Node.DEFAULT_GROUP || !plan.target().isMetBy(plan.confirmed());
+    if (!isUrgent
+        && !moving.containsKey(group.number())
+        && moving.values().stream().filter(since -> now - since < TURN_NANOS).count()
+            >= MAX_MOVING) {
+      return false;
+    } else if (isBlocked(group, plan, wanted)) {
+      moving.remove(group.number());
+      return false;
+    }
+    moving.putIfAbsent(group.number(), now);
     return true;
   }
 
