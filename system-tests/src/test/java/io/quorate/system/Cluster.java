@@ -1,8 +1,12 @@
 package io.quorate.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.NodeProcess;
+import io.quorate.server.net.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -24,6 +29,7 @@ public final class Cluster implements AutoCloseable {
     final NodeProcess launcher;
     LocalMember member;
     List<String> runner = List.of();
+    List<String> program = quorate("server");
     Path data;
     int logged;
 
@@ -34,10 +40,14 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  private final List<Machine> machines = new ArrayList<>();
+  private final List<Machine> machines = new CopyOnWriteArrayList<>();
+  private final Path directory;
+  private final int founders;
   private final List<String> flags;
 
   private Cluster(Path directory, int size, List<String> flags) throws IOException {
+    this.directory = directory;
+    this.founders = size;
     this.flags = flags;
     Trees.delete(directory);
     Files.createDirectories(directory);
@@ -100,6 +110,73 @@ public final class Cluster implements AutoCloseable {
     return machine(node).member.peerPort();
   }
 
+  public String peerUrl(int node) {
+    return machine(node).member.peerUrl();
+  }
+
+  /// Prepares one more node, whose flags let it join. It is neither a member nor started yet.
+  ///
+  /// @return its number
+  public int extend() throws IOException {
+    var member = LocalMember.onLoopback(size() + 1, FreePorts.next(), FreePorts.next());
+    machines.add(new Machine(member, directory));
+    return size();
+  }
+
+  /// Chooses the build that a node runs from its next start.
+  ///
+  /// @param checkout the root of a built checkout
+  public void useBuild(int node, Path checkout) {
+    machine(node).program =
+        List.of(
+            "env",
+            "QUORATE_LIB=" + checkout.resolve("cli/target/lib"),
+            checkout.resolve("packaging/bin/quorate").toString(),
+            "server");
+  }
+
+  /// Kills a node, and deletes its data.
+  public void wipe(int node) throws IOException {
+    kill(node);
+    Trees.delete(data(node));
+  }
+
+  /// Runs `quorate` with the endpoints of all nodes that are up.
+  public Ran command(String... arguments) throws IOException, InterruptedException {
+    return run(commandLine(arguments));
+  }
+
+  /// The command line for [#command].
+  public List<String> commandLine(String... arguments) {
+    var command = quorate(arguments);
+    command.add("--endpoints=" + String.join(",", runningEndpoints()));
+    return command;
+  }
+
+  public List<String> runningEndpoints() {
+    return IntStream.rangeClosed(1, size()).filter(this::isUp).mapToObj(this::endpoint).toList();
+  }
+
+  /// A client of the nodes that are up, which repeats calls while the cluster is unavailable.
+  public QuorateClient connect() {
+    return QuorateClient.builder().endpoints(runningEndpoints()).retryFor(PATIENCE).build();
+  }
+
+  /// Waits until no change is under way, and the members have these names.
+  public void awaitMembers(String... names) {
+    try (var client = connect()) {
+      Awaitility.await()
+          .atMost(PATIENCE.multipliedBy(2))
+          .untilAsserted(() -> {
+            var changes = client.membership().changes();
+            assertThat(changes.isSettled()).as("%s", changes).isTrue();
+            assertThat(changes.nodes())
+                .extracting(each -> each.member().name())
+                .containsExactlyInAnyOrder(names);
+          });
+    }
+  }
+
   public Path data(int node) {
     return machine(node).data;
   }
@@ -123,8 +200,12 @@ public final class Cluster implements AutoCloseable {
   /// The flags of a node.
   public List<String> flags(int node) {
     var machine = machine(node);
-    var members = machines.stream().map(each -> each.member).toList();
-    var all = machine.member.flags(members, "integration-test", machine.data);
+    var members =
+        machines.stream().limit(Math.max(founders, node)).map(each -> each.member).toList();
+    var all =
+        node <= founders
+            ? machine.member.flags(members, "integration-test", machine.data)
+            : machine.member.joinFlags(members, "integration-test", machine.data);
     all.add("--warm-up=0s");
     all.addAll(flags);
     return all;
@@ -141,7 +222,7 @@ public final class Cluster implements AutoCloseable {
   public void startWith(int node, String... flags) throws IOException {
     var machine = machine(node);
     var command = new ArrayList<>(machine.runner);
-    command.addAll(quorate("server"));
+    command.addAll(machine.program);
     machine.logged = log(node).length();
     machine.launcher.start(command, List.of(flags));
   }
@@ -209,7 +290,8 @@ public final class Cluster implements AutoCloseable {
   /// @return the exit code
   public int awaitExit(int node) throws InterruptedException {
     var process = machine(node).launcher.process();
-    return process.waitFor();
+    assertThat(process.waitFor(PATIENCE)).as("n%s ends:%n%s", node, log(node)).isTrue();
+    return process.exitValue();
   }
 
   /// The number of the node that considers itself the leader; 0 if there is none.
@@ -245,7 +327,13 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// The result of a finished command.
-  public record Ran(int exit, String out, String err) {}
+  public record Ran(int exit, String out, String err) {
+    /// The output of a command that must have succeeded.
+    public String success() {
+      assertThat(exit).as("%s%n%s", out, err).isZero();
+      return out;
+    }
+  }
 
   public static Ran run(List<String> command) throws IOException, InterruptedException {
     return run(new ProcessBuilder(command));

@@ -19,6 +19,7 @@ import java.util.jar.JarFile;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,13 @@ class ReleasedDataIT {
   ///
   /// @return their endpoints
   private static List<String> start(Cluster cluster, Path directory) throws IOException {
+    var endpoints = launch(cluster, directory);
+    IntStream.rangeClosed(1, cluster.size()).forEach(cluster::awaitReady);
+    return endpoints;
+  }
+
+  /// The same without waiting for them.
+  private static List<String> launch(Cluster cluster, Path directory) throws IOException {
     var net = Files.readString(directory.resolve("net")).strip();
     var members =
         IntStream.rangeClosed(1, cluster.size())
@@ -87,7 +95,6 @@ class ReleasedDataIT {
       flags.add("--warm-up=0s");
       cluster.startWith(node, flags.toArray(String[]::new));
     }
-    IntStream.rangeClosed(1, cluster.size()).forEach(cluster::awaitReady);
     return members.stream().map(LocalMember::endpoint).toList();
   }
 
@@ -98,6 +105,30 @@ class ReleasedDataIT {
         .forEach(restore::add);
     run(restore.toArray(String[]::new));
     cluster.startAll();
+  }
+
+  /// The lost node never publishes the feature level that changes of members need.
+  @Test
+  void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
+    var directory = unpack(Path.of("src/test/resources/released/adb7fa1/raft-3-TERM.tar.gz"));
+    var expected = Files.readAllLines(directory.resolve("expected"));
+    Trees.delete(directory.resolve("n3"));
+    try (var cluster = Cluster.of(3, "released/nodes")) {
+      var endpoints = launch(cluster, directory);
+      cluster.awaitReady(1);
+      cluster.awaitReady(2);
+      var replace = Cluster.quorate("member", "replace", "n3", "--endpoints=" + endpoints.get(0));
+      assertThat(Cluster.run(replace).success()).endsWith("replaced n3");
+      cluster.awaitReady(3);
+      assertThat(describe(endpoints.get(2)).lines().toList()).isEqualTo(strip(expected));
+      cluster.kill(1);
+      try (var node = Node.at(endpoints.get(2))) {
+        Awaitility.await("n2 and the new node are a quorum")
+            .atMost(Cluster.PATIENCE)
+            .ignoreExceptions()
+            .until(() -> node.get("x").hasHeader());
+      }
+    }
   }
 
   @ParameterizedTest
