@@ -153,7 +153,7 @@ final class Peers {
   }
 
   private List<String> urlsOf(long node) {
-    var urls = new LinkedHashSet<>(fromHellos.getOrDefault(node, List.of()));
+    Set<String> urls = new LinkedHashSet<>(fromHellos.getOrDefault(node, List.of()));
     for (var source : List.of(members, first)) {
       var member = source.nodes().get(node);
       urls.addAll(member == null ? List.of() : member.peerUrls());

@@ -8,7 +8,9 @@ import io.quorate.base.WireReader;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
+import io.quorate.journal.DamageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -133,6 +135,28 @@ public final class JournalHistory {
   /// The number of the era that added the replica.
   public long addedIn() {
     return addedIn;
+  }
+
+  /// The last entry that the journal or the state proves to be decided.
+  ///
+  /// An entry of which the state has applied some commands counts, though perhaps no journal record
+  /// says that it is decided. The state machine can give no image before it has applied the rest,
+  /// and the replica that has to decide the entry may need an image.
+  ///
+  /// @throws DamageException if the journal lacks decided entries that the state needs
+  Point lastDecided(StateMachine.Durable state, EntryReader reader) throws DamageException {
+    var applied = state.applied();
+    long last = max(decided, applied.index() + (state.appliedCommands() > 0 ? 1 : 0));
+    for (long i = applied.index() + 1; i <= last; i++) {
+      if (!index.holds(i)) {
+        throw new DamageException(
+            "journal",
+            0,
+            "entry %s is missing: entries up to %s are decided, the state machine holds %s, and the journal begins at %s"
+                .formatted(i, last, applied, index.first()));
+      }
+    }
+    return last > applied.index() ? reader.readNow(last).point() : applied;
   }
 
   Eras eras() {

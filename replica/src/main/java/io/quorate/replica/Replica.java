@@ -13,7 +13,6 @@ import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
-import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
@@ -86,10 +85,6 @@ public final class Replica<R> {
   /// writes per second, a shorter delay costs more than the writes themselves.
   private static final long FLUSH_DELAY_NANOS = 50_000_000;
 
-  /// Election timeouts that the preparation of a command over many keys may take before the storage
-  /// counts as hanging.
-  private static final int PREPARATION_TIMEOUTS = 10;
-
   /// Decided entries that a member may lack and still be in step.
   private static final long MAX_LAG = 256;
 
@@ -107,6 +102,7 @@ public final class Replica<R> {
   private final DurabilityGate gate;
   private final CatchUp catchUp;
   private final CatchUpSource catchUpSource;
+  private final HangDetector hangs;
   private final Sleeper sleeper;
   private final EraAnnouncer announcer;
   private final EarlyMessages early;
@@ -176,7 +172,9 @@ public final class Replica<R> {
             ports.memory().unapplied(),
             listener);
     if (hasBegun) {
-      restoreDecided(history);
+      requireOrigin(era().origin());
+      applier.onRestored(history.lastDecided(stateMachine.durableState(), reader));
+      stateMachine.deleteRemains();
     }
     this.readers = new CatchUpReaders(index, journal, ports.clock());
     this.log =
@@ -190,6 +188,7 @@ public final class Replica<R> {
             stateMachine,
             settings.snapshotBytes(),
             applier.decided().index());
+    this.hangs = new HangDetector(journal, applier, stateMachine, self.timing().electionNanos());
     this.gate = new DurabilityGate(journal, this::deliver);
     this.catchUp =
         new CatchUp(
@@ -212,25 +211,6 @@ public final class Replica<R> {
     if (hasBegun) {
       restoreMachine(history);
     }
-  }
-
-  private void restoreDecided(JournalHistory history) throws DamageException {
-    requireOrigin(era().origin());
-    var applied = applier.applied();
-    long decided = Math.max(history.decided(), decidedByState(applied));
-    if (decided > applied.index()) {
-      for (long i = applied.index() + 1; i <= decided; i++) {
-        if (!index.holds(i)) {
-          throw new DamageException(
-              "journal",
-              0,
-              "entry %s is missing: entries up to %s are decided, the state machine holds %s, and the journal begins at %s"
-                  .formatted(i, decided, applied, index.first()));
-        }
-      }
-      applier.onRestored(reader.readNow(decided).point());
-    }
-    stateMachine.deleteRemains();
   }
 
   private void restoreMachine(JournalHistory history) {
@@ -260,16 +240,6 @@ public final class Replica<R> {
           "the group began with snapshot %x, but this state with snapshot %x (0 means none)"
               .formatted(origin, stateMachine.origin()));
     }
-  }
-
-  /// The last entry that the state machine proves to be decided. An entry of which it has applied
-  /// some commands counts, though perhaps no journal record says that it is decided: the state
-  /// machine can give no image before it has applied the rest, and the replica that has to decide
-  /// the entry may need an image.
-  private long decidedByState(Point applied) {
-    return stateMachine.durableState().appliedCommands() > 0
-        ? applied.index() + 1
-        : applied.index();
   }
 
   /// Begins the group's first era. The replica takes part once that is durable.
@@ -518,17 +488,7 @@ public final class Replica<R> {
   }
 
   private long hangDeadline() {
-    if (era().voters().size() == 1) {
-      return Long.MAX_VALUE;
-    }
-    long timeout = settings.self().timing().electionNanos();
-    long flushing = journal.flushingSince();
-    long waiting = applier.waitingSince();
-    return Math.min(
-        flushing == Long.MAX_VALUE ? flushing : flushing + timeout,
-        waiting == Long.MAX_VALUE
-            ? waiting
-            : waiting + (stateMachine.isPreparing() ? PREPARATION_TIMEOUTS * timeout : timeout));
+    return era().voters().size() == 1 ? Long.MAX_VALUE : hangs.deadline();
   }
 
   /// Whether another replica should lead, because journal or storage do not answer here.

@@ -1,0 +1,23 @@
+package io.quorate.replica;
+
+import io.quorate.journal.Journal;
+
+/// Notices when the journal or the storage of a replica does not answer.
+///
+/// @param timeoutNanos how long either may take
+record HangDetector(
+    Journal journal, Applier<?> applier, StateMachine<?> stateMachine, long timeoutNanos) {
+  /// Timeouts that the preparation of a command over many keys may take.
+  private static final int PREPARATION_TIMEOUTS = 10;
+
+  /// When the work that is under way counts as hanging; `Long.MAX_VALUE` if there is none.
+  long deadline() {
+    long flushing = journal.flushingSince();
+    long waiting = applier.waitingSince();
+    return Math.min(
+        flushing == Long.MAX_VALUE ? flushing : flushing + timeoutNanos,
+        waiting == Long.MAX_VALUE
+            ? waiting
+            : waiting + (stateMachine.isPreparing() ? PREPARATION_TIMEOUTS : 1) * timeoutNanos);
+  }
+}
