@@ -45,6 +45,7 @@ import io.quorate.store.query.Responses;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
+import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.Validation;
 import io.quorate.store.request.WriteLimits;
 import io.quorate.store.session.Sessions;
@@ -310,7 +311,12 @@ final class KvState {
       case CREATE_GROUP -> doneUnless(cluster.createGroup(GroupEntry.CODEC.decode(bytes)));
       case DELETE_GROUP -> doneUnless(cluster.deleteGroup(GroupDeletion.CODEC.decode(bytes)));
       case CHANGE_PLAN -> doneUnless(cluster.change(PlanChange.CODEC.decode(bytes), featureLevel));
-      case TXN_PREPARE -> transactions.prepare(TransactionCommands.Prepare.CODEC.decode(bytes));
+      case TXN_PREPARE -> {
+        var asked = TransactionCommands.Prepare.CODEC.decode(bytes);
+        yield isLate(asked.id())
+            ? new Outcome.Failed(Failure.TRANSACTION_CONFLICT)
+            : transactions.prepare(asked);
+      }
       case TXN_DECIDE ->
           transactions.decide(
               command.session(),
@@ -319,9 +325,21 @@ final class KvState {
       case TXN_FINISH -> transactions.finish(TransactionCommands.Finish.CODEC.decode(bytes));
       case TXN_FORGET -> transactions.forget(TransactionCommands.FORGET_CODEC.decode(bytes));
       case TXN_CLOSE -> transactions.close(featureLevel >= GroupDeletion.LEVEL);
-      case TXN_RESERVE -> transactions.reserve(TransactionCommands.Reserve.CODEC.decode(bytes));
+      case TXN_RESERVE -> {
+        var asked = TransactionCommands.Reserve.CODEC.decode(bytes);
+        yield isLate(asked.id())
+            ? new Outcome.Failed(Failure.TRANSACTION_CONFLICT)
+            : transactions.reserve(asked);
+      }
       case NOTICE -> announce(Notice.CODEC.decode(bytes));
     };
+  }
+
+  /// Whether a lock is requested for a transaction that this group has committed. A transaction has
+  /// one stored record, so the lock would replace the decision there. Earlier versions take the
+  /// lock, and replicas must apply alike.
+  private boolean isLate(TransactionId id) {
+    return featureLevel >= Era.LEVEL_OF_CHANGES && transactions.hasDecision(id);
   }
 
   private Outcome write(Command command, Request.Op request, boolean responseNeeded) {

@@ -130,6 +130,11 @@ public final class Transactions {
     return holding.get(id);
   }
 
+  /// Whether a transaction is among the [#decisions].
+  public boolean hasDecision(TransactionId id) {
+    return decisions.containsKey(id);
+  }
+
   /// The decisions that participants may still need.
   public Collection<Committed> decisions() {
     return Collections.unmodifiableCollection(decisions.values());

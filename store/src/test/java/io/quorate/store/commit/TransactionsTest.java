@@ -14,9 +14,11 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Notice;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.command.TransactionCommands.Decide;
@@ -410,6 +412,23 @@ class TransactionsTest {
   }
 
   // Durability
+
+  /// A transaction has one stored record in each group.
+  @Test
+  void lateLockDoesNotReplaceTheStoredDecision() throws Exception {
+    var node = new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", Era.UNDERSTOOD);
+    apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
+    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, Era.UNDERSTOOD).encode());
+    long session = openSession();
+    var id = new TransactionId(1, session, 1);
+    decide(session, 1, part(List.of(), put("a")));
+    var refused = new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
+    assertThat(reserve(id, "a")).isEqualTo(refused);
+    assertThat(prepare(id, part(List.of(), put("a")))).isEqualTo(refused);
+    store.flush();
+    store.crash("1");
+    assertThat(store.store.transactions().decidedPosition(id, 2)).isEqualTo(300);
+  }
 
   @Test
   void transactionsSurviveACrashAndAreInImages() throws Exception {
