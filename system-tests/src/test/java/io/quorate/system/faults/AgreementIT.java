@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The consensus options are fixed when a cluster is created.
+/// The flags set the consensus options of a new cluster, and do not change them later.
 @Tag("parallel")
 class AgreementIT {
   private static void write(Cluster cluster, int node, String key) {
@@ -69,7 +69,7 @@ class AgreementIT {
       command.add(other);
       var ran = Cluster.run(command);
       assertThat(ran.exit()).isEqualTo(2);
-      assertThat(ran.err()).hasLineCount(1).contains(sentence, "--data-dir");
+      assertThat(ran.err()).hasLineCount(1).contains(sentence, "quorate protocol switch");
       cluster.start(1);
       cluster.awaitReady(1);
       has(cluster, 1, "before");

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorate.server.disk.Trees;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SmallDisk;
@@ -227,18 +226,13 @@ class BadInputIT {
   }
 
   @Test
-  void wipedNodeCannotRejoin() throws Exception {
+  void wipedNodeStaysOutUntilItIsReplaced() throws Exception {
     try (var cluster = Cluster.of(3, "wiped").startAll()) {
       write(cluster, 1, "before");
       int victim = cluster.aFollower();
-      cluster.kill(victim);
-      Trees.delete(cluster.data(victim));
+      cluster.wipe(victim);
       cluster.start(victim);
-      cluster.awaitLog(victim, "refuses this node");
-      assertThat(cluster.log(victim))
-          .contains("A node whose data directory was wiped or replaced cannot rejoin");
-      cluster.awaitLog(victim, "waiting for more than half of the other nodes");
-      cluster.awaitLog(victim, "(it refuses this node: ");
+      cluster.awaitLog(victim, "quorate member replace n" + victim);
       assertThat(cluster.log(victim).split("ready to serve", -1)).hasSize(2);
 
       int left = victim % 3 + 1;
