@@ -121,7 +121,7 @@ final class SwitchService {
       throw old.equals(Era.Options.DEFAULT)
           ? e
           : new IllegalArgumentException(
-              "%s; the group has options that stay unless the same command changes them: %s"
+              "%s; the group has options that stay unless the same command changes them: %s (0 or false turns an option off, as in --leader-lease 0)"
                   .formatted(e.getMessage(), old.describe()),
               e);
     }
