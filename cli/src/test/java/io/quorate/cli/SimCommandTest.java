@@ -33,6 +33,12 @@ class SimCommandTest {
   }
 
   @Test
+  void changesSwitchProtocols() {
+    assertThat(run("--changes", "--seed", "7", "--faults", "calm", "--protocol", "zab")).isZero();
+    assertThat(out.toString()).contains("(group switched)", "seed 7, no violation");
+  }
+
+  @Test
   void traceHasALinePerEventAndIsReproducible() {
     run("--seed", "3", "--keep", "none", "--nodes", "3", "--trace");
     var first = out.toString().lines().filter(line -> line.contains(" node ")).toList();

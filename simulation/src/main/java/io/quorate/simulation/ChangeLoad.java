@@ -26,7 +26,7 @@ sealed interface ChangeLoad {
 
   /// Transactions across all three groups on the real core of the Java client.
   final class Transactions implements ChangeLoad {
-    private static final int CLIENTS = 4;
+    private static final int CLIENTS = 3;
 
     /// After this time without faults, no lock and no decision may be left.
     private static final long REPAIR = 30 * SECOND;
@@ -96,7 +96,7 @@ sealed interface ChangeLoad {
       this.cluster = cluster;
       this.world = cluster.world;
       cluster.machines.setGroup(ChangingCluster.GROUPS.get(draw.below(2)));
-      gap = (long) (draw.magnitude(2, 50) * MILLISECOND);
+      gap = (long) (draw.magnitude(5, 50) * MILLISECOND);
       var requests = new KvRequests(draw.split(), (double) length / gap);
       clients = new KvClients(world, cluster.machines, draw.split(), history, requests, watched);
       var caller = new Caller(clients::rpcs);

@@ -35,6 +35,7 @@ public final class ChangeSimulation {
   private final List<String> protocols;
   private final List<Planned> faults;
   private final Faults<Outcome> striking;
+  private final BorderFaults borders;
   private final Operator operator;
   private final ChangeLoad load;
 
@@ -69,9 +70,11 @@ public final class ChangeSimulation {
         draw.chance(0.5)
             ? new ChangeLoad.Transactions(cluster, draw.split())
             : new ChangeLoad.Keys(cluster, draw.split(), plan.faults(), hasSoundClocks);
+    borders = new BorderFaults(world, striking, draw.split());
   }
 
-  /// All faults that a plan draws, including omitted ones. The operator's commands are not faults.
+  /// All faults that a plan draws, including omitted ones. Those of [BorderFaults] are not drawn in
+  /// advance, so they cannot be omitted.
   public static List<String> faults(Plan plan) {
     return new ChangeSimulation(plan, Trace.NONE).faults.stream().map(Planned::toString).toList();
   }
@@ -99,6 +102,9 @@ public final class ChangeSimulation {
     striking.plan(
         IntStream.range(0, faults.size()).filter(plan.kept()).mapToObj(faults::get).toList());
     striking.healAt(healed);
+    if (plan.profile() != Profile.CALM) {
+      borders.begin(healed);
+    }
     operator.begin(healed);
     world.run(healed - world.timeline().now());
     awaitChanges();

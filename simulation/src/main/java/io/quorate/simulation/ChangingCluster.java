@@ -68,6 +68,10 @@ final class ChangingCluster {
   void found(List<String> protocols) {
     world.startAll();
     world.run(3 * SECOND / 2);
+    createGroups(protocols);
+  }
+
+  void createGroups(List<String> protocols) {
     for (int i = 1; i < GROUPS.size(); i++) {
       calls.await(calls.create(sites.getFirst(), GROUPS.get(i), protocols.get(i - 1)));
     }
@@ -169,6 +173,17 @@ final class ChangingCluster {
   /// A host also listens at its next address.
   void beginMove(Site site) {
     world.network().listen(site.nextUrl(), site.host);
+  }
+
+  /// The flags of a host name its next address from its next start on. The ids stay, as the data
+  /// directory of a server keeps them.
+  void advertiseNextUrl(Site site) {
+    var flags = world.flagsOf(site.host);
+    var nodes = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
+    nodes.putAll(flags.members().nodes());
+    nodes.put(flags.self(), new Members.Member(flags.self(), site.name, List.of(site.nextUrl())));
+    var members = new Members(flags.members().cluster(), nodes);
+    world.setFlags(site.host, new World.Flags(flags.self(), members, flags.joins()));
   }
 
   /// A host gives up its address, and restarts its node.

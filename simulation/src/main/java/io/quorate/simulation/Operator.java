@@ -44,7 +44,10 @@ final class Operator {
   /// The lost nodes that the cluster has not agreed to replace yet.
   private final Set<Long> unreplaced = new TreeSet<>();
 
-  private final Set<String> moving = new TreeSet<>();
+  /// The host whose new address the cluster has not confirmed yet.
+  private @Nullable Site moving;
+
+  private boolean hasMoved;
 
   /// The latest list that any node gave. It may be stale.
   private ChangesResponse seen = ChangesResponse.getDefaultInstance();
@@ -91,7 +94,7 @@ final class Operator {
   boolean isIdle() {
     return openCalls == 0
         && unreplaced.isEmpty()
-        && moving.isEmpty()
+        && moving == null
         && cluster.sites(Use.BROKEN).isEmpty();
   }
 
@@ -197,10 +200,12 @@ final class Operator {
     return asFounder != null && cluster.sites(Use.JOINING).contains(asFounder);
   }
 
-  /// The flags of a node that waits to join name two addresses of each host, so a host moves once.
+  /// Only one host moves. Two that move may both know only the other's former address.
   private void move() {
     var site = anyMember();
-    if (!site.hasMoved() && !isFounderWaiting() && moving.add(site.name)) {
+    if (!hasMoved && !isFounderWaiting()) {
+      hasMoved = true;
+      moving = site;
       areFoundersUntouched = false;
       cluster.beginMove(site);
       update(site, site.host.nodeId());
@@ -217,8 +222,9 @@ final class Operator {
             later(SECOND / 5, () -> update(site, node));
             return;
           }
-          moving.remove(site.name);
-          if (call.isDone()) {
+          moving = null;
+          if (call.isDone() && site.equals(cluster.siteOf(node))) {
+            cluster.advertiseNextUrl(site);
             cluster.endMove(site);
           }
         });
@@ -229,7 +235,7 @@ final class Operator {
   private void loseDisk() {
     var site = anyMember();
     long node = site.host.nodeId();
-    if (moving.contains(site.name) || !losses.mayLose(node)) {
+    if (site.equals(moving) || !losses.mayLose(node)) {
       return;
     }
     if (draw.chance(0.3) && cluster.damageDisk(site)) {

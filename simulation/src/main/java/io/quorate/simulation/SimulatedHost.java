@@ -1,9 +1,11 @@
 package io.quorate.simulation;
 
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
@@ -552,6 +554,20 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
       crashAfter(draw.below(endsWithin), SimulatedDisk.Loss.EVERYTHING);
       world.timeline().in(endsFor, this::start);
     }
+    for (var emission : emissions) {
+      if (entriesOf(emission).stream()
+          .anyMatch(each -> each.payload() instanceof Payload.StopSign)) {
+        world.onStopSign(this);
+      }
+    }
+  }
+
+  private static List<Entry> entriesOf(Emission emission) {
+    return switch (emission) {
+      case Emission.Journaled(var record) -> record.entries();
+      case Emission.Decided(var entries) -> entries;
+      default -> List.of();
+    };
   }
 
   @Override

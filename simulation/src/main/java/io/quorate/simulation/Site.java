@@ -55,10 +55,6 @@ final class Site {
     return url.endsWith("." + number + ":2380");
   }
 
-  boolean hasMoved() {
-    return moves > 0;
-  }
-
   void move() {
     moves++;
   }

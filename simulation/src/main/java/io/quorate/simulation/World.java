@@ -149,7 +149,7 @@ final class World<R> {
   private final Settings settings;
   private final Members members;
   private final Machines<R> machines;
-  private final Watch watch;
+  private Watch watch;
   private final Trace trace;
   private final SimulatedNetwork network;
   private final Map<Long, SimulatedHost<R>> hosts = new TreeMap<>(Long::compareUnsigned);
@@ -164,6 +164,7 @@ final class World<R> {
   private final Map<Long, Flags> flags = new TreeMap<>();
   private final Draw draw;
   private Consumer<SimulatedHost<R>> onRemoved = host -> {};
+  private Consumer<SimulatedHost<R>> onStopSign = host -> {};
   private int starts;
   private long operations;
   private @Nullable CrashPoint crashPoint;
@@ -180,7 +181,7 @@ final class World<R> {
         new SimulatedNetwork(
             timeline,
             draw.split(),
-            (from, to, frame) -> watch.onSent(from, to, Bytes.of(frame.toArray())));
+            (from, to, frame) -> this.watch.onSent(from, to, Bytes.of(frame.toArray())));
     for (var member : members.nodes().values()) {
       var host = new SimulatedHost<>(member.id(), this, draw.split(), this::makeNode);
       hosts.put(member.id(), host);
@@ -209,6 +210,10 @@ final class World<R> {
     return host;
   }
 
+  Flags flagsOf(SimulatedHost<R> host) {
+    return flags.getOrDefault(host.id(), new Flags(host.id(), members, false));
+  }
+
   /// Sets the flags for the next starts of a host.
   void setFlags(SimulatedHost<R> host, Flags now) {
     flags.put(host.id(), now);
@@ -217,6 +222,15 @@ final class World<R> {
   /// Sets who hears that a node has ended because it is removed. Its host is switched off then.
   void whenRemoved(Consumer<SimulatedHost<R>> listener) {
     onRemoved = listener;
+  }
+
+  /// Sets who hears that a machine has journaled or decided a stop-sign, within that step.
+  void whenStopSign(Consumer<SimulatedHost<R>> listener) {
+    onStopSign = listener;
+  }
+
+  void onStopSign(SimulatedHost<R> host) {
+    onStopSign.accept(host);
   }
 
   private FirstEra firstEra() {
@@ -252,7 +266,7 @@ final class World<R> {
   }
 
   private Node<R> makeNode(SimulatedHost<R> host) {
-    var its = flags.getOrDefault(host.id(), new Flags(host.id(), members, false));
+    var its = flagsOf(host);
     var node =
         new Node<>(
             new Node.Settings(
@@ -266,7 +280,7 @@ final class World<R> {
                 settings.journal,
                 settings.snapshotBytes,
                 new Node.Start(its.joins, 0),
-                CATCH_UP_BYTES_PER_SECOND),
+                watch instanceof ClusterWatch ? CATCH_UP_BYTES_PER_SECOND : Long.MAX_VALUE),
             new Node.Ports(
                 host.disk(),
                 network.portOf(host),
@@ -291,6 +305,12 @@ final class World<R> {
 
   Watch watch() {
     return watch;
+  }
+
+  /// Replaces the checks, for a scenario that breaks an assumption of theirs. Machines that run
+  /// already still report their steps to the former ones.
+  void replaceWatch(Watch now) {
+    watch = now;
   }
 
   Trace trace() {
@@ -518,7 +538,11 @@ final class World<R> {
         text.append("node %x, life %s".formatted(node.id(), node.incarnation()));
         for (var group : node.groups()) {
           var replica = group.replica();
-          text.append("%n  group %s: %s; %s".formatted(group.number(), replica.era(), replica));
+          var era = replica.era();
+          text.append(
+              "%n  group %s: %s of %s and %s, %s"
+                  .formatted(
+                      group.number(), era.agreement(), era.voters(), era.learners(), replica));
         }
         continue;
       }

@@ -65,7 +65,7 @@ class RestoredClusterTest {
     }
   }
 
-  private static byte[] snapshot(Scenario from, int group) {
+  static byte[] snapshot(Scenario from, int group) {
     var file = new WireWriter();
     var leader = from.leader();
     leader.onLoop(
@@ -85,8 +85,8 @@ class RestoredClusterTest {
     });
   }
 
-  private static SnapshotReader.Restored restore(
-      byte[] file, Engines engines, GroupDirectory groups) throws MalformedException {
+  static SnapshotReader.Restored restore(byte[] file, Engines engines, GroupDirectory groups)
+      throws MalformedException {
     var reader = new SnapshotReader(engines, "1");
     var in = new WireReader(Bytes.of(file));
     SnapshotReader.checkBeginning(in.u32(), in.u32());
@@ -97,7 +97,7 @@ class RestoredClusterTest {
     return reader.finish(trailer, 0, false, groups);
   }
 
-  private static void put(Scenario at, SimulatedHost<Outcome> host, String group, String value) {
+  static void put(Scenario at, SimulatedHost<Outcome> host, String group, String value) {
     var request =
         PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
     var metadata = new Rpc.Metadata(false, null, null, group);

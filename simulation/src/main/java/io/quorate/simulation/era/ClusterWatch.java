@@ -83,10 +83,11 @@ public final class ClusterWatch implements Watch {
     return released.contains(node);
   }
 
-  /// N1: the cluster has called a node removed, so that its disk may be wiped.
+  /// N1: the cluster has called a node removed, so that its disk may be wiped. An era that was
+  /// proposed before may still add it as a learner, which nothing waits for.
   public void onRemoved(long node) {
     removed.add(node);
-    lasting().forEach(group -> checkUnneeded(group, node, "N1", "is removed"));
+    lasting().forEach(group -> checkUnneeded(group, node, Era::voters, "N1", "is removed"));
   }
 
   // Events of the world
@@ -210,16 +211,21 @@ public final class ClusterWatch implements Watch {
   void onDeleted(GroupWatch group, long node) {
     coverage.record("replica deleted");
     if (group.number() < firstDeletable) {
-      checkUnneeded(group, node, "N2", "deletes its replica");
+      checkUnneeded(group, node, Era::members, "N2", "deletes its replica");
     }
   }
 
   /// E4: a node holds the past until an era without it has decided an entry.
-  private static void checkUnneeded(GroupWatch group, long node, String invariant, String what) {
+  private static void checkUnneeded(
+      GroupWatch group,
+      long node,
+      Function<Era, List<ReplicaId>> needed,
+      String invariant,
+      String what) {
     var eras = group.eras();
     var newest = eras.getLast();
     check(
-        !newest.names(node),
+        !WatchedEra.names(needed.apply(newest.era), node),
         invariant,
         "node %x %s, but is a member in era %d of group %d",
         node,
@@ -227,7 +233,9 @@ public final class ClusterWatch implements Watch {
         newest.era.number(),
         group.number());
     check(
-        newest.hasDecided() || eras.size() == 1 || !eras.get(eras.size() - 2).names(node),
+        newest.hasDecided()
+            || eras.size() == 1
+            || !WatchedEra.names(needed.apply(eras.get(eras.size() - 2).era), node),
         "E4",
         "node %x %s before era %d of group %d has decided an entry",
         node,

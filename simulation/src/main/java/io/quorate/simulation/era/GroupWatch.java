@@ -192,6 +192,9 @@ final class GroupWatch implements Watch {
   }
 
   private void onHeld(WatchedEra era, Entry entry) {
+    if (era.hasEnded() && entry.index() > era.last()) {
+      coverage.record("entry behind a stop-sign");
+    }
     if (entry.payload() instanceof Payload.StopSign(var next)
         && era.proposed.add(next)
         && era.proposed.size() > 1) {
@@ -212,9 +215,14 @@ final class GroupWatch implements Watch {
             next);
         begin(withBase(next, entry.index()));
       }
-    } else if (entry.index() > era.last()) {
-      coverage.record("entry decided behind a stop-sign");
     }
+    check(
+        entry.index() <= era.last(),
+        "E7",
+        "entry %d is decided behind the stop-sign of era %d of group %d",
+        entry.index(),
+        era.era.number(),
+        number);
     if (era.hasEnded() && entry.index() >= era.last()) {
       holder.ended = era.era.number();
     }

@@ -3,6 +3,7 @@ package io.quorate.simulation.raft;
 import static io.quorate.simulation.watch.ViolationException.check;
 
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.raft.RaftMessage;
 import io.quorate.simulation.consensus.Decisions;
@@ -52,8 +53,11 @@ final class RaftDecisions {
   void onDecided(Member<RaftFold> member, List<Entry> entries) {
     var last = entries.getLast();
     if (member.leads()) {
+      // The leader's own entry behind a stop-sign decides that, and is void itself.
+      var counted =
+          last.payload() instanceof Payload.StopSign ? member.memory().last() : last.point();
       check(
-          last.term() == member.memory().term,
+          counted.term() == member.memory().term,
           "R7",
           "leader %x of term %d decides %s, an entry of an earlier term, by counting replicas",
           member.node(),

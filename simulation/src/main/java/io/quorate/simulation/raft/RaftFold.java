@@ -61,6 +61,14 @@ final class RaftFold extends Fold<RaftFold> {
     hold(point);
   }
 
+  /// A machine starts. A decided entry proves its term, also if no record has that term.
+  void adoptTermOf(Point decided) {
+    if (decided.term() > term) {
+      term = decided.term();
+      vote = null;
+    }
+  }
+
   long lastIndex() {
     return Math.max(log.isEmpty() ? 0 : log.lastKey(), decidedPoint().index());
   }

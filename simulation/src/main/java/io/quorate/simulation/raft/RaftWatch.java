@@ -43,6 +43,7 @@ public final class RaftWatch extends ConsensusWatch<RaftFold> {
 
   @Override
   protected void onStart(Member<RaftFold> member, Point decided) {
+    member.memory().adoptTermOf(decided);
     decisionChecks.onStart(member, decided);
   }
 

@@ -57,6 +57,10 @@ final class ZabEpochs {
   void onStart(Member<ZabFold> member) {
     lives.merge(member.node(), 1, Integer::sum);
     received.put(member.node(), new Received());
+    var era = members.era();
+    if (era.firstLeader() != null) {
+      initialEnds.putIfAbsent(era.firstTerm(), new Point(era.base(), 0));
+    }
   }
 
   private Life lifeOf(Member<ZabFold> member) {

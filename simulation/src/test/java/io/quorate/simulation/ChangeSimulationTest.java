@@ -1,0 +1,87 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.node.Protocols;
+import io.quorate.simulation.Simulation.Plan;
+import io.quorate.simulation.Simulation.Report;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Simulates changes of members and protocols with a fixed range of seeds. `-Dchanges.from` and
+/// `-Dchanges.seeds` choose other seeds.
+@Tag("slow")
+class ChangeSimulationTest {
+  private static final int SEEDS = 48;
+
+  /// Situations that the runs must reach.
+  private static final List<String> MOMENTS =
+      List.of(
+          "address changed",
+          "crash between two eras",
+          "disk damaged",
+          "disk lost",
+          "empty node started without a command",
+          "era entered beyond its base",
+          "era skipped by an image",
+          "group created",
+          "leader removed",
+          "learner promoted",
+          "member replaced",
+          "node hears that it is removed",
+          "node joined",
+          "options changed",
+          "read answered by a lease",
+          "replica deleted",
+          "switch from paxos to raft",
+          "switch from paxos to zab",
+          "switch from raft to paxos",
+          "switch from raft to zab",
+          "switch from zab to paxos",
+          "switch from zab to raft",
+          "voters from 1 to 2",
+          "voters from 2 to 1",
+          "voters from 3 to 2",
+          "voters from 3 to 4");
+
+  private static Report run(String protocol, long seed) {
+    var report =
+        ChangeSimulation.run(Plan.of(seed, Protocols.named(protocol), Profile.SWARM), Trace.NONE);
+    var violation = report.violation();
+    if (violation != null) {
+      throw new AssertionError(
+          "./quorate sim --changes --protocol %s --seed %s breaks %s: %s%s"
+              .formatted(
+                  protocol, seed, violation.invariant(), violation.what(), violation.cluster()),
+          violation.cause());
+    }
+    return report;
+  }
+
+  @Test
+  void seedSweep() {
+    long from = Long.getLong("changes.from", 0);
+    var protocols = List.of("raft", "paxos", "zab");
+    var reports =
+        LongStream.range(from, from + Integer.getInteger("changes.seeds", SEEDS))
+            .parallel()
+            .mapToObj(seed -> run(protocols.get(Math.floorMod(seed, protocols.size())), seed))
+            .toList();
+    if (from == 0 && reports.size() >= SEEDS) {
+      assertThat(reports.stream().flatMap(report -> report.coverage().keySet().stream()))
+          .as("situations that the runs reached")
+          .containsAll(MOMENTS);
+      assertThat(reports.stream().mapToInt(Report::answered).sum()).isGreaterThan(100 * SEEDS);
+    }
+  }
+
+  @Test
+  void sameSeedGivesTheSameRun() {
+    var first = run("raft", 1);
+    var second = run("raft", 1);
+    assertThat(second.events()).isEqualTo(first.events());
+    assertThat(second.coverage()).isEqualTo(first.coverage());
+  }
+}
