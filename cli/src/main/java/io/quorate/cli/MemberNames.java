@@ -10,15 +10,19 @@ final class MemberNames {
 
   /// @throws UsageException unless exactly one member is meant
   static Member find(List<Member> members, String typed) {
+    var id = typed.replaceFirst("^(0[xX])?0*", "");
     var found =
         members.stream()
             .filter(each ->
                 (!typed.isEmpty() && each.name().equals(typed))
-                    || Text.id(each.nodeId()).equals(typed))
+                    || Text.id(each.nodeId()).equalsIgnoreCase(id))
             .toList();
     if (found.isEmpty()) {
+      boolean hasNameless = members.stream().anyMatch(each -> each.name().isEmpty());
       throw new UsageException(
-          "no member has the name or ID \"%s\": see quorate member list".formatted(typed));
+          "no member has the name or ID \"%s\": see quorate member list%s"
+              .formatted(
+                  typed, hasNameless ? "; a member that has never started has only an ID" : ""));
     } else if (found.size() > 1) {
       var ids = found.stream().map(each -> Text.id(each.nodeId())).toList();
       throw new UsageException(

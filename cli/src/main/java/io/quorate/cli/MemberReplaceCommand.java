@@ -54,10 +54,13 @@ final class MemberReplaceCommand implements Callable<Integer> {
       var membership = client.membership();
       var replacement = membership.replace(member, peerUrls);
       if (!output.isJson()) {
+        var leaving =
+            replacement.oldNodeId() == 0
+                ? ""
+                : "ID %s leaves, and ".formatted(Text.id(replacement.oldNodeId()));
         output.line(
-            "replacing %s: ID %s leaves, and ID %s joins"
-                .formatted(
-                    member, Text.id(replacement.oldNodeId()), Text.id(replacement.newNodeId())));
+            "replacing %s: %sID %s joins"
+                .formatted(member, leaving, Text.id(replacement.newNodeId())));
       }
       if (endsAtOnce) {
         var progress = progress(membership, replacement);

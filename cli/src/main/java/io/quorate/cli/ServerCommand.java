@@ -117,7 +117,7 @@ final class ServerCommand implements Callable<Integer> {
     stopping.remove();
     LOG.info(
         "this node was removed from the cluster and has stopped; its data directory {} can be"
-            + " deleted",
+            + " deleted. To add the node again, empty that directory and run quorate member add",
         config.dataDir().toAbsolutePath());
     Logging.stop();
     return 0;

@@ -229,10 +229,16 @@ final class Handshake {
             && situation.receiverDisk() != null
             && !situation.receiverDisk().equals(disks.disk());
     boolean isEmptyFounder = node.isFounder() && !node.hasBegun();
-    if (isOtherDisk || (isOtherId && isEmptyFounder && node.era().members().size() == 1)) {
+    // A cluster that has only ever had this node has no other node that could have begun.
+    boolean isAlone =
+        node.isFounder() && node.era().number() == 1 && node.era().members().size() == 1;
+    if (isOtherDisk || isAlone) {
       disownedReason =
-          "node %x belongs to a running cluster that had another data directory in this node's place: %s"
-              .formatted(hello.from(), cure(peers.self()));
+          "node %x belongs to a running cluster that had another data directory in this node's place: %s%s"
+              .formatted(
+                  hello.from(),
+                  node.hasBegun() ? "empty the data directory, start the node again, and " : "",
+                  cure(peers.self()));
       logOnce(disownedReason);
       learnAddresses(hello);
       return true;

@@ -235,4 +235,34 @@ class JoiningTest {
     scenario.site(2).host.start();
     scenario.verify();
   }
+
+  /// The first time, the cluster knows the founder's id. The second time, it expects a successor.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void wipedSoleFounderStopsServingItsSecondCluster(boolean isReplaced) {
+    var scenario = ChangeScenario.of(1, RAFT);
+    var founder = scenario.site(1);
+    for (int number = 2; number <= 3; number++) {
+      scenario.calls.await(scenario.calls.add(founder, scenario.site(number), false));
+      scenario.join(scenario.site(number));
+      scenario.settle();
+    }
+    long first = scenario.id(1);
+    scenario.cluster.loseDisk(founder);
+    scenario.world.run(5 * SECOND);
+    if (isReplaced) {
+      scenario.calls.await(scenario.calls.replace(scenario.site(2), first));
+      scenario.world.run(5 * SECOND);
+    }
+    scenario.site(2).host.crash(Loss.NOTHING);
+    scenario.site(3).host.crash(Loss.NOTHING);
+    scenario.world.replaceWatch(new Watch() {}); // two clusters with one id break the invariants
+    scenario.cluster.startEmptyAsFounder(founder);
+    scenario.world.run(5 * SECOND);
+    assertThat(Scenario.nodeOf(founder.host).outOfService()).isNull();
+
+    scenario.site(2).host.start();
+    scenario.world.run(5 * SECOND);
+    assertThat(Scenario.nodeOf(founder.host).outOfService()).contains("empty the data directory");
+  }
 }

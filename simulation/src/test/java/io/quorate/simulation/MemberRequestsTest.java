@@ -135,6 +135,7 @@ class MemberRequestsTest extends GroupFixture {
         "http://new",
         "http://new:2380/",
         "http://new:0",
+        "http://new:02380",
         "http://new:65536",
         "http://new:2380 ",
         "https://new:2380"
@@ -151,6 +152,8 @@ class MemberRequestsTest extends GroupFixture {
         .contains("only Multi-Paxos");
     assertThat(change(to("paxos").setLeaderLeaseMillis(0).setElectingQuorum(1)))
         .contains("must overlap");
+    assertThat(change(to("raft").setLeaderLeaseMillis(0).setClockDriftPpm(5)))
+        .contains("only to leader leases");
     assertThat(change(to("vr"))).contains("unknown protocol");
     assertThat(change(to("raft"))).isEmpty();
     assertThat(plan().of(Node.DEFAULT_GROUP).confirmed().number())

@@ -98,11 +98,13 @@ final class ClusterService {
                     reply));
     planner.consider(
         result,
-        check ->
-            proposeUnless(
-                check.ofAddition(request.getIsLearner()),
-                new PlanChange.Add(id, urls, request.getIsLearner(), maxLearners),
-                result));
+        check -> {
+          var taken = planner.checkFree(urls, 0);
+          proposeUnless(
+              taken != null ? taken : check.ofAddition(request.getIsLearner(), maxLearners),
+              new PlanChange.Add(id, urls, request.getIsLearner(), maxLearners),
+              result);
+        });
   }
 
   private void promote(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -129,7 +131,8 @@ final class ClusterService {
           if (seat == null || seat.isLeaving()) {
             EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
           } else if (!seat.isLearner()) {
-            EtcdMember.fail(Failure.NOT_A_LEARNER, reply);
+            new Objection(Failure.NOT_A_LEARNER, check.members().label(id) + " is a voter already")
+                .sendWithEtcdsText(reply);
           } else {
             proposeUnless(check.ofPromotion(id), new PlanChange.Promote(id), result);
           }
@@ -189,12 +192,16 @@ final class ClusterService {
                         .setHeader(member.header(0))
                         .addAllMembers(members()),
                     reply));
+    var update = new PlanChange.Update(request.getID(), PeerUrls.sorted(request.getPeerURLsList()));
     planner.consider(
         result,
-        check ->
-            planner.propose(
-                new PlanChange.Update(request.getID(), PeerUrls.sorted(request.getPeerURLsList())),
-                result));
+        check -> {
+          if (check.plan().seats().containsKey(update.node())) {
+            proposeUnless(planner.checkFree(update.peerUrls(), update.node()), update, result);
+          } else {
+            EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
+          }
+        });
   }
 
   private static boolean areValid(List<String> urls, Rpc.Reply reply) {

@@ -59,8 +59,7 @@ final class JoinService implements Join.Handler {
       return new Join.NotYet(invalid.reason());
     }
     var plan = planner.plan();
-    var ids = plan.nodes(seat -> !seat.isLeaving());
-    var staying = planner.nodes().stream().filter(entry -> ids.contains(entry.id())).toList();
+    var staying = planner.staying();
     for (var entry : staying) {
       if (entry.disk().equals(join.disk().bytes())) {
         return welcome(entry, join, plan);
@@ -91,7 +90,12 @@ final class JoinService implements Join.Handler {
     }
     var entry = namesake.get();
     boolean isHere = !Collections.disjoint(entry.peerUrls(), urls);
-    if (isHere && !plan.isMember(entry.id())) {
+    if (staying.stream()
+        .anyMatch(other -> other.id() != entry.id() && other.name().equals(join.name()))) {
+      return new Join.NotYet(
+          "another member is called %s: start this node with another --name"
+              .formatted(join.name()));
+    } else if (isHere && !plan.isMember(entry.id())) {
       return step(
           join,
           result -> planner.propose(new PlanChange.Bind(entry.id(), join.disk().bytes()), result));

@@ -87,7 +87,12 @@ final class MembersService {
     long successor = planner.newId();
     var result =
         planner.replyTo(reply, Objection::sendTo, () -> answer(old.id(), successor, reply));
-    replace(planner, new PlanChange.Replace(old.id(), successor, urls), check, result);
+    var taken = planner.checkFree(urls, old.id());
+    if (taken == null) {
+      replace(planner, new PlanChange.Replace(old.id(), successor, urls), check, result);
+    } else {
+      result.onRefused(taken);
+    }
   }
 
   /// Replaces a node, unless it is up or the others cannot go on without it.
@@ -106,7 +111,7 @@ final class MembersService {
   }
 
   private boolean isNamed(NodeEntry entry, String text) {
-    var digits = text.replaceFirst("^0+", "");
+    var digits = text.replaceFirst("^(0[xX])?0*", "");
     return (!text.isEmpty() && planner.nameOf(entry).equals(text))
         || Long.toHexString(entry.id()).equalsIgnoreCase(digits);
   }

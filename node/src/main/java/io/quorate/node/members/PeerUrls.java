@@ -1,5 +1,7 @@
 package io.quorate.node.members;
 
+import io.quorate.node.Members;
+import io.quorate.store.command.NodeEntry;
 import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -12,7 +14,7 @@ final class PeerUrls {
 
   private static final int MAX_PORT = 65_535;
   private static final Pattern URL =
-      Pattern.compile("http://(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,5})");
+      Pattern.compile("http://(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([1-9][0-9]{0,4})");
 
   private PeerUrls() {}
 
@@ -26,10 +28,36 @@ final class PeerUrls {
     for (var url : urls) {
       var parts = URL.matcher(url);
       int port = parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
-      if (port < 1 || port > MAX_PORT) {
+      if (url.startsWith("https://")) {
         return invalid(
-            "the peer URL \"%s\" must consist of http://, host and port only, as in http://10.0.0.1:2380"
+            "the peer URL \"%s\" needs TLS, which is not supported yet: use http://"
                 .formatted(url));
+      } else if (port < 1 || port > MAX_PORT) {
+        return invalid(
+            "the peer URL \"%s\" must consist of http://, host and port only, without a slash at the end, as in http://10.0.0.1:2380"
+                .formatted(url));
+      }
+    }
+    return null;
+  }
+
+  /// Whether a member uses one of these URLs already.
+  ///
+  /// @param staying the members that are not leaving
+  /// @param owner the member that is to get them; 0 for a new one
+  static @Nullable Objection checkFree(
+      List<String> urls, List<NodeEntry> staying, long owner, Members names) {
+    for (var entry : staying) {
+      for (var url : urls) {
+        if (entry.id() != owner && entry.peerUrls().contains(url)) {
+          return new Objection(
+              Failure.PEER_URL_EXISTS,
+              "%s is a peer URL of %s: choose another one".formatted(url, names.label(entry.id())));
+        } else if (entry.clientUrls().contains(url)) {
+          return invalid(
+              "%s is a client URL of %s: use a URL of --initial-advertise-peer-urls"
+                  .formatted(url, names.label(entry.id())));
+        }
       }
     }
     return null;

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes changes into the plan in the group `default`, and waits until the groups have followed.
 final class Planner {
@@ -83,6 +84,17 @@ final class Planner {
               .withPeerUrls(founder.peerUrls()));
     }
     return nodes;
+  }
+
+  /// The nodes that are not leaving.
+  List<NodeEntry> staying() {
+    var ids = plan().nodes(seat -> !seat.isLeaving());
+    return nodes().stream().filter(entry -> ids.contains(entry.id())).toList();
+  }
+
+  /// See [PeerUrls#checkFree].
+  @Nullable Objection checkFree(List<String> urls, long owner) {
+    return PeerUrls.checkFree(urls, staying(), owner, node.members());
   }
 
   /// The name of a node. A replacement has that of its predecessor until it has published its own.

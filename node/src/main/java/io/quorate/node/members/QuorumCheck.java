@@ -40,7 +40,7 @@ record QuorumCheck(
     var down = down(Placement.of(era).voters());
     if (number == Node.DEFAULT_GROUP) {
       return unhealthy(
-          "the cluster has no quorum without %s: start what is down; if that is lost for good, see --force-new-cluster in docs/operations.md"
+          "the cluster has no quorum, because %s did not answer: start what is down, and try again; only if their data are lost, see --force-new-cluster in docs/operations.md"
               .formatted(down));
     }
     var name =
@@ -50,16 +50,24 @@ record QuorumCheck(
             .orElseThrow()
             .name();
     return unhealthy(
-        "group %s has no quorum without %s: start what is down, or give the group up with quorate group delete --force %s"
+        "group %s has no quorum, because %s did not answer: start what is down, and try again; only if that is impossible, use quorate group delete --force %s"
             .formatted(name, down, name));
   }
 
-  /// etcd's rules for a new member (etcd-C6, C7).
-  @Nullable Objection ofAddition(boolean isLearner) {
+  /// etcd's rules for a new member (etcd-C5 to C7).
+  @Nullable Objection ofAddition(boolean isLearner, int maxLearners) {
+    var learners = plan.nodes(seat -> seat.isLearner() && !seat.isLeaving());
     var voters = plan.nodes(seat -> !seat.isLearner() && !seat.isLeaving());
     var started = plan.nodes(Seat::isVoter);
     int needed = (voters.size() + 1) / 2 + 1;
-    if (voters.size() == 1) {
+    if (isLearner && learners.size() >= maxLearners) {
+      return new Objection(
+          Failure.TOO_MANY_LEARNERS,
+          "--max-learners is %s: raise it%s"
+              .formatted(
+                  maxLearners,
+                  learners.isEmpty() ? "" : ", or promote or remove " + labels(learners)));
+    } else if (voters.size() == 1) {
       return null;
     } else if (!isLearner && started.size() < needed) {
       var waiting = new TreeSet<>(voters);

@@ -99,6 +99,10 @@ final class SwitchService {
     int lease = request.hasLeaderLeaseMillis() ? request.getLeaderLeaseMillis() : old.leaseMillis();
     int oldDrift = old.leaseMillis() == 0 ? DEFAULT_DRIFT_PPM : old.leaseDriftPpm();
     int drift = request.hasClockDriftPpm() ? request.getClockDriftPpm() : oldDrift;
+    if (lease == 0 && request.getClockDriftPpm() != 0) {
+      throw new IllegalArgumentException(
+          "a clock drift applies only to leader leases: add --leader-lease");
+    }
     var options =
         new Era.Options(
             request.hasElectingQuorum() ? request.getElectingQuorum() : old.electing(),
