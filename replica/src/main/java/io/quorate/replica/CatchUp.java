@@ -38,6 +38,10 @@ final class CatchUp implements ImageLimits.Receiver {
   /// the replica needs a new image, which may have gigabytes.
   private static final int MAX_RETRIES = 15;
 
+  /// How often an empty replica sends its first request within one timeout. Its node has just
+  /// started, so the links to and from the source may not be open yet.
+  private static final int FIRST_ATTEMPTS = 10;
+
   private final Target replica;
   private final Worker storage;
   private final ImageLimits limits;
@@ -174,7 +178,7 @@ final class CatchUp implements ImageLimits.Receiver {
     }
     if (isPaced) {
       askPiece();
-    } else if (hasAnswered && retries < MAX_RETRIES) {
+    } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
       retries++;
       repeat();
     } else {
@@ -220,6 +224,7 @@ final class CatchUp implements ImageLimits.Receiver {
       ask(new ReplicaMessage.Pull(request, replica.decided() + 1));
     } else if (mayReceive()) {
       ask(new ReplicaMessage.Pull(request, 0));
+      deadline = clock.getAsLong() + timeoutNanos / FIRST_ATTEMPTS;
     }
   }
 

@@ -34,6 +34,7 @@ class CatchUpTest {
 
   private long now;
   private long decided;
+  private boolean isEmpty;
 
   private final class Target implements CatchUp.Target {
     @Override
@@ -50,7 +51,7 @@ class CatchUpTest {
 
     @Override
     public boolean isEmpty() {
-      return false;
+      return isEmpty;
     }
 
     @Override
@@ -272,5 +273,18 @@ class CatchUpTest {
             "1: entries from 1, request 1",
             "1: entries from 2, request 2",
             "3: entries from 2, request 3");
+  }
+
+  @Test
+  void emptyReplicaAsksForAnImageAgainSoonAndThenElsewhere() {
+    isEmpty = true;
+    catchUp.onBehind(FIRST, 5);
+    while (now < TIMEOUT) {
+      now = catchUp.nextDeadline();
+      catchUp.tick(now);
+    }
+    assertThat(asked)
+        .hasSize(11)
+        .endsWith("1: entries from 0, request 1", "2: entries from 0, request 2");
   }
 }
