@@ -111,6 +111,11 @@ final class CatchUpReaders {
     return !isKeeping && readers.values().stream().allMatch(reader -> reader.next > index.last());
   }
 
+  /// Forgets all replicas. A sleeping replica has no tick that would do so.
+  void clear() {
+    readers.clear();
+  }
+
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;
     for (var reader : readers.values()) {

@@ -819,6 +819,7 @@ public final class Replica<R> {
 
     @Override
     public void onAsleep() {
+      readers.clear();
       machine.limitWindow(0); // a replica that is down will catch up from the journal
       listener.onSleepChange();
     }

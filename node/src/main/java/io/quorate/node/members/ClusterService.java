@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's `Cluster` (etcd-C2 to C14). Its clients see roles, not eras: an added voter is listed as
-/// a voter at once, but counts in no quorum until it is in step.
+/// etcd's `Cluster` (etcd-C2 to C9, C13, C14). Its clients see roles, not eras: an added voter is
+/// listed as a voter at once, but counts in no quorum until it is in step.
 final class ClusterService {
   private final EtcdMember member;
   private final EtcdMember ofDefault;
