@@ -78,13 +78,9 @@ final class Admission {
     unreachable.add(node);
   }
 
+  /// Whether a node has answered or is unreachable.
   boolean hasHeardFrom(long node) {
     return welcomedBy.contains(node) || refusedBy.containsKey(node) || unreachable.contains(node);
-  }
-
-  /// Whether each of these nodes has answered or is unreachable.
-  boolean hasHeardFrom(Set<Long> others) {
-    return others.stream().allMatch(this::hasHeardFrom);
   }
 
   /// Whether these nodes admit this one. Either more than half of them have welcomed it and knew no

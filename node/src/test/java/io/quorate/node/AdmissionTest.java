@@ -63,8 +63,8 @@ class AdmissionTest {
     var others = Set.of(2L, 3L, 4L);
     standing.onWelcome(2, false);
     standing.onRefusal(3, "no");
-    assertThat(standing.hasHeardFrom(others)).isFalse();
+    assertThat(others.stream().allMatch(standing::hasHeardFrom)).isFalse();
     standing.onUnreachable(4);
-    assertThat(standing.hasHeardFrom(others)).isTrue();
+    assertThat(others.stream().allMatch(standing::hasHeardFrom)).isTrue();
   }
 }
