@@ -297,8 +297,15 @@ final class ChangingCluster {
     return stores;
   }
 
-  /// All keys of a group.
+  /// All keys of a group. A node that has just joined does not serve yet, so another one is asked.
   RangeResponse content(String group) {
-    return calls.await(calls.readAll(sites(Site.Use.MEMBER).getFirst(), group));
+    var serving = sites(Site.Use.MEMBER).stream().filter(ChangingCluster::isServing).toList();
+    check(!serving.isEmpty(), "C16", "no member serves clients");
+    return calls.await(calls.readAll(serving.getFirst(), group));
+  }
+
+  private static boolean isServing(Site site) {
+    var node = site.host.node();
+    return node != null && node.outOfService() == null;
   }
 }

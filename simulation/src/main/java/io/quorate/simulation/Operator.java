@@ -235,7 +235,8 @@ final class Operator {
   private void loseDisk() {
     var site = anyMember();
     long node = site.host.nodeId();
-    if (site.equals(moving) || !losses.mayLose(node)) {
+    // A joined node has the id of its flags until its start has read the disk.
+    if (node == site.idByFlags || site.equals(moving) || !losses.mayLose(node)) {
       return;
     }
     if (draw.chance(0.3) && cluster.damageDisk(site)) {

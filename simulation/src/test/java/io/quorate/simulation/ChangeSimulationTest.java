@@ -78,6 +78,16 @@ class ChangeSimulationTest {
   }
 
   @Test
+  void operatorKnowsTheIdOfJoinedNodeWhoseStartFailed() {
+    assertThat(run("raft", 39101976).answered()).isPositive();
+  }
+
+  @Test
+  void finalReadAvoidsNodeThatHasJustJoined() {
+    assertThat(run("paxos", 39201732).answered()).isPositive();
+  }
+
+  @Test
   void sameSeedGivesTheSameRun() {
     var first = run("raft", 1);
     var second = run("raft", 1);
