@@ -82,12 +82,7 @@ public final class JournalHistory {
     checkpointFrame = frame;
     records.clear();
     records.addAll(checkpoint.records());
-    if (records.isEmpty()) {
-      index.truncateAfter(checkpoint.decided().index()); // entries behind a stop-sign are void
-    }
-    for (var record : checkpoint.records()) {
-      index.put(JournalItems.undecided(record, checkpoint.decided()), frame);
-    }
+    checkpoint.addTo(index, frame);
     raiseDecided(checkpoint.decided().index());
   }
 
@@ -137,16 +132,21 @@ public final class JournalHistory {
     return addedIn;
   }
 
-  /// The last entry that the journal or the state proves to be decided.
+  /// The index of the last entry that the journal or the state proves to be decided.
   ///
   /// An entry of which the state has applied some commands counts, though perhaps no journal record
   /// says that it is decided. The state machine can give no image before it has applied the rest,
   /// and the replica that has to decide the entry may need an image.
+  long decidedWith(StateMachine.Durable state) {
+    return max(decided, state.applied().index() + (state.appliedCommands() > 0 ? 1 : 0));
+  }
+
+  /// The entry at [#decidedWith].
   ///
   /// @throws DamageException if the journal lacks decided entries that the state needs
   Point lastDecided(StateMachine.Durable state, EntryReader reader) throws DamageException {
     var applied = state.applied();
-    long last = max(decided, applied.index() + (state.appliedCommands() > 0 ? 1 : 0));
+    long last = decidedWith(state);
     for (long i = applied.index() + 1; i <= last; i++) {
       if (!index.holds(i)) {
         throw new DamageException(
@@ -161,10 +161,6 @@ public final class JournalHistory {
 
   Eras eras() {
     return eras;
-  }
-
-  long decided() {
-    return decided;
   }
 
   EntryIndex index() {

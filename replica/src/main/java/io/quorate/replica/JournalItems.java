@@ -50,7 +50,17 @@ final class JournalItems {
       String directory,
       List<JournalRecord> records,
       long addedIn,
-      List<Era> earlier) {}
+      List<Era> earlier) {
+    /// Updates the index of entries in the same way when the item is written and when it is read.
+    void addTo(EntryIndex index, long frame) {
+      if (records.isEmpty()) {
+        index.truncateAfter(decided.index()); // entries after a stop-sign are void
+      }
+      for (var record : records) {
+        index.put(undecided(record, decided), frame);
+      }
+    }
+  }
 
   /// @param point the last entry that the state holds
   /// @param era the era of that entry
@@ -117,7 +127,7 @@ final class JournalItems {
 
   /// The undecided entries of a checkpoint's record. Decided entries are left out: each is in the
   /// item that decided it, and the record may hold an older entry with the same index.
-  static List<Entry> undecided(JournalRecord record, Point decided) {
+  private static List<Entry> undecided(JournalRecord record, Point decided) {
     return record.entries().stream().filter(entry -> entry.index() > decided.index()).toList();
   }
 

@@ -65,7 +65,7 @@ public final class LogReplay {
     if (ofState.number() > era.number()) {
       return ofState; // the state has passed the stop-sign, so the rest of the log is void
     }
-    long decided = Math.max(history.decided(), applied.index() + (appliedCommands > 0 ? 1 : 0));
+    long decided = history.decidedWith(state);
     long last = lastWithoutGap(history, decided);
     if (last < decided) {
       throw new DamageException(
@@ -88,7 +88,7 @@ public final class LogReplay {
             return era;
           } else if (next.number() > era.number()) {
             apply(entry);
-            return next; // entries behind it are void, because the replica has not entered `next`
+            return next; // later entries are void, because the replica has not entered `next`
           }
         }
         apply(entry);

@@ -226,12 +226,7 @@ final class ReplicaLog {
         checkpoint, protocol, journal.begin(group, JournalItems.CHECKPOINT));
     checkpointFrame = end();
     lastRecordFrame = checkpointFrame;
-    if (checkpoint.records().isEmpty()) {
-      index.truncateAfter(checkpoint.decided().index()); // entries behind a stop-sign are void
-    }
-    for (var record : checkpoint.records()) {
-      index.put(JournalItems.undecided(record, checkpoint.decided()), checkpointFrame);
-    }
+    checkpoint.addTo(index, checkpointFrame);
     return checkpointFrame;
   }
 

@@ -18,7 +18,9 @@
 ///   such an entry as decided, and continues after the applied commands. Images are taken only
 ///   between entries.
 /// - The state is flushed after `--snapshot-bytes` of journal records, which bounds how much a
-///   start replays. **Eras**
+///   start replays.
+///
+/// **Eras**
 ///
 /// - A decided stop-sign ends the era. The replica drops its machine and that machine's held
 ///   messages, and journals a checkpoint of the next era. It takes part in that era once the
