@@ -301,14 +301,14 @@ public final class TransactionService {
       request
           .getPartsList()
           .forEach(part -> response.addRevisions(byGroup.getOrDefault(part.getGroup(), 0L)));
-      reply.complete(Bytes.of(response.build().toByteArray()));
+      EtcdMember.complete(response, reply);
     }
 
     @Override
     public void onConflict() {
       latencies.onEnd(false, member.node().now() - start);
       var header = coordinator().header(coordinator().store().revision());
-      reply.complete(Bytes.of(CommitResponse.newBuilder().setHeader(header).build().toByteArray()));
+      EtcdMember.complete(CommitResponse.newBuilder().setHeader(header), reply);
     }
 
     @Override

@@ -108,7 +108,7 @@ public final class UnfinishedTransactions {
     found.forEach((id, status) -> status.setCommitted(isCommitted(id)));
     var response = ListTransactionsResponse.newBuilder();
     found.values().forEach(response::addTransactions);
-    reply.complete(Bytes.of(response.build().toByteArray()));
+    EtcdMember.complete(response, reply);
   }
 
   private static Stream<Bytes> keysOf(Holding held) {

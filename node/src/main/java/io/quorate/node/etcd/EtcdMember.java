@@ -1,6 +1,7 @@
 package io.quorate.node.etcd;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -306,6 +307,11 @@ public final class EtcdMember {
                 call.onFailure(why);
               }
             });
+  }
+
+  /// Answers a call with a response that did not come from the store.
+  public static void complete(MessageLite.Builder response, Rpc.Reply reply) {
+    reply.complete(Bytes.of(response.build().toByteArray()));
   }
 
   public static void fail(Failure why, Rpc.Reply reply) {

@@ -39,7 +39,7 @@ final class InspectService {
     if (why != null && node.refusedBy().isEmpty()) {
       response.addRefusals(why);
     }
-    reply.complete(Bytes.of(response.build().toByteArray()));
+    EtcdMember.complete(response, reply);
   }
 
   private ReplicaStatus replica() {

@@ -216,6 +216,6 @@ final class LeaseService {
     var response =
         LeaseLeasesResponse.newBuilder().setHeader(member.header(member.store().revision()));
     lessor.leases().forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-    reply.complete(Bytes.of(response.build().toByteArray()));
+    EtcdMember.complete(response, reply);
   }
 }

@@ -88,7 +88,7 @@ final class MaintenanceService {
       response.addErrors(
           "memberID:%s alarm:%s ".formatted(Long.toUnsignedString(alarm.node()), alarm.name()));
     }
-    reply.complete(Bytes.of(response.build().toByteArray()));
+    EtcdMember.complete(response, reply);
   }
 
   private void hashKv(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {

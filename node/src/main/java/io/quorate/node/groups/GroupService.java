@@ -234,7 +234,7 @@ final class GroupService {
               ? statusOf(entry.name(), member.store().plan().confirmed(entry)).build()
               : status(entry.name(), here.group(), here.store()));
     }
-    reply.complete(Bytes.of(response.build().toByteArray()));
+    EtcdMember.complete(response, reply);
   }
 
   private static GroupStatus status(String name, Group<Outcome> group, KvStore store) {

@@ -1,6 +1,5 @@
 package io.quorate.node.members;
 
-import com.google.protobuf.MessageLite;
 import io.quorate.api.Member;
 import io.quorate.api.MemberAddRequest;
 import io.quorate.api.MemberAddResponse;
@@ -61,7 +60,7 @@ final class ClusterService {
             metadata, bytes, each -> MemberListRequest.parseFrom(each.asByteBuffer()), reply);
     Runnable answer =
         () ->
-            complete(
+            EtcdMember.complete(
                 MemberListResponse.newBuilder()
                     .setHeader(member.header(0))
                     .addAllMembers(members()),
@@ -90,7 +89,7 @@ final class ClusterService {
         replyTo(
             reply,
             () ->
-                complete(
+                EtcdMember.complete(
                     MemberAddResponse.newBuilder()
                         .setHeader(member.header(0))
                         .setMember(added)
@@ -119,7 +118,7 @@ final class ClusterService {
         replyTo(
             reply,
             () ->
-                complete(
+                EtcdMember.complete(
                     MemberPromoteResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members()),
@@ -156,7 +155,7 @@ final class ClusterService {
                 || (id == member.node().id() && isRemoved.getAsBoolean());
     Runnable answer =
         () ->
-            complete(
+            EtcdMember.complete(
                 MemberRemoveResponse.newBuilder()
                     .setHeader(member.header(0))
                     .addAllMembers(members().stream().filter(each -> each.getID() != id).toList()),
@@ -187,7 +186,7 @@ final class ClusterService {
         replyTo(
             reply,
             () ->
-                complete(
+                EtcdMember.complete(
                     MemberUpdateResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members()),
@@ -237,9 +236,5 @@ final class ClusterService {
                 .setIsLearner(learners.contains(entry.id()))
                 .build())
         .toList();
-  }
-
-  static void complete(MessageLite.Builder response, Rpc.Reply reply) {
-    reply.complete(Bytes.of(response.build().toByteArray()));
   }
 }

@@ -121,7 +121,7 @@ final class MembersService {
   }
 
   private void answer(long old, long successor, Rpc.Reply reply) {
-    ClusterService.complete(
+    EtcdMember.complete(
         ReplaceMemberResponse.newBuilder()
             .setHeader(member.header(0))
             .setOldId(old)
@@ -134,7 +134,7 @@ final class MembersService {
   private void changes(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     if (member.admit(metadata, bytes, each -> ChangesRequest.parseFrom(each.asByteBuffer()), reply)
         != null) {
-      planner.survey(check -> ClusterService.complete(changes(check), reply));
+      planner.survey(check -> EtcdMember.complete(changes(check), reply));
     }
   }
 

@@ -151,7 +151,7 @@ final class SwitchService {
           "quorate: a later switch has replaced this one: see quorate status");
     } else {
       var era = its.confirmed();
-      ClusterService.complete(
+      EtcdMember.complete(
           SwitchGroupResponse.newBuilder()
               .setHeader(member.header(0))
               .setEra(era.number())

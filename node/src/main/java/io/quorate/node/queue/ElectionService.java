@@ -157,7 +157,7 @@ final class ElectionService {
             } else {
               var response =
                   LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0));
-              reply.complete(Bytes.of(response.build().toByteArray()));
+              EtcdMember.complete(response, reply);
             }
           });
     }

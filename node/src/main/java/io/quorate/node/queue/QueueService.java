@@ -212,7 +212,7 @@ final class QueueService {
         isAnswered = true;
         var response =
             PlaceResponse.newBuilder().setHeader(header).setCreated(found).setFirst(isFirst);
-        reply.complete(Bytes.of(response.build().toByteArray()));
+        EtcdMember.complete(response, reply);
       }
     }
 
