@@ -350,7 +350,7 @@ final class Handshake {
         case Exclusion exclusion -> {
           admission.onExclusion(from, exclusion);
           if (exclusion.cause() != Cause.NOT_JOINED) {
-            onRefusal(from, exclusion.reason());
+            logRefusal(from, exclusion.reason());
           }
         }
       }
@@ -362,6 +362,10 @@ final class Handshake {
 
   private void onRefusal(long from, String reason) {
     admission.onRefusal(from, reason);
+    logRefusal(from, reason);
+  }
+
+  private void logRefusal(long from, String reason) {
     logOnce("node %x refuses this node: %s".formatted(from, reason));
   }
 

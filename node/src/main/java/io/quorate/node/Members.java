@@ -90,6 +90,11 @@ public record Members(long cluster, Map<Long, Member> nodes) {
     return member == null ? Long.toHexString(node) : member.label();
   }
 
+  /// The sorted labels of nodes, such as "n1, n2".
+  public String labels(Collection<Long> ids) {
+    return String.join(", ", ids.stream().map(this::label).sorted().toList());
+  }
+
   /// All nodes but one.
   public List<Member> others(long node) {
     return nodes.values().stream().filter(member -> member.id() != node).toList();

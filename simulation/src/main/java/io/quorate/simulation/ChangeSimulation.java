@@ -60,7 +60,7 @@ public final class ChangeSimulation {
             .profile()
             .draw(draw.split(), nodes + spares, 0, habits.leases(), CALM, CALM + plan.faults())
             .stream()
-            .filter(each -> !habits.leases() || !(each.fault() instanceof Fault.ClockJump))
+            .filter(each -> Simulation.mayStrike(each.fault(), habits.leases()))
             .toList();
     striking = new Faults<>(world);
     operator = new Operator(cluster, draw.split(), habits);

@@ -305,7 +305,7 @@ public final class Simulation {
   }
 
   /// Leases depend on bounded clock drift, so there are no clock jumps in runs with leases.
-  private static boolean mayStrike(Fault fault, boolean hasLeases) {
+  static boolean mayStrike(Fault fault, boolean hasLeases) {
     return !hasLeases || !(fault instanceof Fault.ClockJump);
   }
 

@@ -5,7 +5,6 @@ import io.quorate.node.Members;
 import io.quorate.store.directory.GroupPlan;
 import io.quorate.store.directory.Placement;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -22,10 +21,10 @@ final class EraWords {
             .formatted(
                 era.number(),
                 agreement(era.protocol(), era.options()),
-                names(placed.voters(), members));
+                members.labels(placed.voters()));
     return placed.learners().isEmpty()
         ? text
-        : text + "; learners " + names(placed.learners(), members);
+        : text + "; learners " + members.labels(placed.learners());
   }
 
   /// What a group still has to do, such as "switching from raft to zab; removing n3".
@@ -58,7 +57,7 @@ final class EraWords {
       String verb, Set<Long> nodes, Predicate<Long> test, Members members, List<String> steps) {
     var chosen = nodes.stream().filter(test).toList();
     if (!chosen.isEmpty()) {
-      steps.add(verb + names(chosen, members));
+      steps.add(verb + members.labels(chosen));
     }
   }
 
@@ -66,9 +65,5 @@ final class EraWords {
     return options.describe().isEmpty()
         ? protocol
         : "%s (%s)".formatted(protocol, options.describe());
-  }
-
-  private static String names(Collection<Long> nodes, Members members) {
-    return String.join(", ", nodes.stream().map(members::label).sorted().toList());
   }
 }

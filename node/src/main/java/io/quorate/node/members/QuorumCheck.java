@@ -66,7 +66,7 @@ record QuorumCheck(
           "--max-learners is %s: raise it%s"
               .formatted(
                   maxLearners,
-                  learners.isEmpty() ? "" : ", or promote or remove " + labels(learners)));
+                  learners.isEmpty() ? "" : ", or promote or remove " + members.labels(learners)));
     } else if (voters.size() == 1) {
       return null;
     } else if (!isLearner && started.size() < needed) {
@@ -75,7 +75,7 @@ record QuorumCheck(
       return new Objection(
           Failure.NOT_ENOUGH_STARTED,
           "%s was added and has not started: start or remove it before you add another voter"
-              .formatted(labels(waiting)));
+              .formatted(members.labels(waiting)));
     } else if (voters.stream().filter(this::isUp).count() < needed) {
       return unhealthy(
           "a larger cluster would have no quorum without %s: start what is down, or use quorate member replace or quorate member remove first"
@@ -124,11 +124,7 @@ record QuorumCheck(
 
   /// The names of those nodes that are down.
   String down(Collection<Long> nodes) {
-    return labels(nodes.stream().filter(node -> !isUp(node)).toList());
-  }
-
-  private String labels(Collection<Long> nodes) {
-    return String.join(", ", nodes.stream().map(members::label).sorted().toList());
+    return members.labels(nodes.stream().filter(node -> !isUp(node)).toList());
   }
 
   private static Objection unhealthy(String reason) {

@@ -9,6 +9,7 @@ import io.quorate.node.Node;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.Target;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.snapshot.SnapshotReader;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
@@ -66,12 +67,7 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
   /// The group's protocol and options with the new members. Quorum sizes are kept only for the same
   /// number of voters.
   Era firstEra(Era old) {
-    var options = old.options();
-    if (old.voters().size() != members.nodes().size()) {
-      options =
-          new Era.Options(
-              0, 0, options.leaseMillis(), options.leaseDriftPpm(), options.leaderlessReads());
-    }
+    var options = Target.of(old).optionsFor(members.nodes().size());
     return new FirstEra(old.protocol(), List.of(), options).among(members);
   }
 }
