@@ -27,7 +27,7 @@ final class MemberChanges {
 
   private static final int TOURS = 3;
 
-  /// A switch counts until this time after its answer. The same time without a switch follows.
+  /// A switch counts until this time after its answer. The same time without a switch precedes it.
   private static final Duration SETTLING = Duration.ofMillis(500);
 
   private static final int VALUE_BYTES = 10_000;

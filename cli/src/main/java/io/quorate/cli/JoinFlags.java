@@ -25,7 +25,7 @@ final class JoinFlags {
         "--initial-cluster-state=existing");
   }
 
-  /// Says how to start the node.
+  /// The instructions for starting the node.
   static List<String> advice(List<String> flags) {
     return List.of(
         "Start the node with an empty data directory, its listen and client URLs, and these flags:",

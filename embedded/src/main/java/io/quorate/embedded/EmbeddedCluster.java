@@ -79,7 +79,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   private final Path directory;
   private final Roster roster;
 
-  /// Nobody else can lead while a node is alone, so short timeouts only make its start faster.
+  /// No other node can lead while a node is alone, so short timeouts only make its start faster.
   private boolean hasShortTimeouts;
 
   /// The running nodes by their numbers from 1 on.

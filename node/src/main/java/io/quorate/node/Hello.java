@@ -34,7 +34,7 @@ record Hello(
     boolean replaces,
     int kinds,
     @Nullable Situation situation) {
-  /// What the sender knows of the members.
+  /// The sender's view of the members.
   ///
   /// @param peerUrls its own, so that a node that has never heard of it can connect
   /// @param hasBegun whether it belongs to a running cluster

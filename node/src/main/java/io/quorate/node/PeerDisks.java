@@ -167,8 +167,8 @@ final class PeerDisks {
 
   // Hellos from other nodes
 
-  /// Says what a node's data directory lacks if it is an older copy of the one that it had; null if
-  /// it is not.
+  /// Describes what a node's data directory lacks if it is an older copy of the one that it had;
+  /// null if it is not.
   @Nullable String missingFrom(Hello hello) {
     var its = peers.get(hello.from());
     if (its == null || !its.disk.equals(hello.disk())) {

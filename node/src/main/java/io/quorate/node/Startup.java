@@ -131,7 +131,7 @@ final class Startup {
     }
   }
 
-  /// Any of the other founders may belong to a running cluster. A sole founder has nobody to ask,
+  /// Any of the other founders may belong to a running cluster. A sole founder has no node to ask,
   /// so it waits for the hellos of the members that its lost data directory may have had.
   private long foundsAt() {
     if (otherVoters.isEmpty()) {

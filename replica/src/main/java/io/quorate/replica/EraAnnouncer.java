@@ -13,7 +13,7 @@ import java.util.TreeSet;
 ///   timeout.
 /// - Each message of an earlier era is answered.
 /// - A leader repeats it to members that have not entered its era. A learner, or a follower of
-///   Zab's leader, might never hear of the era otherwise.
+///   Zab's leader, might otherwise never learn that the era has begun.
 /// - Any replica repeats it to the members until it knows an entry of the era, and one that is not
 ///   a member never does. It may be the only one that knows that the stop-sign is decided.
 final class EraAnnouncer {

@@ -113,7 +113,7 @@ public final class ChangeSimulation {
     cluster.checkEqual();
   }
 
-  /// N5: all changes finish, and every member says so.
+  /// N5: all changes finish, and every member reports that.
   private void awaitChanges() {
     long end = world.timeline().now() + REPAIR;
     var unfinished = "";

@@ -81,7 +81,7 @@ final class ChangingCluster {
   /// The founders, then the spare hosts.
   List<Site> sites() {
     for (var site : sites) {
-      // A node that has joined may have crashed before it could say so.
+      // A node that has joined may have crashed before it could report it.
       var node = site.host.node();
       if (site.use == Site.Use.JOINING && node != null && node.id() != site.idByFlags) {
         site.use = Site.Use.MEMBER;
@@ -186,7 +186,7 @@ final class ChangingCluster {
     world.setFlags(site.host, new World.Flags(flags.self(), members, flags.joins()));
   }
 
-  /// A host gives up its address, and restarts its node.
+  /// A host releases its address, and restarts its node.
   void endMove(Site site) {
     world.trace().line(() -> "%s moves to %s".formatted(site, site.nextUrl()));
     world.network().stopListening(site.url());

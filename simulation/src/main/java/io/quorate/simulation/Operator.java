@@ -82,7 +82,7 @@ final class Operator {
     }
   }
 
-  /// Gives commands until a time, and attends to the machines for ever.
+  /// Gives commands until a time, and attends to the machines until the run ends.
   void begin(long until) {
     long gap = (long) (draw.magnitude(100, 1_000) * MILLISECOND);
     var timeline = world.timeline();

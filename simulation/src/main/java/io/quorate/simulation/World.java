@@ -219,12 +219,13 @@ final class World<R> {
     flags.put(host.id(), now);
   }
 
-  /// Sets who hears that a node has ended because it is removed. Its host is switched off then.
+  /// Sets the listener for a node that has ended because it is removed. Its host is switched off
+  /// then.
   void whenRemoved(Consumer<SimulatedHost<R>> listener) {
     onRemoved = listener;
   }
 
-  /// Sets who hears that a machine has journaled or decided a stop-sign, within that step.
+  /// Sets the listener for a step in which a machine journals or decides a stop-sign.
   void whenStopSign(Consumer<SimulatedHost<R>> listener) {
     onStopSign = listener;
   }

@@ -49,7 +49,8 @@ final class Endpoints {
     return view.endpoint() == View.ANY_ENDPOINT ? preferred : view.endpoint();
   }
 
-  /// The first wanted endpoint that a view may call, in circular order from `start`; or [#NONE].
+  /// The first endpoint that a view may call and that passes a test, in circular order from
+  /// `start`; or [#NONE].
   int find(View view, int start, IntPredicate isWanted) {
     for (int step = 0; step < all.size(); step++) {
       int index = (start + step) % all.size();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// says.
 ///
 /// A node has the replicas that confirmed eras name. So it may lack a group that exists, while it
-/// joins or leaves. Only the directory tells whether a group is deleted.
+/// joins or leaves. Only the directory records whether a group is deleted.
 public final class GroupKeeper {
   /// Starts what serves the clients of a group on this node.
   public interface Starter {

@@ -59,7 +59,7 @@ final class ServerFlags {
               "true|false",
               "false",
               "whether the running nodes add or replace a node without data that asks to join; this"
-                  + " trusts whoever reaches the peer port"),
+                  + " trusts every host that reaches the peer port"),
           flag(
               "force-new-cluster",
               "true|false",

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// `--force-new-cluster`: restores a new cluster of one node from the node's own data.
 ///
 /// The old data stay as they are until the new ones are complete. One rename then decides for the
-/// new data, and each later start goes on to put them in place.
+/// new data, and each later start continues to put them in place.
 public final class ForcedCluster {
   private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
 

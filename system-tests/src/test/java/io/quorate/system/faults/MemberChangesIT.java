@@ -85,7 +85,7 @@ class MemberChangesIT {
     }
   }
 
-  /// The command says what to do, and can be interrupted and repeated.
+  /// The command prints the next step, and can be interrupted and repeated.
   private static void replaceBeforeStart(Cluster cluster, int node) throws Exception {
     cluster.wipe(node);
     awaitDown(cluster, node);
