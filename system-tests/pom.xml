@@ -99,7 +99,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <excludedGroups>parallel</excludedGroups>
+              <excludedGroups>parallel,consumers</excludedGroups>
             </configuration>
           </execution>
           <execution>
@@ -117,4 +117,34 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Runs only the tests with this tag. They install and start programs that use etcd, which takes minutes. -->
+      <id>consumers</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>parallel</id>
+                <configuration>
+                  <groups>parallel &amp; consumers</groups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>sequential</id>
+                <configuration>
+                  <groups>consumers</groups>
+                  <excludedGroups>parallel</excludedGroups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
