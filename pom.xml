@@ -44,6 +44,8 @@
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <bcrypt.version>0.10.2</bcrypt.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <error-prone.version>2.52.0</error-prone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
@@ -53,12 +55,14 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <netty.version>4.2.17.Final</netty.version>
+    <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <tcnative.version>2.0.81.Final</tcnative.version>
 
     <skipTests>false</skipTests>
     <dist.skip>false</dist.skip>

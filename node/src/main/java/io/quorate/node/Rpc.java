@@ -16,11 +16,13 @@ public interface Rpc {
   /// @param consistency the consistency level of reads; null if the request itself says it
   /// @param sequence the place of a write in its session; null if it has none
   /// @param group the name of the group; null for the default one
+  /// @param credentials who the client claims to be
   record Metadata(
       boolean requiresLeader,
       @Nullable Consistency consistency,
       SessionId.@Nullable Sequence sequence,
-      @Nullable String group) {
+      @Nullable String group,
+      Credentials credentials) {
     /// The key of the group's name.
     public static final String GROUP_KEY = "quorate-group";
 
@@ -28,6 +30,23 @@ public interface Rpc {
 
     public Metadata(boolean requiresLeader, @Nullable Consistency consistency) {
       this(requiresLeader, consistency, null, null);
+    }
+
+    public Metadata(
+        boolean requiresLeader,
+        @Nullable Consistency consistency,
+        SessionId.@Nullable Sequence sequence,
+        @Nullable String group) {
+      this(requiresLeader, consistency, sequence, group, Credentials.NONE);
+    }
+
+    /// Adds what the transport knows about the client.
+    ///
+    /// @param address the client's IP address, without a port
+    /// @param commonName the CN of its verified certificate; null if it is not to name a user
+    public Metadata from(String address, @Nullable String commonName) {
+      var known = new Credentials(credentials.token(), commonName, address);
+      return new Metadata(requiresLeader, consistency, sequence, group, known);
     }
 
     /// Parses the headers of a request.
@@ -43,7 +62,12 @@ public interface Rpc {
               headers.apply(Consistency.MAX_STALENESS_KEY));
       var session = headers.apply(SessionId.Sequence.KEY);
       var sequence = session == null ? null : SessionId.Sequence.parse(session);
-      return new Metadata(requiresLeader, consistency, sequence, headers.apply(GROUP_KEY));
+      return new Metadata(
+          requiresLeader,
+          consistency,
+          sequence,
+          headers.apply(GROUP_KEY),
+          Credentials.parse(headers));
     }
   }
 
