@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// @param port 0 for any free port, where listening
 public record Endpoint(String url, String host, int port) {
   private static final int MOST_PORT = 65_535;
+  private static final String HTTPS = "https://";
 
-  private static final Pattern OTHER_SCHEME = Pattern.compile("(https|unixs?)://.*");
+  private static final Pattern OTHER_SCHEME = Pattern.compile("unixs?://.*");
   private static final Pattern HOST_AND_PORT =
-      Pattern.compile("http://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,9})");
+      Pattern.compile("https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([0-9]{1,9})");
 
   /// Parses a comma-separated list.
   ///
@@ -49,11 +50,12 @@ public record Endpoint(String url, String host, int port) {
   public static Endpoint parse(String flag, String text) {
     if (OTHER_SCHEME.matcher(text).matches()) {
       throw new UsageException(
-          "--%s: \"%s\" is not supported yet: use http://".formatted(flag, text));
+          "--%s: \"%s\" is not supported yet: use http:// or https://".formatted(flag, text));
     }
-    if (!text.startsWith("http://")) {
+    if (!text.startsWith("http://") && !text.startsWith(HTTPS)) {
       throw new UsageException(
-          "--%s: \"%s\" must begin with http://, as in http://10.0.0.1:2379".formatted(flag, text));
+          "--%s: \"%s\" must begin with http:// or https://, as in http://10.0.0.1:2379"
+              .formatted(flag, text));
     }
     var parts = HOST_AND_PORT.matcher(text);
     if (!parts.matches()) {
@@ -92,6 +94,11 @@ public record Endpoint(String url, String host, int port) {
     return address == null
         ? InetSocketAddress.createUnresolved(host, port)
         : new InetSocketAddress(address, port);
+  }
+
+  /// Whether connections use TLS.
+  public boolean isTls() {
+    return url.startsWith(HTTPS);
   }
 
   public boolean isLoopback() {

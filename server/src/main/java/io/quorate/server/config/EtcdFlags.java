@@ -1,25 +1,22 @@
 package io.quorate.server.config;
 
+import static java.util.Map.entry;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// etcd's flags that have no effect in Quorate (etcd-F3 to F9).
 ///
 /// Most are accepted with a warning, so that configurations written for etcd work. Flags that users
-/// rely on, such as those for encryption, are refused until the feature exists.
+/// rely on, such as those for discovery, are refused until the feature exists.
 final class EtcdFlags {
   /// Values that request nothing.
   private static final Set<String> NOTHING =
       Set.of("", "false", "f", "no", "n", "off", "*", "simple", "0");
-
-  /// Values that programs write for nothing, but that are names of files.
-  private static final Set<String> MEANT_AS_NOTHING =
-      Set.of("none", "null", "nil", "undefined", "~");
 
   private static final Set<String> SECTIONS =
       Set.of("client-transport-security", "discovery-config", "peer-transport-security");
@@ -28,8 +25,6 @@ final class EtcdFlags {
 
   private static final Map<String, String> NOT_OFFERED =
       Map.of(
-          "auth-token",
-          "tokens other than simple ones",
           "discovery",
           DISCOVERY,
           "discovery-endpoints",
@@ -38,36 +33,27 @@ final class EtcdFlags {
           DISCOVERY,
           "discovery-token",
           DISCOVERY,
-          "host-whitelist",
-          "a list of allowed host names",
           "proxy",
           "proxy mode");
 
   private static final Set<String> SWITCHES =
       Set.of(
-          "auto-tls",
-          "client-cert-auth",
           "debug",
           "discovery-insecure-skip-tls-verify",
           "discovery-insecure-transport",
           "enable-distributed-tracing",
-          "enable-grpc-gateway",
           "enable-log-rotation",
           "enable-pprof",
           "enable-v2",
           "experimental-compact-hash-check-enabled",
           "experimental-initial-corrupt-check",
           "experimental-memory-mlock",
-          "experimental-peer-skip-client-san-verification",
           "experimental-set-member-localaddr",
           "experimental-stop-grpc-service-on-defrag",
           "experimental-txn-mode-write-with-shared-buffer",
           "force",
           "initial-election-tick-advance",
           "memory-mlock",
-          "peer-auto-tls",
-          "peer-client-cert-auth",
-          "peer-skip-client-san-verification",
           "pre-vote",
           "socket-reuse-address",
           "socket-reuse-port",
@@ -75,19 +61,12 @@ final class EtcdFlags {
 
   private static final Set<String> VALUES =
       Set.of(
-          "auth-token",
-          "auth-token-ttl",
           "backend-batch-interval",
           "backend-batch-limit",
           "backend-bbolt-freelist-type",
-          "bcrypt-cost",
           "bootstrap-defrag-threshold-megabytes",
           "ca-file",
-          "cert-file",
-          "cipher-suites",
-          "client-cert-allowed-hostname",
           "client-cert-file",
-          "client-crl-file",
           "client-key-file",
           "cluster-active-size",
           "cluster-remove-delay",
@@ -96,7 +75,6 @@ final class EtcdFlags {
           "compaction-batch-limit",
           "compaction-sleep-interval",
           "config",
-          "cors",
           "discovery",
           "discovery-cacert",
           "discovery-cert",
@@ -120,8 +98,6 @@ final class EtcdFlags {
           "downgrade-check-time",
           "experimental-enable-v2v3",
           "feature-gates",
-          "host-whitelist",
-          "key-file",
           "log-output",
           "log-outputs",
           "log-package-levels",
@@ -132,16 +108,8 @@ final class EtcdFlags {
           "max-snapshots",
           "max-wals",
           "peer-ca-file",
-          "peer-cert-allowed-cn",
-          "peer-cert-allowed-hostname",
-          "peer-cert-file",
-          "peer-client-cert-file",
-          "peer-client-key-file",
-          "peer-crl-file",
           "peer-election-timeout",
           "peer-heartbeat-interval",
-          "peer-key-file",
-          "peer-trusted-ca-file",
           "proxy",
           "proxy-dial-timeout",
           "proxy-failure-wait",
@@ -151,42 +119,42 @@ final class EtcdFlags {
           "raft-read-timeout",
           "raft-write-timeout",
           "retry-interval",
-          "self-signed-cert-validity",
           "snapshot",
           "snapshot-catchup-entries",
           "snapshot-count",
-          "tls-max-version",
-          "tls-min-version",
-          "trusted-ca-file",
           "v2-deprecation",
           "wal-dir",
           "warning-apply-duration",
           "warning-unary-request-duration");
 
-  private static final Pattern TLS =
-      Pattern.compile(
-          "(peer-)?(auto-tls|(client-|trusted-)?(ca|cert|crl|key)-file|client-cert-auth"
-              + "|(client-)?cert-allowed-(cn|hostname))");
+  /// The flags for the keys below `client-transport-security` of a file.
+  private static final Map<String, String> TLS_KEYS =
+      Map.ofEntries(
+          entry("allowed-cn", "client-cert-allowed-cn"),
+          entry("allowed-cns", "client-cert-allowed-cn"),
+          entry("allowed-hostname", "client-cert-allowed-hostname"),
+          entry("allowed-hostnames", "client-cert-allowed-hostname"),
+          entry("auto-tls", "auto-tls"),
+          entry("ca-file", "ca-file"),
+          entry("cert-file", "cert-file"),
+          entry("client-cert-auth", "client-cert-auth"),
+          entry("client-cert-file", "client-cert-file"),
+          entry("client-crl-file", "client-crl-file"),
+          entry("client-key-file", "client-key-file"),
+          entry("crl-file", "client-crl-file"),
+          entry("key-file", "key-file"),
+          entry("skip-client-san-verification", "skip-client-san-verification"),
+          entry("trusted-ca-file", "trusted-ca-file"));
 
-  /// The keys below `client-transport-security` and `peer-transport-security` of a file.
-  private static final Set<String> TLS_KEYS =
-      Set.of(
-          "allowed-cn",
-          "allowed-cns",
-          "allowed-hostname",
-          "allowed-hostnames",
-          "auto-tls",
-          "ca-file",
-          "cert-file",
-          "client-cert-auth",
-          "client-cert-file",
-          "client-crl-file",
-          "client-key-file",
-          "crl-file",
-          "key-file",
-          "skip-client-san-verification",
-          "trusted-ca-file");
+  /// The flags for peers that are not named like those for clients with `peer-` in front.
+  private static final Map<String, String> PEER_FLAGS =
+      Map.of(
+          "client-cert-allowed-cn", "peer-cert-allowed-cn",
+          "client-cert-allowed-hostname", "peer-cert-allowed-hostname",
+          "client-crl-file", "peer-crl-file");
 
+  private static final String CLIENT_SECTION = "client-transport-security.";
+  private static final String PEER_SECTION = "peer-transport-security.";
   private static final String EXPERIMENTAL = "experimental-";
 
   private EtcdFlags() {}
@@ -209,7 +177,7 @@ final class EtcdFlags {
     }
     var section = key.substring(0, dot);
     return isSection(section)
-        && (section.equals("discovery-config") || TLS_KEYS.contains(key.substring(dot + 1)));
+        && (section.equals("discovery-config") || TLS_KEYS.containsKey(key.substring(dot + 1)));
   }
 
   private static boolean isSection(String name) {
@@ -223,20 +191,30 @@ final class EtcdFlags {
 
   /// The valid keys of a section.
   static Set<String> keysOf(String section) {
-    return section.endsWith("transport-security") ? TLS_KEYS : Set.of();
+    return section.endsWith("transport-security") ? TLS_KEYS.keySet() : Set.of();
+  }
+
+  /// The name of the flag that a key of a file stands for.
+  static String flagOfKey(String key) {
+    var flag = TLS_KEYS.get(key.substring(key.indexOf('.') + 1));
+    if (flag != null && key.startsWith(PEER_SECTION)) {
+      return PEER_FLAGS.getOrDefault(flag, "peer-" + flag);
+    }
+    return flag != null && key.startsWith(CLIENT_SECTION) ? flag : key;
+  }
+
+  /// Whether the value is one that templates write for a setting that is not used.
+  static boolean requestsNothing(String value) {
+    return NOTHING.contains(value.strip().toLowerCase(Locale.ROOT));
   }
 
   /// The unsupported feature that the flag or key requests.
   static Optional<String> unsupported(String name, String value) {
-    var word = value.strip().toLowerCase(Locale.ROOT);
-    if (NOTHING.contains(word)) {
+    if (requestsNothing(value)) {
       return Optional.empty();
     }
-    if (TLS.matcher(name).matches() || name.contains("transport-security.")) {
-      return Optional.of(
-          MEANT_AS_NOTHING.contains(word)
-              ? "TLS with the file \"%s\"; remove the setting if none is meant".formatted(value)
-              : "TLS");
+    if (name.endsWith("ca-file")) {
+      return Optional.of("the CA file of etcd 2; write trusted-ca-file instead of ca-file");
     }
     if (name.startsWith("discovery-config.")) {
       return Optional.of(DISCOVERY);

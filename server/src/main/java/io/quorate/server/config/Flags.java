@@ -2,12 +2,15 @@ package io.quorate.server.config;
 
 import io.quorate.server.config.ConfigFile.Form;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -41,7 +44,7 @@ final class Flags {
 
     /// Whether the value is a number, which has several notations in YAML.
     boolean isNumber() {
-      return Set.of("BYTES", "MS", "N", "PPM", "TIME|N").contains(value);
+      return Set.of("BYTES", "MS", "N", "PPM", "SECONDS", "TIME|N", "YEARS").contains(value);
     }
   }
 
@@ -67,6 +70,10 @@ final class Flags {
 
   private static final Set<String> YES = Set.of("true", "t", "yes", "y", "on", "1");
   private static final Set<String> NO = Set.of("false", "f", "no", "n", "off", "0");
+
+  /// Values that programs write for nothing, but that are names of files.
+  private static final Set<String> MEANT_AS_NOTHING =
+      Set.of("none", "null", "nil", "undefined", "~");
 
   /// Large numbers as printed by Go and Helm: 1.048576e+06.
   private static final Pattern FROM_GO = Pattern.compile("[-+]?\\d(\\.\\d+)?[eE]\\+\\d{1,2}");
@@ -258,7 +265,7 @@ final class Flags {
 
   private void fromFile(String file, ConfigFile.Setting setting) {
     var place = "%s, line %s".formatted(file, setting.line());
-    var flag = flagOrNull(setting.key());
+    var flag = flagOrNull(EtcdFlags.flagOfKey(setting.key()));
     if (flag == null) {
       keyOfEtcds(setting, place);
     } else if (flag.name.equals(CONFIG_FILE)) {
@@ -481,6 +488,35 @@ final class Flags {
           "%s would be %s nanoseconds: write %ss for seconds, or %sms for milliseconds"
               .formatted(number, number, number, number));
     }
+  }
+
+  /// The elements of a comma-separated list. Blank elements are left out.
+  List<String> list(String name) {
+    return Arrays.stream(text(name).split(",", -1))
+        .map(String::strip)
+        .filter(element -> !element.isEmpty())
+        .toList();
+  }
+
+  /// The path of a file; empty if none is set.
+  Optional<Path> file(String name) {
+    return as(
+        name,
+        (flag, text) -> {
+          if (EtcdFlags.requestsNothing(text)) {
+            return Optional.empty();
+          }
+          if (MEANT_AS_NOTHING.contains(text.toLowerCase(Locale.ROOT))) {
+            throw new UsageException(
+                "--%s names the file \"%s\": remove the setting if none is meant"
+                    .formatted(flag, text));
+          }
+          try {
+            return Optional.of(FilePath.parse(text));
+          } catch (UsageException e) {
+            throw new UsageException("--%s: %s".formatted(flag, e.getMessage()));
+          }
+        });
   }
 
   /// One of several words. Case does not matter.

@@ -75,6 +75,9 @@ public record ServerConfig(
     int maxLearners,
     long catchUpRate,
     Duration warmUp,
+    TlsConfig tls,
+    Auth auth,
+    Gateway gateway,
     boolean extensiveMetrics,
     String logLevel,
     String logFormat,
@@ -89,6 +92,10 @@ public record ServerConfig(
   private static final Duration LEAST_NOTIFY = Duration.ofMillis(100);
   private static final Duration LEAST_CORRUPT_CHECK = Duration.ofSeconds(1);
   private static final Duration MOST_WARM_UP = Duration.ofMinutes(1);
+  private static final Duration DEFAULT_TOKEN_TTL = Duration.ofMinutes(5);
+  private static final int LEAST_BCRYPT_COST = 4;
+  private static final int DEFAULT_BCRYPT_COST = 10;
+  private static final int MOST_BCRYPT_COST = 31;
 
   /// The keepalive settings for client connections (etcd-G5).
   ///
@@ -96,6 +103,42 @@ public record ServerConfig(
   /// @param interval idle time after which the server pings a client; zero for never
   /// @param timeout time to wait for the answer
   public record Keepalive(Duration minTime, Duration interval, Duration timeout) {}
+
+  /// The settings for users and their tokens.
+  ///
+  /// @param token the text of `--auth-token`
+  /// @param tokenTtl time after which an unused simple token expires
+  /// @param auditLog the file of the audit log, if there is one
+  public record Auth(String token, Duration tokenTtl, int bcryptCost, Optional<Path> auditLog) {}
+
+  /// The settings for HTTP clients.
+  ///
+  /// @param enabled whether the API is served as JSON
+  /// @param cors the allowed origins as written; `*` stands for all
+  /// @param hostWhitelist the allowed host names as written; `*` stands for all; empty if not set
+  public record Gateway(boolean enabled, List<String> cors, List<String> hostWhitelist) {}
+
+  /// As in etcd, a TTL of 0 and a cost outside of its range mean the default.
+  private static Auth auth(Flags flags) {
+    long ttl = flags.number("auth-token-ttl", 0, Integer.MAX_VALUE);
+    long cost = flags.number("bcrypt-cost", 0, Integer.MAX_VALUE);
+    if (cost < LEAST_BCRYPT_COST || cost > MOST_BCRYPT_COST) {
+      flags.warn(
+          "--bcrypt-cost must be from %s to %s: using %s instead of %s"
+              .formatted(LEAST_BCRYPT_COST, MOST_BCRYPT_COST, DEFAULT_BCRYPT_COST, cost));
+      cost = DEFAULT_BCRYPT_COST;
+    }
+    return new Auth(
+        flags.text("auth-token"),
+        ttl == 0 ? DEFAULT_TOKEN_TTL : Duration.ofSeconds(ttl),
+        (int) cost,
+        flags.file("audit-log"));
+  }
+
+  private static Gateway gateway(Flags flags) {
+    return new Gateway(
+        flags.isTrue("enable-grpc-gateway"), flags.list("cors"), flags.list("host-whitelist"));
+  }
 
   private static Optional<String> protocol(Flags flags) {
     return flags.isGiven("protocol")
@@ -216,6 +259,9 @@ public record ServerConfig(
             (int) flags.number("max-learners", 0, 1_000),
             flags.bytes("catch-up-rate", 4 << 20, 1L << 40),
             warmUp(flags),
+            TlsConfig.of(flags),
+            auth(flags),
+            gateway(flags),
             flags.oneOf("metrics", List.of("basic", "extensive")).equals("extensive"),
             logLevel(flags),
             logFormat(flags),

@@ -181,6 +181,124 @@ final class ServerFlags {
               "0s",
               "warm-up of the JVM before the start, at most 1m; 0s: none"),
           flag(
+              "cert-file",
+              "FILE",
+              "",
+              "certificate for https client and metrics URLs, followed by its chain"),
+          flag("key-file", "FILE", "", "private key of --cert-file"),
+          flag(
+              "trusted-ca-file",
+              "FILE",
+              "",
+              "CA certificates; clients then need a certificate that one of them signed"),
+          flag(
+              "client-cert-auth",
+              "true|false",
+              "false",
+              "whether the common name of a client's certificate is its user; needs"
+                  + " --trusted-ca-file"),
+          flag("client-crl-file", "FILE", "", "revocation lists for certificates of clients"),
+          flag(
+              "client-cert-allowed-cn",
+              "NAME,…",
+              "",
+              "common names of which a client's certificate must have one"),
+          flag(
+              "client-cert-allowed-hostname",
+              "HOST,…",
+              "",
+              "hosts of which a client's certificate must be valid for one"),
+          flag(
+              "auto-tls",
+              "true|false",
+              "false",
+              "whether a self-signed certificate is used if there is no --cert-file"),
+          flag(
+              "peer-cert-file",
+              "FILE",
+              "",
+              "certificate for https peer URLs, followed by its chain"),
+          flag("peer-key-file", "FILE", "", "private key of --peer-cert-file"),
+          flag(
+              "peer-client-cert-file",
+              "FILE",
+              "",
+              "certificate for connections to other nodes (default: --peer-cert-file)"),
+          flag("peer-client-key-file", "FILE", "", "private key of --peer-client-cert-file"),
+          flag(
+              "peer-trusted-ca-file",
+              "FILE",
+              "",
+              "CA certificates; other nodes then need a certificate that one of them signed"),
+          flag(
+              "peer-client-cert-auth",
+              "true|false",
+              "false",
+              "whether other nodes need a certificate; --peer-trusted-ca-file implies it"),
+          flag("peer-crl-file", "FILE", "", "revocation lists for certificates of other nodes"),
+          flag(
+              "peer-cert-allowed-cn",
+              "NAME,…",
+              "",
+              "common names of which a connecting node's certificate must have one"),
+          flag(
+              "peer-cert-allowed-hostname",
+              "HOST,…",
+              "",
+              "hosts of which a connecting node's certificate must be valid for one"),
+          flag(
+              "peer-skip-client-san-verification",
+              "true|false",
+              "false",
+              "whether a connecting node's certificate may lack the host of its peer URLs"),
+          flag(
+              "peer-auto-tls",
+              "true|false",
+              "false",
+              "whether a self-signed certificate is used if there is no --peer-cert-file; other"
+                  + " nodes are then not verified"),
+          flag("self-signed-cert-validity", "YEARS", "1", "validity of self-signed certificates"),
+          flag(
+              "cipher-suites",
+              "NAME,…",
+              "",
+              "cipher suites of TLS 1.2 (default: ECDHE with AES-GCM or ChaCha20)"),
+          flag("tls-min-version", "TLS1.2|TLS1.3", "TLS1.2", "oldest version of TLS"),
+          flag("tls-max-version", "TLS1.2|TLS1.3", "TLS1.3", "newest version of TLS"),
+          flag(
+              "tls-engine",
+              "auto|boringssl|jdk",
+              "auto",
+              "implementation of TLS; auto: BoringSSL, unless it is missing or a certificate has an"
+                  + " Ed25519 or P-521 key"),
+          flag(
+              "auth-token",
+              "simple|jwt,OPTIONS",
+              "simple",
+              "type of tokens; OPTIONS: sign-method=M,priv-key=FILE,pub-key=FILE,ttl=DURATION"),
+          flag(
+              "auth-token-ttl",
+              "SECONDS",
+              "300",
+              "time after which an unused simple token expires"),
+          flag("bcrypt-cost", "N", "10", "cost of hashing a password, from 4 to 31"),
+          flag(
+              "audit-log",
+              "FILE",
+              "",
+              "file to which a JSON line is appended for each checked call"),
+          flag(
+              "enable-grpc-gateway",
+              "true|false",
+              "true",
+              "whether the API is also served as JSON over HTTP"),
+          flag("cors", "ORIGIN,…", "", "origins of web pages that may use this node; *: all"),
+          flag(
+              "host-whitelist",
+              "HOST,…",
+              "",
+              "host names that HTTP requests without TLS may use; *: all"),
+          flag(
               "metrics",
               "basic|extensive",
               "basic",

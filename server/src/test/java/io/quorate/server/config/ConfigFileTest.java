@@ -154,13 +154,10 @@ class ConfigFileTest {
         "heartbeat-interval: {a: b} | FILE, line 2: unknown key \"heartbeat-interval.a\"",
         "config-file: a | FILE, line 2: a configuration file cannot include another one",
         "? [a] : b | FILE, line 2: a key must be the name of a flag",
-        "listen-peer-urls: https://127.0.0.1:1 | --listen-peer-urls: \"https://127.0.0.1:1\" is not"
-            + " supported yet: use http:// (FILE, line 2)",
-        "cert-file: a | --cert-file (FILE, line 2) requests a feature that is not supported yet:"
-            + " TLS",
-        "peer-transport-security: {auto-tls: true} | FILE, line 2:"
-            + " \"peer-transport-security.auto-tls\" requests a feature that is not supported yet:"
-            + " TLS",
+        "listen-peer-urls: unix://h:1 | --listen-peer-urls: \"unix://h:1\" is not"
+            + " supported yet: use http:// or https:// (FILE, line 2)",
+        "peer-transport-security: {auto-tls: maybe} | --peer-auto-tls must be true or false, not"
+            + " \"maybe\" (FILE, line 2)",
         "discovery-config: {token: a} | FILE, line 2: \"discovery-config.token\" requests a feature"
             + " that is not supported yet: discovery; list the nodes in --initial-cluster",
       })

@@ -33,13 +33,13 @@ class EndpointTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "10.0.0.1:2379", "localhost:2379", "ftp://h:1", "HTTP://h:1", "://"})
   void urlNeedsAScheme(String url) {
-    refused(url, "must begin with http://, as in http://10.0.0.1:2379");
+    refused(url, "must begin with http:// or https://, as in http://10.0.0.1:2379");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"https://10.0.0.1:2379", "unix:///run/etcd.sock", "unixs://h:1"})
+  @ValueSource(strings = {"unix:///run/etcd.sock", "unixs://h:1"})
   void otherSchemesAreNotSupportedYet(String url) {
-    refused(url, "is not supported yet: use http://");
+    refused(url, "is not supported yet: use http:// or https://");
   }
 
   @ParameterizedTest

@@ -87,7 +87,7 @@ class FlagsTest {
   @Test
   void missingValueIsDescribed() {
     refused("flag needs an argument: --heartbeat-interval MS", "--name=a", "--heartbeat-interval");
-    refused("flag needs an argument: --cert-file VALUE", "--cert-file");
+    refused("flag needs an argument: --wal-dir VALUE", "--wal-dir");
   }
 
   @ParameterizedTest
@@ -126,7 +126,7 @@ class FlagsTest {
         "experimental-compact-hash-check-enabled",
         "experimental-enable-lease-checkpoint",
         "experimental-initial-corrupt-check",
-        "experimental-peer-skip-client-san-verification",
+        "experimental-memory-mlock",
         "pre-vote",
       })
   void etcdSwitchTakesNoValue(String flag) {
@@ -159,12 +159,9 @@ class FlagsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "cert-file, /tls/crt, TLS",
-    "peer-trusted-ca-file, /tls/ca, TLS",
-    "client-cert-auth, true, TLS",
-    "peer-cert-allowed-hostname, n1, TLS",
+    "peer-ca-file, /tls/ca, the CA file of etcd 2; write trusted-ca-file instead of ca-file",
     "discovery-srv, example.org, discovery; list the nodes in --initial-cluster",
-    "host-whitelist, example.org, a list of allowed host names",
+    "proxy, on, proxy mode",
   })
   void whatWouldBeMissedIsRefusedUntilItIsThere(String flag, String value, String what) {
     refused(
@@ -181,10 +178,7 @@ class FlagsTest {
 
   @Test
   void ignoredFlagsWithoutEffectAreAccepted() {
-    assertThat(
-            read("--client-cert-auth=false", "--auth-token=simple", "--host-whitelist=*")
-                .warnings())
-        .hasSize(3);
+    assertThat(read("--enable-pprof=false", "--proxy=off", "--discovery=").warnings()).hasSize(3);
   }
 
   // Environment
@@ -344,7 +338,7 @@ class FlagsTest {
     var flags = new Flags(ServerFlags.ALL);
     flags.read(
         List.of(),
-        Map.of("ETCD_AUTO_TLS", "\"false\"", "ETCD_CERT_FILE", "\"\"", "ETCD_PROXY", "'off'"));
+        Map.of("ETCD_ENABLE_V2", "\"false\"", "ETCD_DISCOVERY", "\"\"", "ETCD_PROXY", "'off'"));
     assertThat(flags.warnings()).hasSize(3);
   }
 
@@ -353,7 +347,7 @@ class FlagsTest {
       delimiter = '|',
       textBlock =
           """
-          --cert-file=None | TLS with the file "None"; remove the setting if none is meant
+          --cert-file=None | names the file "None": remove the setting if none is meant
           --election-timeout=5s | not "5s"; write milliseconds without a unit: 5000
           --max-request-bytes=100MiB | --max-request-bytes must be from 1KiB to 32MiB, not "100MiB"
           --grpc-keepalive-interval=7200000ns | write 7200000s for seconds, or 7200000ms for

@@ -142,9 +142,106 @@ class ServerConfigTest {
           Example.of("--snapshot-bytes=1048576", ServerConfig::snapshotBytes, 1L << 20),
           Example.of("--segment-bytes=1073741824", ServerConfig::segmentBytes, 1L << 30),
           Example.of("--warm-up=1m", ServerConfig::warmUp, Duration.ofMinutes(1)),
+          new Example(
+              List.of("--cert-file=c", "--key-file=k"),
+              config -> config.tls().client().serving(),
+              keyFiles("")),
+          new Example(
+              List.of("--key-file=k", "--cert-file=c"),
+              config -> config.tls().client().serving(),
+              keyFiles("")),
+          Example.of(
+              "--trusted-ca-file=x",
+              config -> config.tls().client().trusted(),
+              Optional.of(new TlsConfig.File("trusted-ca-file", Path.of("x")))),
+          new Example(
+              List.of("--client-cert-auth=true", "--trusted-ca-file=a"),
+              config -> config.tls().client().certAuth(),
+              true),
+          new Example(
+              List.of("--client-crl-file=x", "--trusted-ca-file=a"),
+              config -> config.tls().client().revoked(),
+              Optional.of(new TlsConfig.File("client-crl-file", Path.of("x")))),
+          new Example(
+              List.of("--client-cert-allowed-cn=a,b", "--trusted-ca-file=a"),
+              config -> config.tls().client().allowedNames(),
+              List.of("a", "b")),
+          new Example(
+              List.of("--client-cert-allowed-hostname=a,b", "--trusted-ca-file=a"),
+              config -> config.tls().client().allowedHosts(),
+              List.of("a", "b")),
+          Example.of("--auto-tls=true", config -> config.tls().client().selfSigned(), true),
+          new Example(
+              List.of("--peer-cert-file=c", "--peer-key-file=k"),
+              config -> config.tls().peer().serving(),
+              keyFiles("peer-")),
+          new Example(
+              List.of("--peer-key-file=k", "--peer-cert-file=c"),
+              config -> config.tls().peer().serving(),
+              keyFiles("peer-")),
+          new Example(
+              List.of("--peer-client-cert-file=c", "--peer-client-key-file=k"),
+              config -> config.tls().peer().dialing(),
+              keyFiles("peer-client-")),
+          new Example(
+              List.of("--peer-client-key-file=k", "--peer-client-cert-file=c"),
+              config -> config.tls().peer().dialing(),
+              keyFiles("peer-client-")),
+          Example.of(
+              "--peer-trusted-ca-file=x",
+              config -> config.tls().peer().trusted(),
+              Optional.of(new TlsConfig.File("peer-trusted-ca-file", Path.of("x")))),
+          new Example(
+              List.of("--peer-client-cert-auth=true", "--peer-trusted-ca-file=a"),
+              config -> config.tls().peer().certAuth(),
+              true),
+          new Example(
+              List.of("--peer-crl-file=x", "--peer-trusted-ca-file=a"),
+              config -> config.tls().peer().revoked(),
+              Optional.of(new TlsConfig.File("peer-crl-file", Path.of("x")))),
+          new Example(
+              List.of("--peer-cert-allowed-cn=a,b", "--peer-trusted-ca-file=a"),
+              config -> config.tls().peer().allowedNames(),
+              List.of("a", "b")),
+          new Example(
+              List.of("--peer-cert-allowed-hostname=a,b", "--peer-trusted-ca-file=a"),
+              config -> config.tls().peer().allowedHosts(),
+              List.of("a", "b")),
+          Example.of(
+              "--peer-skip-client-san-verification=true",
+              config -> config.tls().peer().skipsHostCheck(),
+              true),
+          Example.of("--peer-auto-tls=true", config -> config.tls().peer().selfSigned(), true),
+          Example.of("--self-signed-cert-validity=3", config -> config.tls().selfSignedYears(), 3),
+          Example.of(
+              "--cipher-suites=a,b", config -> config.tls().cipherSuites(), List.of("a", "b")),
+          Example.of(
+              "--tls-min-version=TLS1.3", config -> config.tls().protocols(), List.of("TLSv1.3")),
+          Example.of(
+              "--tls-max-version=TLS1.2", config -> config.tls().protocols(), List.of("TLSv1.2")),
+          Example.of("--tls-engine=jdk", config -> config.tls().engine(), TlsConfig.Engine.JDK),
+          Example.of("--auth-token=jwt,ttl=1m", config -> config.auth().token(), "jwt,ttl=1m"),
+          Example.of(
+              "--auth-token-ttl=60", config -> config.auth().tokenTtl(), Duration.ofMinutes(1)),
+          Example.of("--bcrypt-cost=4", config -> config.auth().bcryptCost(), 4),
+          Example.of(
+              "--audit-log=x", config -> config.auth().auditLog(), Optional.of(Path.of("x"))),
+          Example.of("--enable-grpc-gateway=false", config -> config.gateway().enabled(), false),
+          Example.of("--cors=a,b", config -> config.gateway().cors(), List.of("a", "b")),
+          Example.of(
+              "--host-whitelist=a,b",
+              config -> config.gateway().hostWhitelist(),
+              List.of("a", "b")),
           Example.of("--metrics=extensive", ServerConfig::extensiveMetrics, true),
           Example.of("--log-level=debug", ServerConfig::logLevel, "debug"),
           Example.of("--log-format=json", ServerConfig::logFormat, "json"));
+
+  private static Optional<TlsConfig.KeyFiles> keyFiles(String prefix) {
+    return Optional.of(
+        new TlsConfig.KeyFiles(
+            new TlsConfig.File(prefix + "cert-file", Path.of("c")),
+            new TlsConfig.File(prefix + "key-file", Path.of("k"))));
+  }
 
   @Test
   void everyListedFlagIsAccepted() {
@@ -252,8 +349,8 @@ class ServerConfigTest {
         "--catch-up-rate=3MiB | --catch-up-rate must be from 4MiB to 1TiB, not \"3MiB\"",
         "--warm-up=61s | --warm-up must be at most 1m, not" + " \"61s\"",
         "--metrics=all | --metrics must be one of basic, extensive, not \"all\"",
-        "--listen-metrics-urls=https://127.0.0.1:1 | --listen-metrics-urls: \"https://127.0.0.1:1\""
-            + " is not supported yet: use http://",
+        "--listen-metrics-urls=unixs://127.0.0.1:1 | --listen-metrics-urls: \"unixs://127.0.0.1:1\""
+            + " is not supported yet: use http:// or https://",
         "--listen-client-http-urls=http://localhost:2379 | --listen-client-urls and"
             + " --listen-client-http-urls must differ, but both contain http://localhost:2379",
         "--max-request-bytes=1000 | --max-request-bytes must be a whole number from 1024 to"
@@ -273,8 +370,8 @@ class ServerConfigTest {
         "--name= | --name must not be empty; example: --name n1",
         "--listen-peer-urls= | --listen-peer-urls needs at least one URL, such as"
             + " http://10.0.0.1:2379",
-        "--advertise-client-urls=h:1 | --advertise-client-urls: \"h:1\" must begin with http://, as"
-            + " in http://10.0.0.1:2379",
+        "--advertise-client-urls=h:1 | --advertise-client-urls: \"h:1\" must begin with http:// or"
+            + " https://, as in http://10.0.0.1:2379",
         "--initial-advertise-peer-urls=http://h:0 | --initial-advertise-peer-urls: \"http://h:0\""
             + " must have a port from 1 to 65535",
         "--listen-peer-urls=http://n1:1 | --listen-peer-urls: expected IP in URL for binding, as in"
@@ -458,10 +555,10 @@ class ServerConfigTest {
   void clusterUrlsAreValidated() {
     clusterRefused(
         "n1=" + PEER + ",n2=",
-        "--initial-cluster: \"\" must begin with http://, as in http://10.0.0.1:2379");
+        "--initial-cluster: \"\" must begin with http:// or https://, as in http://10.0.0.1:2379");
     clusterRefused(
-        "n1=" + PEER + ",n2=https://n2:1",
-        "--initial-cluster: \"https://n2:1\" is not supported yet: use http://");
+        "n1=" + PEER + ",n2=unixs://n2:1",
+        "--initial-cluster: \"unixs://n2:1\" is not supported yet: use http:// or https://");
     clusterRefused(
         "n1=" + PEER + ",n2=" + PEER,
         "--initial-cluster has the URL %s twice: use each URL only once".formatted(PEER));

@@ -1,0 +1,180 @@
+package io.quorate.server.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The settings for TLS (etcd-F5). The files are read when the node starts.
+///
+/// @param client for the client, HTTP and metrics listeners
+/// @param peer for the links between nodes
+/// @param cipherSuites the allowed suites of TLS 1.2; empty for the default
+/// @param protocols the allowed versions as Java names them, such as `TLSv1.3`
+/// @param selfSignedYears validity of self-signed certificates
+public record TlsConfig(
+    Side client,
+    Side peer,
+    Engine engine,
+    List<String> cipherSuites,
+    List<String> protocols,
+    int selfSignedYears) {
+
+  private static final List<String> VERSIONS = List.of("tls1.2", "tls1.3");
+  private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
+
+  /// The implementation of TLS.
+  public enum Engine {
+    AUTO,
+    BORINGSSL,
+    JDK,
+  }
+
+  /// A file, and the flag that names it.
+  public record File(String flag, Path path) {}
+
+  /// A certificate with its chain, and its private key.
+  public record KeyFiles(File certificate, File key) {}
+
+  /// The settings for clients, or those for peers.
+  ///
+  /// @param prefix what the names of its flags begin with: nothing or `peer-`
+  /// @param serving what the listeners present
+  /// @param dialing what this node presents to other nodes, if that differs
+  /// @param trusted the CAs; with them, the other end needs a certificate
+  /// @param revoked the revocation lists
+  /// @param certAuth `--client-cert-auth` or `--peer-client-cert-auth`
+  /// @param selfSigned whether the node makes its own certificate
+  /// @param allowedNames common names of which a certificate needs one; empty for any
+  /// @param allowedHosts hosts of which a certificate must be valid for one; empty for any
+  /// @param skipsHostCheck whether a peer's certificate may lack the host of its URLs
+  public record Side(
+      String prefix,
+      Optional<KeyFiles> serving,
+      Optional<KeyFiles> dialing,
+      Optional<File> trusted,
+      Optional<File> revoked,
+      boolean certAuth,
+      boolean selfSigned,
+      List<String> allowedNames,
+      List<String> allowedHosts,
+      boolean skipsHostCheck) {
+
+    /// Whether this node can listen with TLS.
+    public boolean hasCertificate() {
+      return serving.isPresent() || selfSigned;
+    }
+  }
+
+  static TlsConfig of(Flags flags) {
+    int least = version(flags, "tls-min-version", 0);
+    int most = version(flags, "tls-max-version", VERSIONS.size() - 1);
+    if (least > most) {
+      throw new UsageException("--tls-min-version must not be above --tls-max-version");
+    }
+    var suites = flags.list("cipher-suites");
+    if (least > 0 && !suites.isEmpty()) {
+      throw new UsageException(
+          "--cipher-suites applies only to TLS 1.2, which --tls-min-version excludes: remove one of"
+              + " them");
+    }
+    var engine = flags.oneOf("tls-engine", List.of("auto", "boringssl", "jdk"));
+    return new TlsConfig(
+        side(
+            flags,
+            "",
+            "client-",
+            "listen-client-urls",
+            "listen-client-http-urls",
+            "listen-metrics-urls"),
+        side(flags, "peer-", "peer-", "listen-peer-urls"),
+        Engine.valueOf(engine.toUpperCase(Locale.ROOT)),
+        suites,
+        PROTOCOLS.subList(least, most + 1),
+        (int) flags.number("self-signed-cert-validity", 1, 1_000));
+  }
+
+  private static int version(Flags flags, String name, int fallback) {
+    return flags.text(name).isBlank() ? fallback : VERSIONS.indexOf(flags.oneOf(name, VERSIONS));
+  }
+
+  /// @param prefix of the flags for this node's own files
+  /// @param others prefix of the flags for the certificates of others
+  /// @param listeners the flags with the listen URLs
+  private static Side side(Flags flags, String prefix, String others, String... listeners) {
+    boolean isPeer = !prefix.isEmpty();
+    var serving = keyFiles(flags, prefix);
+    var side =
+        new Side(
+            prefix,
+            serving,
+            isPeer ? keyFiles(flags, "peer-client-") : Optional.empty(),
+            file(flags, prefix + "trusted-ca-file"),
+            file(flags, others + "crl-file"),
+            isOn(flags, prefix + "client-cert-auth"),
+            isOn(flags, prefix + "auto-tls") && serving.isEmpty(),
+            names(flags, others + "cert-allowed-cn"),
+            names(flags, others + "cert-allowed-hostname"),
+            isPeer && isOn(flags, "peer-skip-client-san-verification"));
+    requireTrust(side, others);
+    requireCertificate(flags, side, List.of(listeners));
+    return side;
+  }
+
+  private static boolean isOn(Flags flags, String name) {
+    return !EtcdFlags.requestsNothing(flags.text(name)) && flags.isTrue(name);
+  }
+
+  private static List<String> names(Flags flags, String name) {
+    return EtcdFlags.requestsNothing(flags.text(name)) ? List.of() : flags.list(name);
+  }
+
+  private static Optional<File> file(Flags flags, String name) {
+    return flags.file(name).map(path -> new File(name, path));
+  }
+
+  private static Optional<KeyFiles> keyFiles(Flags flags, String prefix) {
+    var certificate = file(flags, prefix + "cert-file");
+    var key = file(flags, prefix + "key-file");
+    if (certificate.isPresent() != key.isPresent()) {
+      throw new UsageException(
+          "--%scert-file and --%skey-file belong together: set both".formatted(prefix, prefix));
+    }
+    return certificate.map(file -> new KeyFiles(file, key.orElseThrow()));
+  }
+
+  /// Without a CA of the operator's choice, anybody could make a certificate that passes a check.
+  private static void requireTrust(Side side, String others) {
+    String check;
+    if (side.certAuth && !(side.selfSigned && !side.prefix.isEmpty())) {
+      check = side.prefix + "client-cert-auth";
+    } else if (side.revoked.isPresent()) {
+      check = others + "crl-file";
+    } else if (!side.allowedNames.isEmpty()) {
+      check = others + "cert-allowed-cn";
+    } else if (!side.allowedHosts.isEmpty()) {
+      check = others + "cert-allowed-hostname";
+    } else {
+      return;
+    }
+    if (side.trusted.isEmpty()) {
+      throw new UsageException(
+          "--%s needs --%strusted-ca-file, the CA that signs the certificates"
+              .formatted(check, side.prefix));
+    }
+  }
+
+  private static void requireCertificate(Flags flags, Side side, List<String> listeners) {
+    var secure = listeners.stream().filter(name -> flags.text(name).contains("https://")).toList();
+    if (!secure.isEmpty() && !side.hasCertificate()) {
+      throw new UsageException(
+          "--%s has an https URL, which needs --%scert-file and --%skey-file, or --%sauto-tls; quorate certs makes certificates"
+              .formatted(secure.getFirst(), side.prefix, side.prefix, side.prefix));
+    }
+    if (secure.isEmpty() && (side.hasCertificate() || side.trusted.isPresent())) {
+      flags.warn(
+          "--%s has no https URL, so this node listens there without TLS despite its certificates"
+              .formatted(listeners.getFirst()));
+    }
+  }
+}
