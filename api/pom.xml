@@ -29,6 +29,10 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -59,7 +63,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- No Error Prone, because all code is generated. -->
+        <!-- No Error Prone, because nearly all code is generated. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration combine.self="override"/>
