@@ -58,6 +58,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("defrag", DefragCommand.class);
     COMMANDS.put("hashkv", HashKvCommand.class);
     COMMANDS.put("snapshot", SnapshotCommand.class);
+    COMMANDS.put("certs", CertsCommand.class);
     COMMANDS.put("sim", SimCommand.class);
     COMMANDS.put("compare", CompareCommand.class);
     COMMANDS.put("version", VersionCommand.class);

@@ -1,0 +1,121 @@
+package io.quorate.server.tls;
+
+import io.quorate.api.tls.KeyAndChain;
+import io.quorate.api.tls.TlsFile;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.OwnerOnly;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// A directory with a CA and its certificates: `NAME.crt` and `NAME.key`, and the revocation list
+/// `ca.crl`. No key or certificate is ever overwritten.
+public final class CertificateDirectory {
+  /// The name of the CA's files.
+  public static final String CA = "ca";
+
+  private static final Duration CA_LIFE = Duration.ofDays(3_650);
+  private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
+  private static final Pattern HOST_NAME =
+      Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?");
+
+  private final Path directory;
+  private final Issuer issuer;
+
+  private CertificateDirectory(Path directory, Issuer issuer) {
+    this.directory = directory;
+    this.issuer = issuer;
+  }
+
+  /// Uses the CA in the directory, or makes the directory and a CA.
+  ///
+  /// @throws io.quorate.api.tls.TlsFileException if the files of the CA are not usable
+  public static CertificateDirectory open(Path directory) throws IOException {
+    var certificate = directory.resolve(CA + ".crt");
+    var key = directory.resolve(CA + ".key");
+    if (has(directory, CA)) {
+      var ca = KeyAndChain.of(TlsFile.read(certificate), TlsFile.read(key));
+      if (ca.certificate().getBasicConstraints() < 0
+          || ca.certificate().getNotAfter().toInstant().isBefore(Instant.now())) {
+        throw new UsageException(
+            "%s has expired or is not a CA: use another directory".formatted(certificate));
+      }
+      return new CertificateDirectory(directory, new Issuer(ca));
+    }
+    Files.createDirectories(directory, OwnerOnly.DIRECTORY);
+    var issuer = Issuer.create("Quorate CA", Instant.now().plus(CA_LIFE));
+    PemFiles.create(issuer.ca(), certificate, key);
+    var made = new CertificateDirectory(directory, issuer);
+    made.revoke(List.of());
+    return made;
+  }
+
+  /// Whether a directory has the certificate or the key of this name.
+  public static boolean has(Path directory, String name) {
+    return Stream.of(".crt", ".key")
+        .anyMatch(type -> Files.exists(directory.resolve(name + type), LinkOption.NOFOLLOW_LINKS));
+  }
+
+  /// Makes the files of a node. Its certificate is also valid for its name and for loopback.
+  public void addNode(String name, List<String> hosts, Instant end) throws IOException {
+    var all = new ArrayList<>(hosts);
+    if (HOST_NAME.matcher(name).matches()) {
+      all.add(name);
+    }
+    all.addAll(LOOPBACK);
+    PemFiles.create(issuer.node(name, all, limited(end)), certificate(name), key(name));
+  }
+
+  /// Makes the files of a client.
+  public void addClient(String name, Instant end) throws IOException {
+    PemFiles.create(issuer.client(name, limited(end)), certificate(name), key(name));
+  }
+
+  /// Adds certificates to the revocation list, which keeps its entries.
+  public void revoke(List<String> names) throws IOException {
+    var certificates = new ArrayList<X509Certificate>();
+    for (var name : names) {
+      var certificate = TlsFile.read(certificate(name)).certificates().getFirst();
+      try {
+        certificate.verify(issuer.ca().certificate().getPublicKey());
+      } catch (GeneralSecurityException e) {
+        throw new UsageException(
+            "%s was not signed by %s, which therefore cannot revoke it"
+                .formatted(certificate(name), certificate(CA)));
+      }
+      certificates.add(certificate);
+    }
+    var file = revocationList();
+    PemFiles.replace(
+        issuer.revoke(
+            Files.exists(file) ? TlsFile.read(file).revocationLists() : List.of(), certificates),
+        file);
+  }
+
+  /// The end of a certificate's validity, which is not after that of the CA.
+  public Instant limited(Instant end) {
+    var last = issuer.ca().certificate().getNotAfter().toInstant();
+    return end.isAfter(last) ? last : end;
+  }
+
+  public Path certificate(String name) {
+    return directory.resolve(name + ".crt");
+  }
+
+  public Path key(String name) {
+    return directory.resolve(name + ".key");
+  }
+
+  public Path revocationList() {
+    return directory.resolve(CA + ".crl");
+  }
+}

@@ -1,0 +1,77 @@
+package io.quorate.server.tls;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.quorate.api.tls.KeyAndChain;
+import io.quorate.server.disk.OwnerOnly;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.security.cert.CRLException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509CRL;
+import java.util.Base64;
+import java.util.Set;
+
+/// Writes keys, certificates and revocation lists as PEM files, durably.
+public final class PemFiles {
+  private static final int LINE_LENGTH = 64;
+
+  private PemFiles() {}
+
+  /// Writes two new files, or neither. Only the owner may read the key.
+  ///
+  /// @throws java.nio.file.FileAlreadyExistsException if one of them exists
+  public static void create(KeyAndChain made, Path certificate, Path key) throws IOException {
+    var chain = new StringBuilder();
+    try {
+      for (var each : made.chain()) {
+        chain.append(block("CERTIFICATE", each.getEncoded()));
+      }
+    } catch (CertificateEncodingException e) {
+      throw new IOException(e);
+    }
+    create(key, block("PRIVATE KEY", made.key().getEncoded()), OwnerOnly.FILE);
+    try {
+      create(certificate, chain.toString());
+    } catch (IOException e) {
+      Files.delete(key);
+      throw e;
+    }
+  }
+
+  /// Replaces the file in one step, because nodes may read it at any time.
+  public static void replace(X509CRL list, Path file) throws IOException {
+    var unfinished = file.resolveSibling(file.getFileName() + ".new");
+    try {
+      Files.deleteIfExists(unfinished);
+      create(unfinished, block("X509 CRL", list.getEncoded()));
+    } catch (CRLException e) {
+      throw new IOException(e);
+    }
+    Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static void create(Path file, String text, FileAttribute<?>... attributes)
+      throws IOException {
+    var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
+    try (channel) {
+      Channels.newOutputStream(channel).write(text.getBytes(US_ASCII));
+      channel.force(true);
+    } catch (IOException e) {
+      Files.delete(file);
+      throw e;
+    }
+  }
+
+  private static String block(String label, byte[] content) {
+    var body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(content);
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, body, label);
+  }
+}

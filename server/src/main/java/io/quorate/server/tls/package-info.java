@@ -1,0 +1,8 @@
+/// TLS for the listeners of a node and for its links, and the making of certificates.
+///
+/// A node without TLS loads no class for cryptography. Only [io.quorate.server.tls.Issuer] uses
+/// Bouncy Castle.
+@NullMarked
+package io.quorate.server.tls;
+
+import org.jspecify.annotations.NullMarked;
