@@ -2,9 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.Restore;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +10,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// `quorate snapshot restore FILE`, with etcdutl's flags.
 @Command(
     name = "restore",
     description = {
       "Creates the data directory of a member of a new cluster from a snapshot.",
-      "FILE is a snapshot, or a directory that quorate snapshot save --all-groups has written.",
+      "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7, or a directory that quorate snapshot"
+          + " save --all-groups has written.",
       "Run it for each member, with the same snapshot. Only --name, --data-dir and"
           + " --initial-advertise-peer-urls differ. Then start quorate server with the same flags.",
       "Keys, their history and leases are restored. Members, alarms and the log are not."
@@ -30,8 +28,7 @@ import picocli.CommandLine.Parameters;
 final class SnapshotRestoreCommand implements Callable<Integer> {
   @Mixin Output output = new Output();
 
-  @Parameters(index = "0", paramLabel = "FILE")
-  Path file = Path.of("");
+  @Mixin SnapshotOptions source = new SnapshotOptions();
 
   @Option(
       names = "--name",
@@ -84,8 +81,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       throw new UsageException(
           "--mark-compacted and a --bump-revision above 0 need each other: use both or none");
     }
-    var restored = new Restore(config(), bump, markCompacted).from(file);
-    SnapshotStatusCommand.print(output, new ClusterSnapshot(file).coversAllGroups(), restored);
+    var snapshot = source.snapshot(output);
+    var restored = new Restore(config(), bump, markCompacted).from(snapshot);
+    SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
     return 0;
   }
 

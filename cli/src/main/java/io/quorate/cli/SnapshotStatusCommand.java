@@ -2,21 +2,18 @@ package io.quorate.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.SnapshotFile;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 @Command(
     name = "status",
     description = {
-      "Verifies a snapshot file and its SHA-256, and prints a summary. FILE can also be a directory"
+      "Verifies a snapshot of Quorate or etcd, and prints a summary. FILE can also be a directory"
           + " with the snapshots of all groups. Needs no running node."
     },
     exitCodeList = {
@@ -28,12 +25,11 @@ import picocli.CommandLine.Parameters;
 final class SnapshotStatusCommand implements Callable<Integer> {
   @Mixin Output output = new Output();
 
-  @Parameters(index = "0", paramLabel = "FILE")
-  Path file = Path.of("");
+  @Mixin SnapshotOptions source = new SnapshotOptions();
 
   @Override
   public Integer call() {
-    var snapshot = new ClusterSnapshot(file);
+    var snapshot = source.snapshot(output);
     print(output, snapshot.coversAllGroups(), snapshot.check());
     return 0;
   }
@@ -64,11 +60,15 @@ final class SnapshotStatusCommand implements Callable<Integer> {
   private static void describe(SnapshotFile.Status status, JsonObject object) {
     var head = status.summary().head();
     object.addProperty("sha256", status.sha256());
-    object.addProperty("cluster", Long.toHexString(head.cluster()));
+    object.addProperty("cluster", cluster(status));
     object.addProperty("revision", head.newest());
     object.addProperty("compactRevision", head.compacted());
     object.addProperty("totalKey", status.summary().changes());
     object.addProperty("totalSize", status.bytes());
+  }
+
+  private static String cluster(SnapshotFile.Status status) {
+    return status.isOfEtcd() ? "etcd" : Long.toHexString(status.summary().head().cluster());
   }
 
   private static Table table(boolean allGroups, Map<String, SnapshotFile.Status> found) {
@@ -88,7 +88,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
                   head.compacted(),
                   status.summary().changes(),
                   Table.bytes(status.bytes()),
-                  Long.toHexString(head.cluster())));
+                  cluster(status)));
       if (allGroups) {
         cells.addFirst(group);
       }

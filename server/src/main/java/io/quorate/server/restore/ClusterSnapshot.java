@@ -23,7 +23,9 @@ import java.util.Set;
 /// The directory also has a list of the groups. It gets its final name last, so without it the
 /// directory is incomplete. Each line has the SHA-256 of a snapshot and the name of its group,
 /// because a snapshot does not contain that name.
-public record ClusterSnapshot(Path path) {
+///
+/// @param skipHashCheck whether a file of etcd may have a wrong SHA-256, or none
+public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progress) {
   private static final String LIST = "groups.txt";
 
   /// Marks a directory whose snapshots are being saved.
@@ -112,7 +114,7 @@ public record ClusterSnapshot(Path path) {
   }
 
   SnapshotFile of(String group) {
-    return new SnapshotFile(coversAllGroups() ? file(path, group) : path);
+    return new SnapshotFile(coversAllGroups() ? file(path, group) : path, skipHashCheck, progress);
   }
 
   /// Verifies the files of all groups.
@@ -128,7 +130,7 @@ public record ClusterSnapshot(Path path) {
     sums()
         .forEach((group, sum) -> {
           var status = of(group).check();
-          if (!status.sha256().equals(sum)) {
+          if (status.isOfEtcd() || !status.sha256().equals(sum)) {
             throw new UsageException(
                 "%s is not the snapshot of the group %s that was saved there: put back the right file, or save all groups again"
                     .formatted(file(path, group), group));

@@ -11,10 +11,13 @@ import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.Target;
 import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.mvcc.Meta;
 import io.quorate.store.snapshot.SnapshotReader;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
+import io.quorate.store.snapshot.StoreImport;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +65,22 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
       restored.put(GroupEntry.DEFAULT, reader.finish(trailer, bump, markCompacted, directory));
     }
     return restored;
+  }
+
+  /// Creates the store of `default` from a file of etcd.
+  ///
+  /// @param checked what the file contains
+  Map<String, Restored> fillFromEtcd(
+      Path building, SnapshotFile file, SnapshotFile.Status checked) {
+    try (var engines = new RocksEngines(building.resolve(STORE))) {
+      var store = new StoreImport(engines.open(FIRST));
+      var content = file.importInto(store.sink(), checked);
+      long newest = content.revisions().newest() + bump;
+      var revisions =
+          new Meta.Revisions(newest, markCompacted ? newest : content.revisions().compacted());
+      var checksum = Bytes.of(HexFormat.of().parseHex(checked.sha256()));
+      return Map.of(GroupEntry.DEFAULT, store.finish(checksum, revisions, content.purged()));
+    }
   }
 
   /// The group's protocol and options with the new members. Quorum sizes are kept only for the same

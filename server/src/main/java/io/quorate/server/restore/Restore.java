@@ -14,7 +14,7 @@ import io.quorate.server.disk.DirectoryLock;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.warmup.WarmUp;
-import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
 import java.io.IOException;
@@ -58,12 +58,10 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   /// Half of all possible revisions.
   private static final long MOST_REVISION = Long.MAX_VALUE / 2;
 
-  /// @param path a snapshot file, or a directory with one for each group
   /// @return what the new cluster contains, by the name of the group, with `default` first. The
   ///   revisions include the removal of the sessions
   /// @throws UsageException if the restore is impossible; then no directory is created
-  public SequencedMap<String, SnapshotFile.Status> from(Path path) {
-    var snapshot = new ClusterSnapshot(path);
+  public SequencedMap<String, SnapshotFile.Status> from(ClusterSnapshot snapshot) {
     var found = snapshot.check();
     var members = Members.of(config.token(), config.cluster());
     var first = found.firstEntry().getValue();
@@ -82,10 +80,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
         requireFree(place);
       }
       var restored =
-          make(
-              place,
-              isThere,
-              building -> fill(building, snapshot, snapshot.groups(found), members, self));
+          make(place, isThere, building -> fill(building, snapshot, found, members, self));
       found.replaceAll((group, status) ->
           status.restoredIn(members.cluster(), requireNonNull(restored.get(group)).revisions()));
       return found;
@@ -157,7 +152,11 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   }
 
   private Map<String, Restored> fill(
-      Path building, ClusterSnapshot snapshot, GroupDirectory groups, Members members, long self)
+      Path building,
+      ClusterSnapshot snapshot,
+      SequencedMap<String, SnapshotFile.Status> found,
+      Members members,
+      long self)
       throws IOException {
     try (var disk = open(building)) {
       Identity.create(
@@ -169,9 +168,15 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       Membership.keep(disk, members);
     }
     try {
+      var stores = new GroupStores(members, bump, markCompacted);
+      var first = found.firstEntry().getValue();
       var restored =
-          new GroupStores(members, bump, markCompacted)
-              .fill(building, (_, group, reader) -> snapshot.of(group).readInto(reader), groups);
+          first.isOfEtcd()
+              ? stores.fillFromEtcd(building, snapshot.of(GroupEntry.DEFAULT), first)
+              : stores.fill(
+                  building,
+                  (_, group, reader) -> snapshot.of(group).readInto(reader),
+                  snapshot.groups(found));
       force(building);
       return restored;
     } catch (MalformedException e) {

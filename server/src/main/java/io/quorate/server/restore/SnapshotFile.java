@@ -4,28 +4,41 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
+import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.SnapshotReader;
+import io.quorate.store.snapshot.StoreImport;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// A snapshot file. It is verified completely before use.
+/// A snapshot file of Quorate or etcd. It is verified completely before use.
 public final class SnapshotFile {
   private static final int BUFFER = 1 << 16;
+  private static final String WRONG_CHECKSUM = "its SHA-256 checksum does not match";
 
   private final Path path;
+  private final boolean skipHashCheck;
+  private final Progress progress;
 
   public SnapshotFile(Path path) {
+    this(path, false, Progress.NONE);
+  }
+
+  /// @param skipHashCheck whether a file of etcd may have a wrong SHA-256, or none
+  SnapshotFile(Path path, boolean skipHashCheck, Progress progress) {
     this.path = path;
+    this.skipHashCheck = skipHashCheck;
+    this.progress = progress;
   }
 
   /// The summary of a complete file.
@@ -33,6 +46,11 @@ public final class SnapshotFile {
   /// @param bytes size of the file
   /// @param sha256 the checksum at the end, which covers everything before it
   public record Status(SnapshotReader.Summary summary, long bytes, String sha256) {
+    /// Whether etcd wrote the file. Such a file does not contain the id of its cluster.
+    public boolean isOfEtcd() {
+      return summary.head().cluster() == 0;
+    }
+
     /// The same with the cluster and the revisions after a restore.
     Status restoredIn(long cluster, Meta.Revisions revisions) {
       var head = new SnapshotFormat.Head(cluster, revisions.newest(), revisions.compacted());
@@ -45,16 +63,50 @@ public final class SnapshotFile {
   ///
   /// @throws UsageException if the file is unreadable, damaged or not a snapshot
   public Status check() {
-    var reader = new SnapshotReader();
-    var trailer = readInto(reader);
-    try {
-      return new Status(
-          reader.summary(), Files.size(path), HexFormat.of().formatHex(trailer.toArray()));
-    } catch (MalformedException e) {
-      throw damaged(e.getMessage());
-    } catch (IOException e) {
-      throw unreadable(e);
+    return reading(file -> {
+      if (BoltFile.begins(file)) {
+        return checkEtcd(new EtcdSnapshot(file), file.size());
+      }
+      var reader = new SnapshotReader();
+      var trailer = read(file, reader, Progress.Step.CHECKING);
+      return new Status(reader.summary(), file.size(), hex(trailer));
+    });
+  }
+
+  private Status checkEtcd(EtcdSnapshot etcd, long bytes) throws IOException, MalformedException {
+    if (!skipHashCheck && !etcd.hasChecksum()) {
+      throw new UsageException(
+          "the snapshot %s has no SHA-256 at its end: copy the file again, or add --skip-hash-check if it is a copy of etcd's member/snap/db"
+              .formatted(path));
     }
+    var hash = etcd.hash(progress);
+    if (!skipHashCheck && !hash.equals(etcd.checksum())) {
+      throw new MalformedException(WRONG_CHECKSUM);
+    }
+    var content = etcd.readInto(StoreImport.Sink.NONE, progress, Progress.Step.CHECKING);
+    var revisions = content.revisions();
+    var head = new SnapshotFormat.Head(0, revisions.newest(), revisions.compacted());
+    var summary = new SnapshotReader.Summary(head, content.changes(), GroupDirectory.EMPTY);
+    return new Status(summary, bytes, hex(hash));
+  }
+
+  private static String hex(Bytes checksum) {
+    return HexFormat.of().formatHex(checksum.toArray());
+  }
+
+  /// Passes the content of a file of etcd on.
+  ///
+  /// @param checked the result of [#check]
+  /// @throws UsageException if the file has changed since then
+  EtcdSnapshot.Content importInto(StoreImport.Sink sink, Status checked) {
+    return reading(file -> {
+      var content = new EtcdSnapshot(file).readInto(sink, progress, Progress.Step.RESTORING);
+      if (content.changes() != checked.summary().changes()
+          || content.revisions().newest() != checked.summary().head().newest()) {
+        throw new MalformedException("it has changed during the restore");
+      }
+      return content;
+    });
   }
 
   /// Passes all parts to a reader in their order.
@@ -62,8 +114,16 @@ public final class SnapshotFile {
   /// @return the trailer
   /// @throws UsageException if the file is unreadable, damaged or not a snapshot
   Bytes readInto(SnapshotReader reader) {
-    try (var file = Files.newInputStream(path)) {
-      return read(file, Files.size(path) - SnapshotFormat.TRAILER, reader);
+    return reading(file -> read(file, reader, Progress.Step.RESTORING));
+  }
+
+  private interface Reading<T> {
+    T from(SeekableByteChannel file) throws IOException, MalformedException;
+  }
+
+  private <T> T reading(Reading<T> reading) {
+    try (var file = Files.newByteChannel(path)) {
+      return reading.from(file);
     } catch (EOFException e) {
       throw damaged("it is incomplete");
     } catch (MalformedException e) {
@@ -73,13 +133,14 @@ public final class SnapshotFile {
     }
   }
 
-  private Bytes read(InputStream file, long length, SnapshotReader reader)
+  private Bytes read(SeekableByteChannel file, SnapshotReader reader, Progress.Step step)
       throws IOException, MalformedException {
+    long length = file.size() - SnapshotFormat.TRAILER;
     if (length < SnapshotFormat.BLOCK) {
       throw new MalformedException("it is too short to be a snapshot");
     }
     var digest = SnapshotFormat.digest();
-    var buffered = new BufferedInputStream(file, BUFFER);
+    var buffered = new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER);
     var in = new DataInputStream(new DigestInputStream(buffered, digest));
     SnapshotReader.checkBeginning(in.readInt(), in.readInt());
     long left = length - 8;
@@ -89,6 +150,7 @@ public final class SnapshotFile {
         throw new MalformedException("a part has an invalid length: " + part);
       }
       reader.add(Bytes.of(in.readNBytes(part)));
+      progress.onProgress(step, length - left, length);
     }
     left -= 4;
     if (left < 0 || left >= SnapshotFormat.BLOCK) {
@@ -97,7 +159,7 @@ public final class SnapshotFile {
     in.readFully(new byte[(int) left]); // skipped bytes would be missing in the digest
     var trailer = buffered.readNBytes(SnapshotFormat.TRAILER);
     if (!Arrays.equals(digest.digest(), trailer)) {
-      throw new MalformedException("its SHA-256 checksum does not match");
+      throw new MalformedException(WRONG_CHECKSUM);
     }
     return Bytes.of(trailer);
   }

@@ -75,9 +75,7 @@ public final class SnapshotReader {
   /// @throws MalformedException if a snapshot of this version starts differently
   public static void checkBeginning(int magic, int version) throws MalformedException {
     if (magic != SnapshotFormat.MAGIC) {
-      throw new MalformedException(
-          "it is not a snapshot of Quorate (the data of an etcd cluster can be copied with etcdctl"
-              + " make-mirror)");
+      throw new MalformedException("it is not a snapshot of Quorate or etcd");
     } else if (version != SnapshotFormat.VERSION) {
       throw new MalformedException(
           "it has snapshot format %s, but this version supports only format %s: use the version that wrote it"
@@ -137,7 +135,7 @@ public final class SnapshotReader {
 
   /// Identifies the restored state, so that the members of the new cluster can verify that all of
   /// them begin with the same one. The directory contains the origin of each other group.
-  private static long origin(Bytes trailer, Meta.Revisions revisions, GroupDirectory groups) {
+  static long origin(Bytes trailer, Meta.Revisions revisions, GroupDirectory groups) {
     var out = new WireWriter();
     out.raw(trailer);
     Meta.Revisions.CODEC.write(revisions, out);

@@ -1,0 +1,200 @@
+package io.quorate.server.restore;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.Version;
+import io.quorate.store.proto.ProtoReader;
+import io.quorate.store.request.Request;
+import io.quorate.store.snapshot.SnapshotFormat;
+import io.quorate.store.snapshot.StoreImport;
+import java.io.IOException;
+import java.nio.channels.SeekableByteChannel;
+import java.util.HashMap;
+
+/// Reads a snapshot of etcd 3.4 to 3.7: a [BoltFile] and then its SHA-256. A copy of etcd's
+/// `member/snap/db` is the same without the SHA-256.
+///
+/// | bucket | key | value |
+/// | --- | --- | --- |
+/// | `key` | revision (8 bytes), `_`, position (8 bytes), and `t` for a delete | `mvccpb.KeyValue`; a delete has only the key |
+/// | `meta` | `scheduledCompactRev`, `finishedCompactRev` | a revision in the same form |
+/// | `meta` | `storageVersion` | text; since 3.6 |
+/// | `lease` | id (8 bytes) | a message with the id and the TTL |
+///
+/// Numbers are big-endian. The other buckets describe the old cluster.
+final class EtcdSnapshot {
+  private static final int CHUNK = 1 << 18;
+  private static final int REVISION = 17;
+  private static final int NEWEST_MINOR_VERSION = 7;
+
+  /// What a snapshot contains.
+  ///
+  /// @param purged the compaction that etcd had finished; -1 if there was none
+  record Content(Meta.Revisions revisions, long purged, long changes) {}
+
+  private final SeekableByteChannel file;
+  private final long length;
+  private final BoltFile buckets;
+
+  EtcdSnapshot(SeekableByteChannel file) throws IOException, MalformedException {
+    this.file = file;
+    boolean hasTrailer = file.size() % SnapshotFormat.BLOCK == SnapshotFormat.TRAILER;
+    this.length = file.size() - (hasTrailer ? SnapshotFormat.TRAILER : 0);
+    this.buckets = new BoltFile(file, length);
+    if (length % SnapshotFormat.BLOCK != 0) {
+      throw new MalformedException("it is incomplete, or has surplus bytes at the end");
+    }
+  }
+
+  boolean hasChecksum() throws IOException {
+    return length < file.size();
+  }
+
+  /// The SHA-256 at the end of the file.
+  Bytes checksum() throws IOException {
+    return BoltFile.read(file, length, SnapshotFormat.TRAILER);
+  }
+
+  /// Computes the SHA-256 of the data.
+  Bytes hash(Progress progress) throws IOException {
+    var digest = SnapshotFormat.digest();
+    for (long done = 0; done < length; done += CHUNK) {
+      progress.onProgress(Progress.Step.HASHING, done, length);
+      digest.update(BoltFile.read(file, done, (int) Math.min(CHUNK, length - done)).array());
+    }
+    return Bytes.of(digest.digest());
+  }
+
+  /// Validates the content, and passes it on.
+  Content readInto(StoreImport.Sink sink, Progress progress, Progress.Step step)
+      throws IOException, MalformedException {
+    var meta = new HashMap<String, Bytes>();
+    require(
+        "meta",
+        (key, value) -> {
+          switch (key.toUtf8()) {
+            case "scheduledCompactRev", "finishedCompactRev" -> meta.put(key.toUtf8(), value);
+            case "storageVersion" -> checkVersion(value.toUtf8());
+            default -> {}
+          }
+        });
+    var finished = meta.get("finishedCompactRev");
+    var scheduled = meta.get("scheduledCompactRev");
+    long purged = finished == null ? -1 : revision(finished);
+    long compacted = Math.max(purged, scheduled == null ? -1 : revision(scheduled));
+    require("lease", (key, value) -> lease(key, value, sink));
+    var history = new History(sink, compacted);
+    require(
+        "key",
+        (key, value) -> {
+          history.add(key, value);
+          progress.onProgress(step, buckets.walked(), BoltFile.WHOLE);
+        });
+    long newest = Math.max(1, Math.max(history.last, compacted));
+    return new Content(new Meta.Revisions(newest, compacted), purged, history.changes);
+  }
+
+  private void require(String bucket, BoltFile.Visitor visitor)
+      throws IOException, MalformedException {
+    if (!buckets.forEach(bucket, visitor)) {
+      throw new MalformedException("it lacks etcd's bucket \"%s\"".formatted(bucket));
+    }
+  }
+
+  private static void checkVersion(String version) throws MalformedException {
+    if (!version.matches("3\\.[0-%s](\\..*)?".formatted(NEWEST_MINOR_VERSION))) {
+      throw new MalformedException(
+          "it has the storage version %s, and only etcd 3.4 to 3.%s is supported"
+              .formatted(
+                  version.substring(0, Math.min(version.length(), 20)), NEWEST_MINOR_VERSION));
+    }
+  }
+
+  private static long revision(Bytes encoded) throws MalformedException {
+    long revision = new WireReader(encoded).u64();
+    if (encoded.length() != REVISION || encoded.at(8) != '_' || revision < 0) {
+      throw new MalformedException("it has an invalid revision");
+    }
+    return revision;
+  }
+
+  /// The lease gets its full TTL, as after an election.
+  private static void lease(Bytes key, Bytes value, StoreImport.Sink sink)
+      throws MalformedException {
+    long id = 0;
+    long ttlSeconds = 0;
+    var in = new ProtoReader(value);
+    while (in.next()) {
+      switch (in.numberField()) {
+        case 1 -> id = in.number();
+        case 2 -> ttlSeconds = in.number();
+        default -> {}
+      }
+    }
+    if (id == 0
+        || key.length() != 8
+        || id != new WireReader(key).u64()
+        || ttlSeconds <= 0
+        || ttlSeconds > Request.LeaseGrant.MAX_TTL) {
+      throw new MalformedException("the lease %x is damaged".formatted(id));
+    }
+    sink.lease(id, ttlSeconds);
+  }
+
+  /// Reads the changes of keys.
+  private static final class History {
+    private final StoreImport.Sink sink;
+    private final long compacted;
+    private long last = 1;
+    private long lastPosition = Long.MAX_VALUE;
+    private long changes;
+
+    History(StoreImport.Sink sink, long compacted) {
+      this.sink = sink;
+      this.compacted = compacted;
+    }
+
+    void add(Bytes place, Bytes keyValue) throws MalformedException {
+      boolean isDelete = place.length() == REVISION + 1 && place.at(REVISION) == 't';
+      long mod = revision(isDelete ? place.slice(0, REVISION) : place);
+      long position = new WireReader(place.from(9)).u64();
+      var stored = KeyValues.version(keyValue, (int) position);
+      var key = KeyValues.key(keyValue);
+      boolean follows = mod > last || (mod == last && position > lastPosition);
+      boolean isPut =
+          stored.mod() == mod
+              && stored.version() > 0
+              && stored.create() > 0
+              && stored.create() <= mod;
+      if (!follows
+          || position < 0
+          || position > Integer.MAX_VALUE
+          || key.isEmpty()
+          || (isDelete ? stored.version() != 0 : !isPut)) {
+        throw new MalformedException("a change at revision %s is damaged".formatted(mod));
+      }
+      requireNoGap(mod, position);
+      last = mod;
+      lastPosition = position;
+      sink.change(
+          isDelete ? Version.deleted(mod, (int) position) : stored,
+          key,
+          isDelete ? Bytes.EMPTY : KeyValues.value(keyValue));
+      changes++;
+    }
+
+    /// Each revision after the compacted one has changes, whose positions count from 0.
+    private void requireNoGap(long mod, long position) throws MalformedException {
+      boolean isNext =
+          mod == last
+              ? position == lastPosition + 1
+              : position == 0 && mod - 1 == Math.max(last, compacted);
+      if (mod > compacted && !isNext) {
+        throw new MalformedException("changes before revision %s are missing".formatted(mod));
+      }
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package io.quorate.server.restore;
+
+/// Hears how far the work on a snapshot file is. It is called often.
+public interface Progress {
+  Progress NONE = (_, _, _) -> {};
+
+  /// The passes over a file, in their order.
+  enum Step {
+    HASHING,
+    CHECKING,
+    RESTORING
+  }
+
+  /// @param done how much of the step is done, from 0 to `total`
+  void onProgress(Step step, long done, long total);
+}

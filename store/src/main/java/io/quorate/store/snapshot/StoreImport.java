@@ -1,0 +1,94 @@
+package io.quorate.store.snapshot;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine;
+import io.quorate.store.memtable.Memtable;
+import io.quorate.store.mvcc.EngineKeys;
+import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.mvcc.Keys;
+import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.Version;
+import io.quorate.store.snapshot.SnapshotReader.Restored;
+
+/// Fills an empty engine with the data of etcd, as the initial state of a new cluster. It writes
+/// small batches, so memory does not grow with the data.
+public final class StoreImport {
+  private static final long BATCH_BYTES = 1 << 20;
+
+  /// Receives the data.
+  public interface Sink {
+    Sink NONE =
+        new Sink() {
+          @Override
+          public void lease(long id, long ttlSeconds) {}
+
+          @Override
+          public void change(Version version, Bytes key, Bytes value) {}
+        };
+
+    void lease(long id, long ttlSeconds);
+
+    /// Receives the changes in order.
+    void change(Version version, Bytes key, Bytes value);
+  }
+
+  private final Engine engine;
+  private Memtable changes = new Memtable();
+
+  public StoreImport(Engine engine) {
+    this.engine = engine;
+  }
+
+  public Sink sink() {
+    return new Sink() {
+      @Override
+      public void lease(long id, long ttlSeconds) {
+        changes.putLease(id, ttlSeconds);
+        writeIfLarge();
+      }
+
+      @Override
+      public void change(Version version, Bytes key, Bytes value) {
+        var keyValue = KeyValues.encode(key, version, value);
+        var superseded =
+            version.isCreation() || changes.newest(key) != null
+                ? null
+                : new EngineKeys(engine).live(key, Keys.NEWEST);
+        changes.add(version.ofSize(keyValue.length()), keyValue, superseded);
+        writeIfLarge();
+      }
+    };
+  }
+
+  private void writeIfLarge() {
+    if (changes.bytes() >= BATCH_BYTES) {
+      write(new Batch());
+    }
+  }
+
+  private void write(Batch batch) {
+    changes.addTo(batch);
+    engine.write(batch);
+    changes = new Memtable();
+  }
+
+  /// Makes the state durable.
+  ///
+  /// @param checksum identifies the imported file
+  /// @param revisions those of the new store
+  /// @param purged the last compaction whose discarded versions were not imported. The node deletes
+  ///   those of a later one
+  public Restored finish(Bytes checksum, Meta.Revisions revisions, long purged) {
+    long origin = SnapshotReader.origin(checksum, revisions, GroupDirectory.EMPTY);
+    var batch = new Batch();
+    Meta.putOrigin(batch, origin);
+    Meta.putFeatureLevel(batch, 0);
+    Meta.putRevisions(batch, revisions);
+    Meta.putPurgeProgress(batch, Meta.PurgeProgress.upTo(purged));
+    write(batch);
+    engine.sync();
+    return new Restored(revisions, origin);
+  }
+}
