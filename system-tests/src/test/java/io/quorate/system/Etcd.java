@@ -15,10 +15,16 @@ public final class Etcd implements AutoCloseable {
   private final LocalMember member =
       new LocalMember("etcd", "127.0.0.1", FreePorts.next(), FreePorts.next());
   private final Path directory;
+  private final Path program;
   private final NodeProcess process;
 
   /// @param name the name of its directory below `target/`
   public Etcd(String name) throws IOException {
+    this(name, EtcdTools.etcd());
+  }
+
+  public Etcd(String name, Path program) throws IOException {
+    this.program = program;
     directory = Path.of("target", "it", name).toAbsolutePath();
     Trees.delete(directory);
     Files.createDirectories(directory);
@@ -28,7 +34,7 @@ public final class Etcd implements AutoCloseable {
 
   private void start() throws IOException {
     var flags = member.flags(List.of(member), "etcd-cluster", directory.resolve("data"));
-    process.start(List.of(EtcdTools.etcd().toString()), flags);
+    process.start(List.of(program.toString()), flags);
     Awaitility.await().atMost(Cluster.PATIENCE).ignoreExceptions().until(this::answers);
   }
 
@@ -40,6 +46,11 @@ public final class Etcd implements AutoCloseable {
 
   public String endpoint() {
     return member.endpoint();
+  }
+
+  /// The file in which the server keeps its data.
+  public Path database() {
+    return directory.resolve("data/member/snap/db");
   }
 
   /// Kills and restarts the server.

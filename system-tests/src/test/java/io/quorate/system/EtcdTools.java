@@ -41,9 +41,14 @@ public final class EtcdTools {
 
   public static synchronized Path etcd() {
     if (etcd == null) {
-      etcd = built().orElseGet(() -> find("etcd", "etcd-server"));
+      etcd = built().orElseGet(EtcdTools::etcdOfDebian);
     }
     return etcd;
+  }
+
+  /// Debian 12 has 3.4.
+  public static Path etcdOfDebian() {
+    return find("etcd", "etcd-server");
   }
 
   private static Optional<Path> built() {
