@@ -14,6 +14,7 @@ import io.quorate.server.http.HttpPort;
 import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.RpcCounters;
+import io.quorate.server.rpc.RpcServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -56,13 +57,18 @@ final class ClientListeners {
   void open(RpcMethods rpcs, Health health, Supplier<String> metrics) throws IOException {
     var toWatch = HttpPages.toWatch(health, probes, metrics);
     var all = toWatch.withVersion(health, Version.QUORATE, Version.ETCD_API);
-    openGrpc(rpcs, config.listenHttp().isEmpty() ? all : null);
+    // Netty may use as much direct memory as the maximum heap size.
+    long waitingBytes = Runtime.getRuntime().maxMemory() / 4;
+    var services =
+        new RpcServices(
+            rpcs, calls, loop::take, loops.next(), waitingBytes, config.tls().client().certAuth());
+    openGrpc(services, config.listenHttp().isEmpty() ? all : null);
     openPages("HTTP", "listen-client-http-urls", config.listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.listenMetrics(), toWatch);
   }
 
   /// @param http the pages for HTTP/1 clients on this port; null if they have a port of their own
-  private void openGrpc(RpcMethods rpcs, @Nullable HttpPages http) throws IOException {
+  private void openGrpc(RpcServices services, @Nullable HttpPages http) throws IOException {
     var opened =
         new ClientPort(
             Addresses.toBind(config.listenClient()),
@@ -71,12 +77,8 @@ final class ClientListeners {
             new ClientPort.Parts(
                 loops,
                 listeners,
-                rpcs,
-                calls,
-                loop::take,
-                () -> http == null ? List.of() : HttpHandler.handlers(http, loop::take, http1),
-                // Netty may use as much direct memory as the maximum heap size.
-                Runtime.getRuntime().maxMemory() / 4));
+                services,
+                () -> http == null ? List.of() : HttpHandler.handlers(http, loop::take, http1)));
     try {
       opened.start();
     } catch (IOException e) {

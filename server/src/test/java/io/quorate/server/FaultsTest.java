@@ -26,6 +26,7 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.RpcCounters;
+import io.quorate.server.rpc.RpcServices;
 import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -187,11 +188,14 @@ class FaultsTest {
             new ClientPort.Parts(
                 loops,
                 Sockets.ofThisMachine()::newListener,
-                new RpcMethods(Map.of("etcdserverpb.KV/Put", faulty), Map.of()),
-                new RpcCounters(),
-                nodeLoop::take,
-                () -> HttpHandler.handlers(pages, nodeLoop::take, open),
-                1 << 20));
+                new RpcServices(
+                    new RpcMethods(Map.of("etcdserverpb.KV/Put", faulty), Map.of()),
+                    new RpcCounters(),
+                    nodeLoop::take,
+                    loop,
+                    1 << 20,
+                    false),
+                () -> HttpHandler.handlers(pages, nodeLoop::take, open)));
     port.start();
     return port;
   }

@@ -30,7 +30,7 @@ public final class BytesMarshaller implements MethodDescriptor.Marshaller<Bytes>
               : stream.readAllBytes());
     } catch (IOException e) {
       throw Status.INTERNAL
-          .withDescription("cannot read the request")
+          .withDescription("cannot read the message: " + e.getMessage())
           .withCause(e)
           .asRuntimeException();
     }

@@ -16,13 +16,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
-import io.quorate.node.RpcMethods;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -39,25 +37,18 @@ public final class ClientPort {
   private final Server server;
   private final HealthStatusManager health = new HealthStatusManager();
   private final AtomicInteger clients = new AtomicInteger();
-  private final OpenCalls open = new OpenCalls();
+  private final OpenCalls open;
 
   /// The parts of a client port.
   ///
   /// @param loop the node's loop, which also runs sockets and calls
-  /// @param rpcs the node's methods by full name
-  /// @param counters counts the calls
-  /// @param node runs the handlers
+  /// @param services the node's methods
   /// @param http the channel handlers for HTTP/1; empty if HTTP/1 connections are closed
-  /// @param waitingBytes limit for unread responses, and also for incomplete requests, from which
-  ///   large ones are refused
   public record Parts(
       EventLoopGroup loop,
       ChannelFactory<? extends ServerChannel> listeners,
-      RpcMethods rpcs,
-      RpcCounters counters,
-      Executor node,
-      Supplier<List<ChannelHandler>> http,
-      long waitingBytes) {}
+      RpcServices services,
+      Supplier<List<ChannelHandler>> http) {}
 
   /// Limits for clients, as in the flags of the same names.
   ///
@@ -84,11 +75,8 @@ public final class ClientPort {
             .keepAliveTime(interval(limits.keepalive), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(limits.keepalive.timeout().toNanos(), TimeUnit.NANOSECONDS);
     addresses.stream().skip(1).forEach(builder::addListenAddress);
-    builder.addStreamTracerFactory(new UnfinishedRequests(parts.waitingBytes, parts.loop.next()));
-    new RpcServices(
-            parts.node, parts.counters, new Unread(parts.waitingBytes, parts.loop.next()), open)
-        .define(EtcdServices.SERVICES, parts.rpcs)
-        .forEach(builder::addService);
+    parts.services.addTo(builder);
+    open = parts.services.open();
     server =
         builder
             .addService(health.getHealthService())

@@ -10,11 +10,6 @@ final class OpenCalls {
   private static final int UNAVAILABLE = 14;
   private static final String STOPPED = "etcdserver: server stopped";
 
-  /// The callback for the end of a stream.
-  interface Failure {
-    void fail(int code, String text);
-  }
-
   private final Set<StreamCall> streams = new LinkedHashSet<>();
   private final Set<UnaryCall> waiting = new LinkedHashSet<>();
   private boolean mayWait = true;
@@ -54,7 +49,7 @@ final class OpenCalls {
   }
 
   /// Refuses a new call if the server is stopping.
-  boolean refuses(Failure call) {
+  boolean refuses(UnfinishedRequests.Refusal call) {
     if (over) {
       call.fail(UNAVAILABLE, STOPPED);
     }

@@ -75,6 +75,10 @@ public final class RpcCounters {
       return type == MethodType.UNARY;
     }
 
+    boolean takesOneRequest() {
+      return type.clientSendsOneMessage();
+    }
+
     /// Number of started calls.
     public long startedCount() {
       return started;

@@ -1,134 +1,214 @@
 package io.quorate.server.rpc;
 
+import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
 import io.quorate.node.RpcMethods;
+import io.quorate.node.StreamRpc;
+import io.quorate.node.etcd.EtcdServices;
 import io.quorate.store.request.Code;
+import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// Exposes the node's calls as gRPC services. Messages stay byte strings: there are no generated
-/// stubs and no other threads.
+/// stubs and no other threads. The JSON gateway calls the same handlers, so both share counters and
+/// limits.
 ///
 /// gRPC answers UNIMPLEMENTED for methods that the node does not provide.
-final class RpcServices {
+public final class RpcServices {
   private static final Metadata.Key<String> CLIENT_VERSION =
       MetadataKeys.named("client-api-version");
+
+  /// Calls read their requests themselves, because gRPC turns a marshaller's error into UNKNOWN.
+  private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
+      new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream message) {
+          return message;
+        }
+
+        @Override
+        public InputStream parse(InputStream message) {
+          return message;
+        }
+      };
 
   private final Executor node;
   private final RpcCounters counters;
   private final Unread unread;
-  private final OpenCalls open;
+  private final UnfinishedRequests unfinished;
+  private final boolean certificatesNameUsers;
+  private final OpenCalls open = new OpenCalls();
+  private final List<ServerServiceDefinition> services = new ArrayList<>();
+  private final Map<String, ServerMethodDefinition<InputStream, Bytes>> methods = new HashMap<>();
 
   /// @param node runs the handlers; a stopped node runs none and never answers
-  /// @param unread counts responses that clients have not read
-  /// @param open tracks the open calls
-  RpcServices(Executor node, RpcCounters counters, Unread unread, OpenCalls open) {
+  /// @param loop runs tasks on the node's loop
+  /// @param waitingBytes limit for unread responses, and also for incomplete requests
+  /// @param certificatesNameUsers whether the node gets the CN of a verified certificate
+  public RpcServices(
+      RpcMethods rpcs,
+      RpcCounters counters,
+      Executor node,
+      Executor loop,
+      long waitingBytes,
+      boolean certificatesNameUsers) {
+    this.certificatesNameUsers = certificatesNameUsers;
     this.node = node;
     this.counters = counters;
-    this.unread = unread;
-    this.open = open;
+    this.unread = new Unread(waitingBytes, loop);
+    this.unfinished = new UnfinishedRequests(waitingBytes, loop);
+    EtcdServices.SERVICES.forEach(service -> define(service, rpcs));
   }
 
-  /// The described services that have at least one method of the node.
-  ///
-  /// @param rpcs by full method name, such as `etcdserverpb.KV/Put`
-  List<ServerServiceDefinition> define(List<ServiceDescriptor> described, RpcMethods rpcs) {
-    var definitions = new ArrayList<ServerServiceDefinition>();
-    for (var service : described) {
-      var offered =
-          service.getMethods().stream()
-              .filter(method -> rpcs.offers(method.getFullMethodName()))
-              .map(RpcServices::raw)
-              .toList();
-      if (offered.isEmpty()) {
-        continue;
-      }
-      var descriptor =
-          ServiceDescriptor.newBuilder(service.getName())
-              .setSchemaDescriptor(service.getSchemaDescriptor());
-      offered.forEach(descriptor::addMethod);
-      var definition = ServerServiceDefinition.builder(descriptor.build());
-      for (var method : offered) {
-        definition.addMethod(method, handler(method, rpcs));
-      }
-      definitions.add(definition.build());
+  /// The node's methods by full name, such as `etcdserverpb.KV/Put`.
+  public Map<String, ServerMethodDefinition<InputStream, Bytes>> methods() {
+    return Map.copyOf(methods);
+  }
+
+  public UnfinishedRequests unfinished() {
+    return unfinished;
+  }
+
+  OpenCalls open() {
+    return open;
+  }
+
+  void addTo(ServerBuilder<?> server) {
+    server.addServices(services);
+    server.addStreamTracerFactory(unfinished);
+    server.addStreamTracerFactory(new GrpcTimeout());
+    server.addTransportFilter(Caller.filter(certificatesNameUsers));
+    server.decompressorRegistry(
+        DecompressorRegistry.getDefaultInstance().with(new LazyGzip(), true));
+  }
+
+  /// Adds a service if the node has at least one of its methods.
+  private void define(ServiceDescriptor service, RpcMethods rpcs) {
+    var offered =
+        service.getMethods().stream()
+            .filter(method -> rpcs.offers(method.getFullMethodName()))
+            .toList();
+    if (offered.isEmpty()) {
+      return;
     }
-    return definitions;
+    var descriptor =
+        ServiceDescriptor.newBuilder(service.getName())
+            .setSchemaDescriptor(service.getSchemaDescriptor());
+    var definitions = new ArrayList<ServerMethodDefinition<InputStream, Bytes>>();
+    for (var method : offered) {
+      var defined = ServerMethodDefinition.create(raw(method), handler(method, rpcs));
+      descriptor.addMethod(defined.getMethodDescriptor());
+      definitions.add(defined);
+      methods.put(method.getFullMethodName(), defined);
+    }
+    var definition = ServerServiceDefinition.builder(descriptor.build());
+    definitions.forEach(definition::addMethod);
+    services.add(definition.build());
   }
 
-  private static MethodDescriptor<Bytes, Bytes> raw(MethodDescriptor<?, ?> method) {
-    return MethodDescriptor.<Bytes, Bytes>newBuilder()
-        .setType(method.getType())
-        .setFullMethodName(method.getFullMethodName())
-        .setRequestMarshaller(BytesMarshaller.INSTANCE)
-        .setResponseMarshaller(BytesMarshaller.INSTANCE)
-        .setSchemaDescriptor(method.getSchemaDescriptor())
+  /// Declares each method as one that streams its requests. Otherwise gRPC keeps a complete request
+  /// in direct memory until the client ends its side, and resets a call with a second request.
+  private static MethodDescriptor<InputStream, Bytes> raw(MethodDescriptor<?, ?> method) {
+    return method.toBuilder(UNREAD, BytesMarshaller.INSTANCE)
+        .setType(
+            method.getType().serverSendsOneMessage()
+                ? MethodDescriptor.MethodType.CLIENT_STREAMING
+                : MethodDescriptor.MethodType.BIDI_STREAMING)
         .build();
   }
 
-  private ServerCallHandler<Bytes, Bytes> handler(
-      MethodDescriptor<Bytes, Bytes> method, RpcMethods rpcs) {
+  private ServerCallHandler<InputStream, Bytes> handler(
+      MethodDescriptor<?, ?> method, RpcMethods rpcs) {
     var counter = counters.of(method);
     var unary = rpcs.unary().get(method.getFullMethodName());
     if (unary != null) {
-      return (call, headers) -> {
-        onStarted(counter, headers);
-        call.request(1);
-        var unaryCall =
-            new UnaryCall(
-                call,
-                counter,
-                node,
-                open,
-                unread,
-                (request, reply) -> take(unary, headers, request, reply));
-        UnfinishedRequests.ofThisCall(unaryCall::fail);
-        return unaryCall;
-      };
+      return (call, headers) -> startUnary(unary, counter, call, headers);
     }
     var stream = rpcs.streams().get(method.getFullMethodName());
     if (stream == null) {
       throw new IllegalArgumentException("no handler for " + method.getFullMethodName());
     }
-    return (call, headers) -> {
-      onStarted(counter, headers);
-      var streamCall = new StreamCall(call, counter, node, open, unread);
-      UnfinishedRequests.ofThisCall(streamCall::end);
-      try {
-        return streamCall.open(stream, metadata(headers));
-      } catch (IllegalArgumentException e) {
-        streamCall.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
-        return streamCall;
-      }
-    };
+    return (call, headers) -> startStream(stream, counter, call, headers);
   }
 
-  private void onStarted(RpcCounters.Method counter, Metadata headers) {
+  private UnaryCall startUnary(
+      Rpc rpc, RpcCounters.Method counter, ServerCall<InputStream, Bytes> call, Metadata headers) {
+    var unaryCall =
+        new UnaryCall(
+            call,
+            counter,
+            node,
+            open,
+            unread,
+            unfinished,
+            (request, reply) -> {
+              var metadata = open.refuses(reply::fail) ? null : parse(call, headers, reply::fail);
+              if (metadata != null) {
+                node.execute(() -> rpc.call(metadata, request, reply));
+              }
+            });
+    onStarted(counter, headers, unaryCall::fail);
+    call.request(2); // a second message is refused
+    return unaryCall;
+  }
+
+  private StreamCall startStream(
+      StreamRpc rpc,
+      RpcCounters.Method counter,
+      ServerCall<InputStream, Bytes> call,
+      Metadata headers) {
+    var streamCall = new StreamCall(call, counter, node, open, unread);
+    onStarted(counter, headers, streamCall::end);
+    var metadata = parse(call, headers, streamCall::fail);
+    return metadata == null ? streamCall : streamCall.open(rpc, metadata);
+  }
+
+  private void onStarted(
+      RpcCounters.Method counter, Metadata headers, UnfinishedRequests.Refusal call) {
     counter.countStarted();
     counters.countClient(counter.isUnary(), headers.get(CLIENT_VERSION));
+    UnfinishedRequests.ofThisCall(call);
   }
 
-  private void take(Rpc rpc, Metadata headers, Bytes request, Rpc.Reply reply) {
-    if (open.refuses(reply::fail)) {
-      return;
+  /// @return null if a value is not valid; then the call has been refused
+  private static Rpc.@Nullable Metadata parse(
+      ServerCall<?, ?> call, Metadata headers, UnfinishedRequests.Refusal refusal) {
+    var timeout = GrpcTimeout.malformed(headers);
+    if (timeout != null) {
+      refusal.fail(Code.INTERNAL.number(), "quorate: malformed grpc-timeout: " + timeout);
+      return null;
     }
+    var caller = Caller.of(call.getAttributes());
     try {
-      var metadata = metadata(headers);
-      node.execute(() -> rpc.call(metadata, request, reply));
+      return Rpc.Metadata.parse(key -> valueOf(key, headers))
+          .from(caller.address(), caller.commonName());
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      refusal.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      return null;
     }
   }
 
-  /// @throws IllegalArgumentException if a value is not valid
-  private static Rpc.Metadata metadata(Metadata headers) {
-    return Rpc.Metadata.parse(key -> headers.get(MetadataKeys.named(key)));
+  /// Of several tokens the first counts, as in etcd. Of other repeated values, the last counts.
+  private static @Nullable String valueOf(String name, Metadata headers) {
+    var key = MetadataKeys.named(name);
+    if (name.equals("token") || name.equals("authorization")) {
+      var all = headers.getAll(key);
+      return all == null ? null : all.iterator().next();
+    }
+    return headers.get(key);
   }
 }

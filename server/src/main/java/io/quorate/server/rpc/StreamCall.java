@@ -3,17 +3,19 @@ package io.quorate.server.rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
 import io.quorate.node.StreamRpc;
+import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A call whose requests or responses are streams.
-final class StreamCall extends ServerCall.Listener<Bytes>
+final class StreamCall extends ServerCall.Listener<InputStream>
     implements StreamRpc.Responses, Unread.Waiter {
-  private final ServerCall<Bytes, Bytes> call;
+  private final ServerCall<InputStream, Bytes> call;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final OpenCalls open;
@@ -22,6 +24,9 @@ final class StreamCall extends ServerCall.Listener<Bytes>
 
   private StreamRpc.@Nullable Requests requests;
   private final Metadata trailers = new Metadata();
+  private boolean hasRequest;
+  private boolean hasAskedForRequest;
+  private boolean hasSentHeaders;
   private boolean over;
 
   /// Bytes sent since the client fell behind.
@@ -29,7 +34,7 @@ final class StreamCall extends ServerCall.Listener<Bytes>
 
   /// @param node runs the handlers; a stopped node runs none
   StreamCall(
-      ServerCall<Bytes, Bytes> call,
+      ServerCall<InputStream, Bytes> call,
       RpcCounters.Method counter,
       Executor node,
       OpenCalls open,
@@ -43,13 +48,27 @@ final class StreamCall extends ServerCall.Listener<Bytes>
 
   StreamCall open(StreamRpc rpc, Rpc.Metadata metadata) {
     call.setOnReadyThreshold(unread.perStream(open.streams()));
-    // Some clients wait for the headers before they send a message.
-    call.sendHeaders(new Metadata());
     if (!open.refuses(this::fail)) {
       open.onOpened(this);
       node.execute(() -> requests = rpc.open(metadata, this));
+      sendHeadersIfAccepted();
     }
     return this;
+  }
+
+  /// Some clients of a bidirectional stream wait for the headers before they send a message. A
+  /// refused call gets none, because gRPC's clients do not retry a call after its headers.
+  private void sendHeadersIfAccepted() {
+    if (hasAskedForRequest && requests != null && !counter.takesOneRequest()) {
+      sendHeaders();
+    }
+  }
+
+  private void sendHeaders() {
+    if (!hasSentHeaders && !over) {
+      hasSentHeaders = true;
+      call.sendHeaders(new Metadata());
+    }
   }
 
   private void tell(Consumer<StreamRpc.Requests> event) {
@@ -60,14 +79,26 @@ final class StreamCall extends ServerCall.Listener<Bytes>
   }
 
   @Override
-  public void onMessage(Bytes message) {
+  public void onMessage(InputStream stream) {
+    Bytes message;
+    try {
+      message = BytesMarshaller.INSTANCE.parse(stream);
+    } catch (StatusRuntimeException e) {
+      end(e.getStatus());
+      return;
+    }
+    hasRequest = true;
     counter.countReceived(message.length());
     tell(to -> to.onRequest(message));
   }
 
   @Override
   public void onHalfClose() {
-    tell(StreamRpc.Requests::onEnd);
+    if (!hasRequest && counter.takesOneRequest()) {
+      end(Statuses.NO_REQUEST);
+    } else {
+      tell(StreamRpc.Requests::onEnd);
+    }
   }
 
   @Override
@@ -87,6 +118,8 @@ final class StreamCall extends ServerCall.Listener<Bytes>
   @Override
   public void requestNext() {
     if (!over) {
+      hasAskedForRequest = true;
+      sendHeadersIfAccepted();
       call.request(1);
     }
   }
@@ -114,6 +147,7 @@ final class StreamCall extends ServerCall.Listener<Bytes>
   @Override
   public void send(Bytes response) {
     if (!over) {
+      sendHeaders();
       call.sendMessage(response);
       if (!call.isReady()) {
         unreadBytes += response.length();
@@ -135,13 +169,17 @@ final class StreamCall extends ServerCall.Listener<Bytes>
 
   @Override
   public void fail(int code, String text) {
-    close(Status.fromCodeValue(code).withDescription(text));
+    close(Statuses.of(code, text));
   }
 
   /// Ends the call from the server's side.
   void end(int code, String text) {
+    end(Statuses.of(code, text));
+  }
+
+  private void end(Status status) {
     tell(StreamRpc.Requests::onCancel);
-    fail(code, text);
+    close(status);
   }
 
   private void close(Status status) {

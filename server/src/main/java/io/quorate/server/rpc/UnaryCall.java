@@ -3,23 +3,26 @@ package io.quorate.server.rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
+import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A unary call.
-final class UnaryCall extends ServerCall.Listener<Bytes> implements Rpc.Reply {
+final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Reply {
   private static final String TOO_MUCH_UNREAD =
       "quorate: too many large responses are unread; if this request wrote something, the write"
           + " took effect";
 
-  private final ServerCall<Bytes, Bytes> call;
+  private final ServerCall<InputStream, Bytes> call;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final OpenCalls open;
   private final Unread unread;
+  private final UnfinishedRequests.Share unfinished;
   private final BiConsumer<Bytes, Rpc.Reply> rpc;
   private final long start = System.nanoTime();
 
@@ -32,35 +35,54 @@ final class UnaryCall extends ServerCall.Listener<Bytes> implements Rpc.Reply {
   /// @param node runs what the call does when it is cancelled
   /// @param rpc handles the request and answers through this call
   UnaryCall(
-      ServerCall<Bytes, Bytes> call,
+      ServerCall<InputStream, Bytes> call,
       RpcCounters.Method counter,
       Executor node,
       OpenCalls open,
       Unread unread,
+      UnfinishedRequests requests,
       BiConsumer<Bytes, Rpc.Reply> rpc) {
     this.call = call;
     this.counter = counter;
     this.node = node;
     this.open = open;
     this.unread = unread;
+    this.unfinished = requests.share(this::fail);
     this.rpc = rpc;
   }
 
   @Override
-  public void onMessage(Bytes message) {
-    request = message;
-    counter.countReceived(message.length());
+  public void onMessage(InputStream stream) {
+    if (request != null) {
+      close(Statuses.SECOND_REQUEST);
+    }
+    if (over) {
+      return;
+    }
+    try {
+      var message = BytesMarshaller.INSTANCE.parse(stream);
+      request = message;
+      counter.countReceived(message.length());
+      unfinished.hold(message.length()); // the client may never end its side of the call
+    } catch (StatusRuntimeException e) {
+      close(e.getStatus());
+    }
   }
 
   @Override
   public void onHalfClose() {
     var message = request;
-    if (message == null) {
-      close(Status.INVALID_ARGUMENT.withDescription("the call has no request message"));
-      return;
+    if (message != null) {
+      dropRequest();
+      rpc.accept(message, this);
+    } else if (!over) {
+      close(Statuses.NO_REQUEST);
     }
+  }
+
+  private void dropRequest() {
     request = null;
-    rpc.accept(message, this);
+    unfinished.hold(0);
   }
 
   @Override
@@ -129,7 +151,7 @@ final class UnaryCall extends ServerCall.Listener<Bytes> implements Rpc.Reply {
   @Override
   public void fail(int code, String text) {
     if (!over) {
-      close(Status.fromCodeValue(code).withDescription(text));
+      close(Statuses.of(code, text));
     }
   }
 
@@ -140,6 +162,7 @@ final class UnaryCall extends ServerCall.Listener<Bytes> implements Rpc.Reply {
 
   private void over(Status.Code code) {
     over = true;
+    dropRequest();
     if (whenCancelled != null) {
       whenCancelled = null;
       open.onAnswered(this);

@@ -7,20 +7,30 @@ import io.grpc.Status;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Limits the memory of incomplete requests. Their bytes are in direct memory, and clients might
-/// never finish them. Above a total limit, the largest request is refused. Used only on the node's
-/// loop.
-final class UnfinishedRequests extends ServerStreamTracer.Factory {
-  private static final Context.Key<Incoming> INCOMING = Context.key("quorate-incoming");
+/// Limits the memory of incomplete requests, which clients might never finish. Above a total limit,
+/// the largest request is refused. Used only on the node's loop.
+public final class UnfinishedRequests extends ServerStreamTracer.Factory {
+  private static final Logger LOG = LoggerFactory.getLogger(UnfinishedRequests.class);
+  private static final Context.Key<Tracer> TRACER = Context.key("quorate-incoming");
   private static final String TOO_MANY =
       "quorate: too many incomplete requests; nothing was done, try again";
+  private static final long WARNING_INTERVAL = TimeUnit.MINUTES.toNanos(1);
+
+  /// Ends a call whose request is refused.
+  public interface Refusal {
+    void fail(int code, String text);
+  }
 
   private final long limit;
   private final Executor later;
-  private final Set<Incoming> unfinished = new LinkedHashSet<>();
+  private final Set<Share> unfinished = new LinkedHashSet<>();
   private long bytes;
+  private long nextWarning = System.nanoTime();
 
   /// @param limit total number of bytes of incomplete requests
   /// @param later runs tasks on the loop after the current read
@@ -29,12 +39,20 @@ final class UnfinishedRequests extends ServerStreamTracer.Factory {
     this.later = later;
   }
 
-  /// Sets the call to cancel if its request is refused. Called when the call starts.
-  static void ofThisCall(OpenCalls.Failure call) {
-    var incoming = INCOMING.get();
-    if (incoming != null) {
-      incoming.call = call;
+  /// Sets the gRPC call to cancel if a message that is still arriving is refused. Called when the
+  /// call starts.
+  static void ofThisCall(Refusal call) {
+    var tracer = TRACER.get();
+    if (tracer != null) {
+      tracer.share.call = call;
     }
+  }
+
+  /// Starts to count bytes that a call keeps itself.
+  public Share share(Refusal call) {
+    var share = new Share();
+    share.call = call;
+    return share;
   }
 
   long bytes() {
@@ -43,60 +61,77 @@ final class UnfinishedRequests extends ServerStreamTracer.Factory {
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return new Incoming();
+    return new Tracer();
   }
 
   private void refuseLargest() {
-    Incoming largest = null;
+    Share largest = null;
     for (var each : unfinished) {
-      if (largest == null || each.arrived > largest.arrived) {
+      if (largest == null || each.held > largest.held) {
         largest = each;
       }
     }
     if (largest != null) {
       var call = largest.call;
-      largest.onFinished();
+      largest.hold(0);
       if (call != null) {
         later.execute(() -> call.fail(Status.Code.RESOURCE_EXHAUSTED.value(), TOO_MANY));
       }
     }
+    long now = System.nanoTime();
+    if (now - nextWarning >= 0) {
+      nextWarning = now + WARNING_INTERVAL;
+      LOG.warn("incomplete requests take more than {} bytes: the largest are refused", limit);
+    }
   }
 
-  private final class Incoming extends ServerStreamTracer {
-    private OpenCalls.@Nullable Failure call;
-    private long arrived;
+  /// The bytes of one call.
+  public final class Share {
+    private @Nullable Refusal call;
+    private long held;
+
+    private Share() {}
+
+    /// Sets the number of bytes that the call keeps now. It must be 0 in the end.
+    public void hold(long now) {
+      long more = now - held;
+      if (more == 0) {
+        return;
+      }
+      if (held == 0) {
+        unfinished.add(this);
+      } else if (now == 0) {
+        unfinished.remove(this);
+      }
+      held = now;
+      bytes += more;
+      if (more > 0 && bytes > limit) {
+        refuseLargest();
+      }
+    }
+  }
+
+  private final class Tracer extends ServerStreamTracer {
+    private final Share share = new Share();
 
     @Override
     public Context filterContext(Context context) {
-      return context.withValue(INCOMING, this);
+      return context.withValue(TRACER, this);
     }
 
     @Override
     public void inboundWireSize(long more) {
-      if (arrived == 0) {
-        unfinished.add(this);
-      }
-      arrived += more;
-      bytes += more;
-      if (bytes > limit) {
-        refuseLargest();
-      }
+      share.hold(share.held + more);
     }
 
     @Override
     public void inboundMessageRead(int number, long wireSize, long uncompressedSize) {
-      onFinished();
+      share.hold(0);
     }
 
     @Override
     public void streamClosed(Status status) {
-      onFinished();
-    }
-
-    private void onFinished() {
-      unfinished.remove(this);
-      bytes -= arrived;
-      arrived = 0;
+      share.hold(0);
     }
   }
 }

@@ -66,13 +66,16 @@ class OpenCallsTest {
             new ClientPort.Parts(
                 loop,
                 NioServerSocketChannel::new,
-                new RpcMethods(
-                    Map.of("etcdserverpb.KV/Range", range),
-                    Map.of("etcdserverpb.KV/RangeStream", watch)),
-                counters,
-                Runnable::run,
-                List::of,
-                1 << 20));
+                new RpcServices(
+                    new RpcMethods(
+                        Map.of("etcdserverpb.KV/Range", range),
+                        Map.of("etcdserverpb.KV/RangeStream", watch)),
+                    counters,
+                    Runnable::run,
+                    loop,
+                    1 << 20,
+                    false),
+                List::of));
     port.start();
     channel = NettyChannelBuilder.forAddress(at).usePlaintext().build();
   }

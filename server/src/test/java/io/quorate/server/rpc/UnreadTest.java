@@ -66,11 +66,8 @@ class UnreadTest {
             new ClientPort.Parts(
                 loop,
                 NioServerSocketChannel::new,
-                rpcs,
-                new RpcCounters(),
-                Runnable::run,
-                List::of,
-                LIMIT));
+                new RpcServices(rpcs, new RpcCounters(), Runnable::run, loop, LIMIT, false),
+                List::of));
     port.start();
     // A small window, so that unread responses wait at the server.
     channel = NettyChannelBuilder.forAddress(at).usePlaintext().flowControlWindow(64 << 10).build();

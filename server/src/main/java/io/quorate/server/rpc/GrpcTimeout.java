@@ -1,0 +1,61 @@
+package io.quorate.server.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The header `grpc-timeout`: up to eight digits and a unit, such as `500m`.
+///
+/// grpc-java resets a stream whose timeout is malformed. As a tracer factory, this class sees the
+/// headers first. It moves such a value aside, so that the call can end with a status.
+public final class GrpcTimeout extends ServerStreamTracer.Factory {
+  public static final String HEADER = "grpc-timeout";
+
+  private static final Metadata.Key<String> TIMEOUT = MetadataKeys.named(HEADER);
+  private static final Metadata.Key<String> MALFORMED = MetadataKeys.named("quorate-bad-timeout");
+  private static final ServerStreamTracer NO_TRACER = new ServerStreamTracer() {};
+  private static final int MAX_DIGITS = 8;
+
+  GrpcTimeout() {}
+
+  /// @return nanoseconds; negative if the text is malformed
+  public static long parse(String text) {
+    int digits = text.length() - 1;
+    if (digits < 1 || digits > MAX_DIGITS) {
+      return -1;
+    }
+    long amount = 0;
+    for (int i = 0; i < digits; i++) {
+      char digit = text.charAt(i);
+      if (digit < '0' || digit > '9') {
+        return -1;
+      }
+      amount = amount * 10 + (digit - '0');
+    }
+    return switch (text.charAt(digits)) {
+      case 'n' -> amount;
+      case 'u' -> TimeUnit.MICROSECONDS.toNanos(amount);
+      case 'm' -> TimeUnit.MILLISECONDS.toNanos(amount);
+      case 'S' -> TimeUnit.SECONDS.toNanos(amount);
+      case 'M' -> TimeUnit.MINUTES.toNanos(amount);
+      case 'H' -> TimeUnit.HOURS.toNanos(amount);
+      default -> -1;
+    };
+  }
+
+  /// The malformed timeout that a call has sent, if any.
+  static @Nullable String malformed(Metadata headers) {
+    return headers.get(MALFORMED);
+  }
+
+  @Override
+  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+    var timeout = headers.get(TIMEOUT);
+    if (timeout != null && parse(timeout) < 0) {
+      headers.discardAll(TIMEOUT);
+      headers.put(MALFORMED, timeout);
+    }
+    return NO_TRACER;
+  }
+}

@@ -1,0 +1,30 @@
+package io.quorate.server.rpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Status;
+
+/// The statuses with which calls fail.
+public final class Statuses {
+  static final Status NO_REQUEST =
+      Status.INTERNAL.withDescription("quorate: the call has no request message");
+  static final Status SECOND_REQUEST =
+      Status.INTERNAL.withDescription("quorate: a unary call takes only one request message");
+
+  /// Clients accept 8 KiB of metadata, and percent-encoding can triple a text.
+  private static final int MAX_TEXT_BYTES = 2_000;
+
+  /// The number of characters that remain at each end of a longer text.
+  private static final int KEPT = 300;
+
+  private Statuses() {}
+
+  /// A text can repeat a client's input. A long one loses its middle, because the end says what to
+  /// do.
+  public static Status of(int code, String text) {
+    boolean fits = text.length() <= 2 * KEPT || text.getBytes(UTF_8).length <= MAX_TEXT_BYTES;
+    return Status.fromCodeValue(code)
+        .withDescription(
+            fits ? text : text.substring(0, KEPT) + "..." + text.substring(text.length() - KEPT));
+  }
+}

@@ -1,0 +1,293 @@
+package io.quorate.server.rpc;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Compressor;
+import io.grpc.CompressorRegistry;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorate.base.Bytes;
+import io.quorate.node.Credentials;
+import io.quorate.node.Rpc;
+import io.quorate.node.RpcMethods;
+import io.quorate.node.etcd.IgnoredRequests;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.net.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.zip.GZIPOutputStream;
+import javax.security.auth.x500.X500Principal;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests clients that bend gRPC's protocol, and what the node learns about a caller.
+class GrpcProtocolTest {
+  private static final int MEBIBYTE = 1 << 20;
+  private static final String PUT = "etcdserverpb.KV/Put";
+  private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
+  private static final String WATCH = "etcdserverpb.Watch/Watch";
+
+  private final MultiThreadIoEventLoopGroup loop =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final LinkedBlockingQueue<Rpc.Metadata> served = new LinkedBlockingQueue<>();
+  private final CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
+  private final Metadata headers = new Metadata();
+  private CallOptions options = CallOptions.DEFAULT;
+  private RpcServices services;
+  private ClientPort port;
+  private ManagedChannel channel;
+
+  /// Each method refuses a call that names a group, and repeats the name.
+  private RpcMethods methods() {
+    var rpcs = new RpcMethods();
+    rpcs.unary()
+        .put(
+            PUT,
+            (metadata, request, reply) -> {
+              served.add(metadata);
+              if (metadata.group() == null) {
+                reply.complete(Bytes.EMPTY);
+              } else {
+                reply.fail(5, "no group " + metadata.group() + ": see the list");
+              }
+            });
+    for (var name : List.of(SNAPSHOT, WATCH)) {
+      rpcs.streams()
+          .put(
+              name,
+              (metadata, responses) -> {
+                responses.requestNext();
+                if (metadata.group() != null) {
+                  responses.fail(5, "no group " + metadata.group() + ": see the list");
+                }
+                return IgnoredRequests.INSTANCE;
+              });
+    }
+    return rpcs;
+  }
+
+  @BeforeEach
+  void open() throws Exception {
+    var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+    services =
+        new RpcServices(methods(), new RpcCounters(), Runnable::run, loop, 3 * MEBIBYTE, true);
+    port =
+        new ClientPort(
+            List.of(at),
+            new ClientPort.Limits(
+                MEBIBYTE,
+                100,
+                new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
+            new ClientPort.Parts(loop, NioServerSocketChannel::new, services, List::of));
+    port.start();
+    channel =
+        NettyChannelBuilder.forAddress(at).usePlaintext().compressorRegistry(compressors).build();
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    channel.shutdownNow();
+    port.stop();
+    loop.shutdownGracefully(0, 1, SECONDS).sync();
+  }
+
+  /// A call that may send any number of messages.
+  private final class Call extends ClientCall.Listener<Bytes> {
+    final CompletableFuture<Metadata> responseHeaders = new CompletableFuture<>();
+    final CompletableFuture<Status> end = new CompletableFuture<>();
+    final ClientCall<Bytes, Bytes> call;
+
+    Call(String method, int... messageSizes) {
+      call =
+          channel.newCall(
+              MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
+                  .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                  .setFullMethodName(method)
+                  .build(),
+              options);
+      var copy = new Metadata();
+      copy.merge(headers);
+      call.start(this, copy);
+      call.request(1);
+      for (int size : messageSizes) {
+        call.sendMessage(Bytes.of(new byte[size]));
+      }
+    }
+
+    Status finish() throws Exception {
+      call.halfClose();
+      return end.get(20, SECONDS);
+    }
+
+    @Override
+    public void onHeaders(Metadata received) {
+      responseHeaders.complete(received);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      end.complete(status);
+    }
+  }
+
+  private void header(String name, String value) {
+    headers.put(MetadataKeys.named(name), value);
+  }
+
+  /// Compresses requests, and sends at most this many of the compressed bytes.
+  private void useGzip(int sentBytes) {
+    options = options.withCompression("gzip");
+    compressors.register(
+        new Compressor() {
+          @Override
+          public String getMessageEncoding() {
+            return "gzip";
+          }
+
+          @Override
+          public OutputStream compress(OutputStream wire) throws IOException {
+            return new GZIPOutputStream(
+                new ByteArrayOutputStream() {
+                  @Override
+                  public void close() throws IOException {
+                    wire.write(Arrays.copyOf(buf, Math.min(count, sentBytes)));
+                  }
+                });
+          }
+        });
+  }
+
+  @Test
+  void completeMessagesOfOpenCallsCountAgainstTheLimit() throws Exception {
+    var calls = new ArrayList<Call>();
+    for (int i = 0; i < 4; i++) {
+      calls.add(new Call(PUT, MEBIBYTE));
+      new Call(PUT, MEBIBYTE / 2).finish(); // lets the message above arrive completely
+    }
+    var first =
+        CompletableFuture.anyOf(
+            calls.stream().map(call -> call.end).toArray(CompletableFuture<?>[]::new));
+    assertThat(((Status) first.get(20, SECONDS)).getCode())
+        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+
+    for (var call : calls) {
+      call.finish();
+    }
+    assertThat(loop.submit(() -> services.unfinished().bytes()).get()).isZero();
+  }
+
+  @Test
+  void gzipIsRead() throws Exception {
+    useGzip(Integer.MAX_VALUE);
+    assertThat(new Call(PUT, MEBIBYTE).finish().getCode()).isEqualTo(Status.Code.OK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PUT, WATCH})
+  void oversizedGzipExhaustsResources(String method) throws Exception {
+    useGzip(Integer.MAX_VALUE);
+    assertThat(new Call(method, 2 * MEBIBYTE).finish().getCode())
+        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 20})
+  void truncatedGzipIsAnInternalError(int sentBytes) throws Exception {
+    useGzip(sentBytes);
+    for (var method : List.of(PUT, WATCH)) {
+      var status = new Call(method, MEBIBYTE).finish();
+      assertThat(status.getCode()).isEqualTo(Status.Code.INTERNAL);
+      assertThat(status.getDescription()).contains("cannot read the message");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PUT, SNAPSHOT})
+  void missingRequestIsAnInternalError(String method) throws Exception {
+    var status = new Call(method).finish();
+    assertThat(status.getCode()).isEqualTo(Status.Code.INTERNAL);
+    assertThat(status.getDescription()).contains("no request message");
+  }
+
+  @Test
+  void secondMessageOfAUnaryCallIsRefused() throws Exception {
+    var status = new Call(PUT, 1, 1).finish();
+    assertThat(status.getCode()).isEqualTo(Status.Code.INTERNAL);
+    assertThat(status.getDescription()).contains("only one request message");
+    assertThat(served).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"soon", "5", "5s", "-5S", "1234567890S"})
+  void malformedTimeoutGetsAStatus(String timeout) throws Exception {
+    header(GrpcTimeout.HEADER, timeout);
+    for (var method : List.of(PUT, WATCH)) {
+      var status = new Call(method, 1).finish();
+      assertThat(status.getCode()).isEqualTo(Status.Code.INTERNAL);
+      assertThat(status.getDescription()).endsWith("malformed grpc-timeout: " + timeout);
+    }
+    assertThat(served).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PUT, WATCH})
+  void echoedTextIsCut(String method) throws Exception {
+    header(Rpc.Metadata.GROUP_KEY, "%".repeat(20_000));
+    var status = new Call(method, 1).finish();
+    assertThat(status.getCode()).isEqualTo(Status.Code.NOT_FOUND);
+    assertThat(status.getDescription()).startsWith("no group %").endsWith("%: see the list");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"token", "authorization"})
+  void nodeGetsTheFirstTokenAndTheAddress(String key) throws Exception {
+    header(key, "first");
+    header(key, "second");
+    new Call(PUT, 1).finish();
+    var address = InetAddress.getLoopbackAddress().getHostAddress();
+    assertThat(served.remove().credentials()).isEqualTo(new Credentials("first", null, address));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SNAPSHOT, WATCH})
+  void refusedStreamSendsOnlyTrailers(String method) throws Exception {
+    header(Rpc.Metadata.GROUP_KEY, "gone");
+    var call = new Call(method, 1);
+    assertThat(call.finish().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+    assertThat(call.responseHeaders).isNotDone();
+  }
+
+  @Test
+  void acceptedStreamSendsHeadersBeforeTheFirstRequest() {
+    assertThat(new Call(WATCH).responseHeaders).succeedsWithin(20, SECONDS);
+  }
+
+  @Test
+  void commonNameIsReadFromItsOwnAttribute() {
+    assertThat(Caller.commonNameOf(new X500Principal("O=CN\\=root, CN=a\\,b"))).isEqualTo("a,b");
+    assertThat(Caller.commonNameOf(new X500Principal("CN=last, CN=first"))).isEqualTo("last");
+    assertThat(Caller.commonNameOf(new X500Principal("OU=x+CN=zoë"))).isEqualTo("zoë");
+    assertThat(Caller.commonNameOf(new X500Principal("O=nobody"))).isEmpty();
+  }
+}
