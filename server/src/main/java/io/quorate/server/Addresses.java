@@ -2,7 +2,9 @@ package io.quorate.server;
 
 import io.quorate.server.config.Endpoint;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,19 +25,33 @@ final class Addresses {
   }
 
   /// Sockets as URLs, such as `http://127.0.0.1:41327`.
-  static String urlsOf(List<? extends SocketAddress> sockets) {
-    return String.join(
-        ", ",
-        sockets.stream()
-            .map(socket -> "http:/" + String.valueOf(socket).replaceFirst("^[^/]*", ""))
-            .toList());
+  ///
+  /// @param at the listen URLs, which have the schemes
+  private static String urlsOf(List<? extends SocketAddress> sockets, List<Endpoint> at) {
+    var urls = new LinkedHashSet<String>();
+    for (var socket : sockets) {
+      int port = ((InetSocketAddress) socket).getPort();
+      int asked = at.stream().anyMatch(endpoint -> endpoint.port() == port) ? port : 0;
+      var address = ((InetSocketAddress) socket).getAddress();
+      for (var endpoint : at) {
+        var wanted = endpoint.bindAddress().getAddress();
+        if (endpoint.port() == asked
+            && (wanted.equals(address)
+                || (wanted.isAnyLocalAddress() && address.isAnyLocalAddress()))) {
+          urls.add(
+              (endpoint.isTls() ? "https:/" : "http:/")
+                  + socket.toString().replaceFirst("^[^/]*", ""));
+        }
+      }
+    }
+    return String.join(", ", urls);
   }
 
   /// The actual ports of a listener, if a configured one is 0.
   static Optional<String> chosenPorts(
       String flag, List<Endpoint> at, List<? extends SocketAddress> bound) {
     return at.stream().anyMatch(endpoint -> endpoint.port() == 0)
-        ? Optional.of("--%s=%s: listening at %s".formatted(flag, urls(at), urlsOf(bound)))
+        ? Optional.of("--%s=%s: listening at %s".formatted(flag, urls(at), urlsOf(bound, at)))
         : Optional.empty();
   }
 

@@ -1,6 +1,8 @@
 package io.quorate.server;
 
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.node.RpcMethods;
@@ -15,6 +17,7 @@ import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
+import io.quorate.server.tls.TlsSide;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ final class ClientListeners {
   private static final long CLOSE_MILLIS = 1_000;
 
   private final ServerConfig config;
+  private final TlsSide tls;
   private final EventLoopGroup loops;
   private final NodeLoop loop;
   private final RpcCounters calls = new RpcCounters();
@@ -45,7 +49,8 @@ final class ClientListeners {
 
   private @Nullable ClientPort grpc;
 
-  ClientListeners(ServerConfig config, EventLoopGroup loops, NodeLoop loop) {
+  ClientListeners(ServerConfig config, TlsSide tls, EventLoopGroup loops, NodeLoop loop) {
+    this.tls = tls;
     this.config = config;
     this.loops = loops;
     this.loop = loop;
@@ -76,7 +81,7 @@ final class ClientListeners {
                 config.maxRequestBytes(), config.maxStreams(), config.keepalive()),
             new ClientPort.Parts(
                 loops,
-                listeners,
+                listenersAt(config.listenClient()),
                 services,
                 () -> http == null ? List.of() : HttpHandler.handlers(http, loop::take, http1)));
     try {
@@ -91,7 +96,7 @@ final class ClientListeners {
 
   private void openPages(String listener, String flag, List<Endpoint> at, HttpPages shown)
       throws IOException {
-    var port = new HttpPort(loops, listeners, shown, loop::take, http1);
+    var port = new HttpPort(loops, listenersAt(at), shown, loop::take, http1);
     pages.add(port);
     try {
       port.listen(Addresses.toBind(at));
@@ -99,6 +104,10 @@ final class ClientListeners {
       throw Addresses.cannotBind(listener, at, e);
     }
     Addresses.chosenPorts(flag, at, port.addresses()).ifPresent(LOG::info);
+  }
+
+  private ChannelFactory<ServerChannel> listenersAt(List<Endpoint> urls) {
+    return () -> tls.guard(listeners.newChannel(), urls);
   }
 
   RpcCounters calls() {

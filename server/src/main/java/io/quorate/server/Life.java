@@ -51,6 +51,7 @@ final class Life {
     parts = new Parts(config, failed);
     shutdown = new Shutdown(parts, config.electionMillis());
     try {
+      parts.tls.start();
       started = startNode();
       listen();
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -147,7 +148,8 @@ final class Life {
             parts.network,
             parts.listeners.calls(),
             parts.listeners.probes(),
-            parts.listeners::clients),
+            parts.listeners::clients,
+            parts.tls),
         config);
   }
 

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
 import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
+import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.groups.KvStores;
@@ -14,11 +15,15 @@ import io.quorate.server.metrics.Measurements;
 import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.rocksdb.RocksEngines;
+import io.quorate.server.tls.PeerGuard;
+import io.quorate.server.tls.Tls;
 import io.quorate.store.KvStore;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.request.Outcome;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +36,7 @@ final class Parts {
   /// How long a sole founder listens for its cluster. Other nodes dial it at least this often.
   private static final long SOLE_FOUNDER_MILLIS = 2_000;
 
+  final Tls tls;
   final EventLoopGroup loops;
   final NodeLoop loop;
   final FileDisk disk;
@@ -47,6 +53,7 @@ final class Parts {
   ///
   /// @param failed called if the node must stop
   Parts(ServerConfig config, Consumer<Throwable> failed) {
+    tls = new Tls(config);
     var sockets = Sockets.ofThisMachine();
     loops = sockets.newLoop("quorate-" + config.name());
     var thread = (SingleThreadEventLoop) loops.next();
@@ -54,10 +61,11 @@ final class Parts {
     disk = new FileDisk(config.dataDir(), loop::submit, failed);
     storage = new DiskThread("storage", failed);
     reader = new DiskThread("reader", failed);
+    var membership = Membership.of(config, disk);
+    var guard = new PeerGuard(tls.peers(), config, id -> peerUrls(id, membership.members()));
     network =
         new NettyNetwork(
-            new NettyNetwork.Sockets(
-                thread, sockets.clientType(), sockets.serverType(), channel -> {}),
+            new NettyNetwork.Sockets(thread, sockets.clientType(), sockets.serverType(), guard),
             new NettyNetwork.Patience(HELLO_MILLIS, Math.toIntExact(2 * config.electionMillis())));
     engines =
         new RocksEngines(
@@ -73,7 +81,7 @@ final class Parts {
             measurements::observe);
     node =
         new Node<>(
-            settings(config, Membership.of(config, disk)),
+            settings(config, membership),
             new Node.Ports(
                 disk,
                 network,
@@ -84,7 +92,16 @@ final class Parts {
                 new SecureRandom(),
                 LOG::warn),
             stores);
-    listeners = new ClientListeners(config, loops, loop);
+    listeners = new ClientListeners(config, tls.clients(), loops, loop);
+  }
+
+  /// The peer URLs of a node by the directory, and by the members at the start.
+  private List<String> peerUrls(long id, Members first) {
+    return Stream.of(node.members(), first)
+        .flatMap(members -> Stream.ofNullable(members.nodes().get(id)))
+        .flatMap(member -> member.peerUrls().stream())
+        .distinct()
+        .toList();
   }
 
   private static Node.Settings settings(ServerConfig config, Membership membership) {

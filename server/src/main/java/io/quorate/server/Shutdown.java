@@ -135,6 +135,7 @@ final class Shutdown {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    parts.tls.close();
     endReader();
     parts.storage.finish();
     if (atRest) {

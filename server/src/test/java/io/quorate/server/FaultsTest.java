@@ -24,6 +24,7 @@ import io.quorate.server.http.HttpHandler;
 import io.quorate.server.http.HttpPages;
 import io.quorate.server.net.FreePorts;
 import io.quorate.server.net.NettyNetwork;
+import io.quorate.server.net.PlainLinks;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
@@ -118,7 +119,7 @@ class FaultsTest {
     var network =
         new NettyNetwork(
             new NettyNetwork.Sockets(
-                loop, sockets.clientType(), sockets.serverType(), channel -> {}),
+                loop, sockets.clientType(), sockets.serverType(), new PlainLinks(_ -> {})),
             new NettyNetwork.Patience(5_000, 2_000));
     var at = freeAddress();
     network.start(new LoopOwner(nodeLoop, new Faulty()), List.of(at));

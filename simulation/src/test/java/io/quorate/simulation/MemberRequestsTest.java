@@ -138,7 +138,7 @@ class MemberRequestsTest extends GroupFixture {
         "http://new:02380",
         "http://new:65536",
         "http://new:2380 ",
-        "https://new:2380"
+        "unixs://new:2380"
       })
   void invalidUrlIsRefused(String url) {
     assertThat(add(url, true)).contains(Failure.INVALID_PEER_URLS.text());

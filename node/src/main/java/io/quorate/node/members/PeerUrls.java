@@ -14,7 +14,8 @@ final class PeerUrls {
 
   private static final int MAX_PORT = 65_535;
   private static final Pattern URL =
-      Pattern.compile("http://(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([1-9][0-9]{0,4})");
+      Pattern.compile(
+          "https?://(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+(?:%[^]]+)?]):([1-9][0-9]{0,4})");
 
   private PeerUrls() {}
 
@@ -28,13 +29,9 @@ final class PeerUrls {
     for (var url : urls) {
       var parts = URL.matcher(url);
       int port = parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
-      if (url.startsWith("https://")) {
+      if (port < 1 || port > MAX_PORT) {
         return invalid(
-            "the peer URL \"%s\" needs TLS, which is not supported yet: use http://"
-                .formatted(url));
-      } else if (port < 1 || port > MAX_PORT) {
-        return invalid(
-            "the peer URL \"%s\" must consist of http://, host and port only, without a slash at the end, as in http://10.0.0.1:2380"
+            "the peer URL \"%s\" must consist of http:// or https://, host and port only, without a slash at the end, as in http://10.0.0.1:2380"
                 .formatted(url));
       }
     }

@@ -108,7 +108,7 @@ public record Endpoint(String url, String host, int port) {
 
   /// The IP address of the host if no lookup is needed; otherwise null.
   private @Nullable InetAddress address() {
-    if (host.equals("localhost")) {
+    if (host.equalsIgnoreCase("localhost")) {
       return InetAddress.getLoopbackAddress();
     }
     try {

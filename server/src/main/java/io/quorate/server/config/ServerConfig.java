@@ -357,8 +357,8 @@ public record ServerConfig(
     return bytes == 0 ? DEFAULT_QUOTA : bytes;
   }
 
-  /// Whether other machines can reach the client port.
+  /// Whether other machines can reach a client port without TLS.
   public boolean isOpenToOthers() {
-    return listenClient.stream().anyMatch(endpoint -> !endpoint.isLoopback());
+    return listenClient.stream().anyMatch(endpoint -> !endpoint.isLoopback() && !endpoint.isTls());
   }
 }

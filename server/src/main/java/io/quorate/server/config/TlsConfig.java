@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The settings for TLS (etcd-F5). The files are read when the node starts.
 ///
@@ -64,6 +65,33 @@ public record TlsConfig(
     public boolean hasCertificate() {
       return serving.isPresent() || selfSigned;
     }
+
+    public boolean isForPeers() {
+      return !prefix.isEmpty();
+    }
+
+    /// All files of this side.
+    public List<File> files() {
+      return Stream.concat(
+              Stream.concat(serving.stream(), dialing.stream())
+                  .flatMap(pair -> Stream.of(pair.certificate, pair.key)),
+              Stream.concat(trusted.stream(), revoked.stream()))
+          .toList();
+    }
+
+    public Side withServing(KeyFiles files) {
+      return new Side(
+          prefix,
+          Optional.of(files),
+          dialing,
+          trusted,
+          revoked,
+          certAuth,
+          selfSigned,
+          allowedNames,
+          allowedHosts,
+          skipsHostCheck);
+    }
   }
 
   static TlsConfig of(Flags flags) {
@@ -117,6 +145,11 @@ public record TlsConfig(
             names(flags, others + "cert-allowed-hostname"),
             isPeer && isOn(flags, "peer-skip-client-san-verification"));
     requireTrust(side, others);
+    if (side.certAuth && side.trusted.isEmpty()) {
+      flags.warn(
+          "--peer-client-cert-auth has no effect with --peer-auto-tls: other nodes are not"
+              + " verified");
+    }
     requireCertificate(flags, side, List.of(listeners));
     return side;
   }
@@ -146,7 +179,7 @@ public record TlsConfig(
   /// Without a CA of the operator's choice, anybody could make a certificate that passes a check.
   private static void requireTrust(Side side, String others) {
     String check;
-    if (side.certAuth && !(side.selfSigned && !side.prefix.isEmpty())) {
+    if (side.certAuth && !(side.selfSigned && side.isForPeers())) {
       check = side.prefix + "client-cert-auth";
     } else if (side.revoked.isPresent()) {
       check = others + "crl-file";

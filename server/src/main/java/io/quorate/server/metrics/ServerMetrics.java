@@ -10,7 +10,9 @@ import io.quorate.server.http.HealthCounts;
 import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.rocksdb.StorageTimes;
 import io.quorate.server.rpc.RpcCounters;
+import io.quorate.server.tls.Tls;
 import io.quorate.store.request.Outcome;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.ToDoubleFunction;
@@ -31,7 +33,8 @@ public final class ServerMetrics {
       NettyNetwork network,
       RpcCounters calls,
       HealthCounts probes,
-      IntSupplier clients) {}
+      IntSupplier clients,
+      Tls tls) {}
 
   private final Sources sources;
   private final NodeMetrics metrics = new NodeMetrics();
@@ -46,6 +49,7 @@ public final class ServerMetrics {
     LinkMetrics.addTo(metrics, sources.network, sources.node.id());
     RpcMetrics.addTo(metrics, sources.calls, config.extensiveMetrics());
     HealthMetrics.addTo(metrics, sources.probes);
+    certificates();
     process();
   }
 
@@ -146,6 +150,18 @@ public final class ServerMetrics {
             "Version of etcd that the cluster reports.",
             "cluster_version",
             () -> version.substring(0, version.lastIndexOf('.')));
+  }
+
+  private void certificates() {
+    metrics.gauges(
+        "quorate_certificate_expiry_timestamp_seconds",
+        "When the first certificate in the file of a flag expires, in seconds since 1970.",
+        List.of("flag"),
+        values ->
+            sources
+                .tls
+                .expiries()
+                .forEach(each -> values.add(each.end().getEpochSecond(), each.file().flag())));
   }
 
   private void process() {

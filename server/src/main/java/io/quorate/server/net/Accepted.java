@@ -58,7 +58,10 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
       network.owner().onFrame(from, frame);
     } else if (!greeted) {
       greeted = true;
-      network.owner().onHello(frame, this);
+      network
+          .guard()
+          .refusal(reading.channel(), frame)
+          .ifPresentOrElse(this::refuse, () -> network.owner().onHello(frame, this));
     } else {
       reading.close();
     }

@@ -10,9 +10,9 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.FutureListener;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.base.Bytes;
+import io.quorate.server.config.Endpoint;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -34,12 +34,12 @@ final class Dialer {
   private static final long PING_MILLIS = 1_000;
 
   private final long node;
-  private List<SocketAddress> addresses;
+  private List<Endpoint> addresses;
   private final NettyNetwork network;
   private final LinkCounts counts;
 
   /// Addresses whose host names could not be resolved the last time.
-  private final Set<SocketAddress> unknown = new HashSet<>();
+  private final Set<Endpoint> unknown = new HashSet<>();
 
   private @Nullable Channel ready;
   private @Nullable Channel current;
@@ -53,7 +53,7 @@ final class Dialer {
   private @Nullable ScheduledFuture<?> next;
   private boolean stopped;
 
-  Dialer(long node, List<SocketAddress> addresses, NettyNetwork network, LinkCounts counts) {
+  Dialer(long node, List<Endpoint> addresses, NettyNetwork network, LinkCounts counts) {
     this.node = node;
     this.addresses = addresses;
     this.network = network;
@@ -72,14 +72,14 @@ final class Dialer {
                 found -> {
                   if (found.isSuccess()) {
                     unknown.remove(address);
-                    connect(found.getNow());
+                    connect(address, found.getNow());
                   } else {
                     unknown(address, found.cause());
                   }
                 });
   }
 
-  private void unknown(SocketAddress address, Throwable why) {
+  private void unknown(Endpoint address, Throwable why) {
     if (unknown.add(address)) {
       LOG.warn(
           "cannot resolve a host name of node {}; retrying: {}",
@@ -90,7 +90,7 @@ final class Dialer {
     dialNext();
   }
 
-  private void connect(InetSocketAddress address) {
+  private void connect(Endpoint url, InetSocketAddress address) {
     if (stopped) {
       return;
     }
@@ -102,6 +102,7 @@ final class Dialer {
               @Override
               protected void initChannel(SocketChannel channel) {
                 network.prepare(channel);
+                network.guard().onDial(channel, url);
                 channel.pipeline().addLast(new FrameDecoder(), new Handler());
               }
             })
@@ -151,7 +152,7 @@ final class Dialer {
   }
 
   /// Tries these addresses from the next attempt on. An open link stays.
-  void moveTo(List<SocketAddress> now) {
+  void moveTo(List<Endpoint> now) {
     if (!now.equals(addresses)) {
       addresses = now;
       at = 0;

@@ -42,14 +42,12 @@ public final class NettyNetwork implements Network {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(16 << 20, 32 << 20);
 
-  /// The socket implementation of this machine.
-  ///
-  /// @param secure adds the TLS handlers to a new link; does nothing without TLS
+  /// The socket implementation of this machine, and the guard of its links.
   public record Sockets(
       EventLoop loop,
       Class<? extends Channel> clientType,
       Class<? extends ServerChannel> serverType,
-      Consumer<Channel> secure) {}
+      LinkGuard guard) {}
 
   /// How long a link may be silent, in milliseconds.
   ///
@@ -93,13 +91,13 @@ public final class NettyNetwork implements Network {
     return listening.stream().map(Channel::localAddress).toList();
   }
 
+  /// If a node has an https URL, its http URLs are not tried. Otherwise, blocking the handshake
+  /// would be enough to get a link in plaintext.
   @Override
   public void connect(long node, List<String> urls) {
-    connectTo(node, urls.stream().flatMap(url -> addressOf(url).stream()).toList());
-  }
-
-  /// @param addresses unresolved ones are looked up at each attempt
-  void connectTo(long node, List<SocketAddress> addresses) {
+    var all = urls.stream().flatMap(url -> addressOf(url).stream()).toList();
+    boolean hasTls = all.stream().anyMatch(Endpoint::isTls);
+    var addresses = all.stream().filter(url -> url.isTls() == hasTls).toList();
     var known = dialers.get(node);
     if (addresses.isEmpty()) {
       disconnect(node);
@@ -114,9 +112,9 @@ public final class NettyNetwork implements Network {
     }
   }
 
-  private static Optional<SocketAddress> addressOf(String url) {
+  private static Optional<Endpoint> addressOf(String url) {
     try {
-      return Optional.of(Endpoint.parse("initial-advertise-peer-urls", url).dialAddress());
+      return Optional.of(Endpoint.parse("initial-advertise-peer-urls", url));
     } catch (UsageException e) {
       LOG.warn("cannot use the peer URL of another node: {}", e.getMessage());
       return Optional.empty();
@@ -145,6 +143,13 @@ public final class NettyNetwork implements Network {
     return new ServerBootstrap()
         .group(sockets.loop())
         .channel(sockets.serverType())
+        .handler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel listener) {
+                sockets.guard().onListen(listener);
+              }
+            })
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
         .childHandler(
@@ -171,8 +176,8 @@ public final class NettyNetwork implements Network {
   }
 
   /// Resolves an address and reports the result on the loop.
-  Future<InetSocketAddress> lookUp(SocketAddress address) {
-    return lookups.resolve(address);
+  Future<InetSocketAddress> lookUp(Endpoint url) {
+    return lookups.resolve(url.dialAddress());
   }
 
   Bootstrap bootstrap() {
@@ -196,7 +201,10 @@ public final class NettyNetwork implements Network {
           .setTcpKeepIdle(probe)
           .setTcpKeepIntvl(probe);
     }
-    sockets.secure().accept(channel);
+  }
+
+  LinkGuard guard() {
+    return sockets.guard();
   }
 
   int helloMillis() {

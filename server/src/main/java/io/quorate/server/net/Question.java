@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.FutureListener;
 import io.quorate.base.Bytes;
+import io.quorate.server.config.Endpoint;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -28,19 +28,19 @@ final class Question extends ChannelInboundHandlerAdapter {
   }
 
   /// Failures are not reported, because the node repeats its question.
-  void send(SocketAddress address) {
+  void send(Endpoint url) {
     network
-        .lookUp(address)
+        .lookUp(url)
         .addListener(
             (FutureListener<InetSocketAddress>)
                 found -> {
                   if (found.isSuccess()) {
-                    connect(found.getNow());
+                    connect(url, found.getNow());
                   }
                 });
   }
 
-  private void connect(InetSocketAddress address) {
+  private void connect(Endpoint url, InetSocketAddress address) {
     network
         .bootstrap()
         .handler(
@@ -48,6 +48,7 @@ final class Question extends ChannelInboundHandlerAdapter {
               @Override
               protected void initChannel(SocketChannel channel) {
                 network.prepare(channel);
+                network.guard().onDial(channel, url);
                 channel.pipeline().addLast(new FrameDecoder(), Question.this);
               }
             })

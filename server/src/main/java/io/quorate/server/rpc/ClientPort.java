@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The client listener: gRPC and HTTP/1 on one port and on the node's loop.
 public final class ClientPort {
@@ -33,6 +34,13 @@ public final class ClientPort {
   /// Maximum number of bytes read from a connection before the next turn. It bounds the delay of a
   /// turn, and so the delay for other nodes.
   private static final int READ_BYTES = 32 << 10;
+
+  /// A connection that cancels more calls within [#RESET_SECONDS] is closed, because each costs the
+  /// node more than the client. The limit is high, because etcd's client cancels a stream for each
+  /// single renewal of a lease.
+  private static final int MOST_RESETS = 50_000;
+
+  private static final int RESET_SECONDS = 10;
 
   private final Server server;
   private final HealthStatusManager health = new HealthStatusManager();
@@ -66,6 +74,8 @@ public final class ClientPort {
             .withChildOption(ChannelOption.TCP_NODELAY, true)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())
             .protocolNegotiator(new FirstBytes(parts.http))
+            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has one
+            .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
             .maxInboundMessageSize(limits.maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD)
             .maxInboundMetadataSize(METADATA_BYTES)
             .flowControlWindow(WINDOW_BYTES)
@@ -115,13 +125,17 @@ public final class ClientPort {
   private final class ConnectionCounter extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes attributes) {
+      FirstBytes.onReady(attributes);
       clients.incrementAndGet();
       return attributes;
     }
 
+    /// @param attributes null if the connection never became ready, as with HTTP/1
     @Override
-    public void transportTerminated(Attributes attributes) {
-      clients.decrementAndGet();
+    public void transportTerminated(@Nullable Attributes attributes) {
+      if (attributes != null) {
+        clients.decrementAndGet();
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.server.rpc;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -9,8 +11,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -22,8 +26,11 @@ import java.util.function.Supplier;
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final byte[] PREFACE = {'P', 'R', 'I'};
 
-  /// Connections that send nothing for this time are closed.
+  /// A connection is closed unless it has begun HTTP/1, or sent HTTP/2's settings, within this
+  /// time. It replaces gRPC's own timeout, which would also end the HTTP/1 connections.
   private static final int SECONDS_TO_SPEAK = 10;
+
+  private static final Attributes.Key<Runnable> ON_READY = Attributes.Key.create("on-ready");
 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
@@ -33,6 +40,11 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   ///   are closed
   FirstBytes(Supplier<List<ChannelHandler>> http) {
     this.http = http;
+  }
+
+  /// Ends the timeout of a connection that gRPC reports as ready.
+  static void onReady(Attributes connection) {
+    Objects.requireNonNull(connection.get(ON_READY)).run();
   }
 
   @Override
@@ -53,6 +65,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private final class Listening extends ByteToMessageDecoder {
     private final GrpcHttp2ConnectionHandler grpcHandler;
     private ProtocolNegotiationEvent event = InternalProtocolNegotiationEvent.getDefault();
+    private Runnable onSpoken = () -> {};
 
     Listening(GrpcHttp2ConnectionHandler grpcHandler) {
       this.grpcHandler = grpcHandler;
@@ -60,16 +73,10 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-      context
-          .executor()
-          .schedule(
-              () -> {
-                if (!context.isRemoved()) {
-                  context.close();
-                }
-              },
-              SECONDS_TO_SPEAK,
-              TimeUnit.SECONDS);
+      Runnable giveUp = context::close;
+      var timer = context.executor().schedule(giveUp, SECONDS_TO_SPEAK, TimeUnit.SECONDS);
+      onSpoken = () -> timer.cancel(false);
+      context.channel().closeFuture().addListener(_ -> timer.cancel(false));
     }
 
     @Override
@@ -89,14 +96,25 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
       }
       if (isPreface(in)) {
         context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
-        context.fireUserEventTriggered(event);
+        context.fireUserEventTriggered(withFacts(context));
       } else {
         speakHttp(context);
       }
       context.pipeline().remove(this);
     }
 
+    private ProtocolNegotiationEvent withFacts(ChannelHandlerContext context) {
+      var facts =
+          InternalProtocolNegotiationEvent.getAttributes(event).toBuilder().set(ON_READY, onSpoken);
+      var tls = context.pipeline().get(SslHandler.class);
+      if (tls != null) {
+        facts.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+      }
+      return InternalProtocolNegotiationEvent.withAttributes(event, facts.build());
+    }
+
     private void speakHttp(ChannelHandlerContext context) {
+      onSpoken.run();
       var handlers = http.get();
       if (handlers.isEmpty()) {
         context.close();

@@ -89,7 +89,10 @@ class NettyNetworkTest {
   private NettyNetwork network(int helloMillis) {
     return new NettyNetwork(
         new NettyNetwork.Sockets(
-            loop, EpollSocketChannel.class, EpollServerSocketChannel.class, links::add),
+            loop,
+            EpollSocketChannel.class,
+            EpollServerSocketChannel.class,
+            new PlainLinks(links::add)),
         new NettyNetwork.Patience(helloMillis, 2_000));
   }
 
@@ -107,9 +110,14 @@ class NettyNetworkTest {
   private InetSocketAddress start(NettyNetwork network, List<SocketAddress> others)
       throws Exception {
     var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    network.connectTo(OTHER, others);
+    network.connect(OTHER, others.stream().map(NettyNetworkTest::url).toList());
     var at = network.start(owner, List.of(any));
     return (InetSocketAddress) at.getFirst();
+  }
+
+  private static String url(SocketAddress address) {
+    var at = (InetSocketAddress) address;
+    return "http://%s:%s".formatted(at.getHostString(), at.getPort());
   }
 
   private Channel link() throws InterruptedException {

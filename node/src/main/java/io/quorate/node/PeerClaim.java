@@ -1,0 +1,37 @@
+package io.quorate.node;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import java.util.List;
+import java.util.Optional;
+
+/// Who the sender of the first frame on a link says it is. A transport with certificates checks
+/// this before the node sees the frame.
+///
+/// @param isJoin whether it asks to join, and so has no id
+/// @param peerUrls its own; empty from a version that does not send them
+public record PeerClaim(boolean isJoin, long node, List<String> peerUrls) {
+  /// Empty if the frame is neither a hello nor a request to join. The node refuses such a frame.
+  public static Optional<PeerClaim> of(Bytes frame) {
+    try {
+      if (Join.isJoin(frame)) {
+        return Optional.of(new PeerClaim(true, 0, Join.CODEC.decode(frame).peerUrls()));
+      }
+      var hello = Hello.CODEC.decode(frame);
+      var situation = hello.situation();
+      return Optional.of(
+          new PeerClaim(false, hello.from(), situation == null ? List.of() : situation.peerUrls()));
+    } catch (MalformedException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// The answer that refuses the sender.
+  ///
+  /// @param reason a sentence for its operator
+  public Bytes refusal(String reason) {
+    return isJoin
+        ? Join.ANSWER_CODEC.encode(new Join.NotYet(reason))
+        : Hello.Answer.CODEC.encode(new Hello.Answer.Refusal(reason));
+  }
+}

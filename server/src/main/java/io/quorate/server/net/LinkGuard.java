@@ -1,0 +1,18 @@
+package io.quorate.server.net;
+
+import io.netty.channel.Channel;
+import io.quorate.base.Bytes;
+import io.quorate.server.config.Endpoint;
+import java.util.Optional;
+
+/// Adds TLS to the links between nodes, and checks who opens them. Called on the loop.
+public interface LinkGuard {
+  /// Prepares a listener before it is bound.
+  void onListen(Channel listener);
+
+  /// Prepares a link to another node before it connects.
+  void onDial(Channel link, Endpoint to);
+
+  /// The answer to a hello that the sender has no right to; empty if the node may see the hello.
+  Optional<Bytes> refusal(Channel link, Bytes hello);
+}

@@ -1,0 +1,173 @@
+package io.quorate.server.tls;
+
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.quorate.api.tls.KeyAndChain;
+import io.quorate.api.tls.TlsFile;
+import io.quorate.api.tls.TlsFileException;
+import io.quorate.server.config.TlsConfig;
+import io.quorate.server.config.UsageException;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What one version of the files of a side provides for new connections.
+///
+/// @param serving null if the side has no certificate
+/// @param dialing null for the side of clients
+/// @param check null if the other end is not verified
+/// @param own the certificate of the listeners
+record Contexts(
+    @Nullable SslContext serving,
+    @Nullable SslContext dialing,
+    @Nullable CertificateCheck check,
+    Optional<X509Certificate> own,
+    SslProvider provider,
+    List<Expiry> expiries) {
+
+  /// gRPC clients offer only `h2`. All others get HTTP/1.1, which the HTTP handler speaks.
+  private static final ApplicationProtocolConfig ALPN =
+      new ApplicationProtocolConfig(
+          ApplicationProtocolConfig.Protocol.ALPN,
+          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+          ApplicationProtocolNames.HTTP_1_1,
+          ApplicationProtocolNames.HTTP_2);
+
+  /// The content of the files of a side at one time.
+  record Contents(Map<TlsConfig.File, TlsFile> files) {
+    /// @throws UsageException if a file cannot be read
+    static Contents read(TlsConfig.Side side) {
+      var files = new LinkedHashMap<TlsConfig.File, TlsFile>();
+      for (var file : side.files()) {
+        files.put(file, naming(file, () -> TlsFile.read(file.path())));
+      }
+      return new Contents(files);
+    }
+
+    private <T> List<T> all(Optional<TlsConfig.File> file, Function<TlsFile, List<T>> decoder) {
+      return file.map(each -> naming(each, () -> decoder.apply(at(each)))).orElse(List.of());
+    }
+
+    private KeyAndChain keyAndChain(TlsConfig.KeyFiles pair) {
+      naming(pair.certificate(), at(pair.certificate())::certificates);
+      return naming(pair.key(), () -> KeyAndChain.of(at(pair.certificate()), at(pair.key())));
+    }
+
+    private TlsFile at(TlsConfig.File file) {
+      return Objects.requireNonNull(files.get(file));
+    }
+
+    private static <T> T naming(TlsConfig.File file, Supplier<T> step) {
+      try {
+        return step.get();
+      } catch (TlsFileException e) {
+        throw new UsageException("--%s: %s".formatted(file.flag(), e.getMessage()));
+      }
+    }
+  }
+
+  /// @throws UsageException if the files or the settings are not usable
+  static Contexts of(TlsConfig config, TlsConfig.Side side, Contents contents) {
+    try {
+      return build(config, side, contents);
+    } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+      throw new UsageException(
+          "cannot use the certificates of --%scert-file and its related flags: %s"
+              .formatted(side.prefix(), HandshakeFailure.rootMessage(e)));
+    }
+  }
+
+  private static Contexts build(TlsConfig config, TlsConfig.Side side, Contents contents)
+      throws GeneralSecurityException, IOException {
+    var serving = side.serving().map(contents::keyAndChain);
+    var separate = side.dialing().map(contents::keyAndChain);
+    var trusted = contents.all(side.trusted(), TlsFile::certificates);
+    List<X509CRL> revoked = contents.all(side.revoked(), TlsFile::revocationLists);
+    var expiries = new ArrayList<Expiry>();
+    side.serving()
+        .ifPresent(files ->
+            expiries.add(Expiry.ofChain(files.certificate(), serving.orElseThrow().chain())));
+    side.dialing()
+        .ifPresent(files ->
+            expiries.add(Expiry.ofChain(files.certificate(), separate.orElseThrow().chain())));
+    side.trusted().ifPresent(file -> expiries.add(Expiry.ofBundle(file, trusted)));
+
+    var own = Stream.concat(serving.stream(), separate.stream()).map(KeyAndChain::certificate);
+    var provider = provider(config.engine(), own.toList(), trusted);
+    var suites = CipherSuites.of(config.cipherSuites(), provider);
+    // Without a CA, a dialer relies on those of the JDK, unless all nodes sign for themselves.
+    boolean verifies = !trusted.isEmpty() || (side.isForPeers() && !side.selfSigned());
+    var check = verifies ? new CertificateCheck(side, trusted, revoked) : null;
+
+    SslContext server = null;
+    if (serving.isPresent()) {
+      var builder = SslContextBuilder.forServer(serving.get().key(), serving.get().chain());
+      if (check != null && !trusted.isEmpty()) {
+        builder.trustManager(check).clientAuth(ClientAuth.REQUIRE);
+      }
+      if (!side.isForPeers()) {
+        builder.applicationProtocolConfig(ALPN);
+      }
+      server = builder.sslProvider(provider).protocols(config.protocols()).ciphers(suites).build();
+    }
+    SslContext client = null;
+    if (side.isForPeers()) {
+      var builder = dialer(separate.or(() -> serving), check);
+      client = builder.sslProvider(provider).protocols(config.protocols()).ciphers(suites).build();
+    }
+    return new Contexts(
+        server, client, check, serving.map(KeyAndChain::certificate), provider, expiries);
+  }
+
+  private static SslContextBuilder dialer(
+      Optional<KeyAndChain> own, @Nullable CertificateCheck check) {
+    // The check compares the host itself, by the same rules as for incoming links.
+    var builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm(null);
+    own.ifPresent(pair -> builder.keyManager(pair.key(), pair.chain()));
+    return check == null
+        ? builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
+        : builder.trustManager(check);
+  }
+
+  /// A CA with a key that BoringSSL lacks suggests that the certificates of others have such keys.
+  private static SslProvider provider(
+      TlsConfig.Engine engine, List<X509Certificate> own, List<X509Certificate> trusted) {
+    boolean needsJdk = own.stream().anyMatch(KeyAndChain::needsJdk);
+    return switch (engine) {
+      case JDK -> SslProvider.JDK;
+      case AUTO ->
+          needsJdk || trusted.stream().anyMatch(KeyAndChain::needsJdk) || !OpenSsl.isAvailable()
+              ? SslProvider.JDK
+              : SslProvider.OPENSSL;
+      case BORINGSSL -> {
+        if (needsJdk || !OpenSsl.isAvailable()) {
+          throw new UsageException(
+              "--tls-engine: BoringSSL %s: use jdk or auto"
+                  .formatted(
+                      needsJdk
+                          ? "cannot use Ed25519 and P-521 keys"
+                          : "is missing on this machine"));
+        }
+        yield SslProvider.OPENSSL;
+      }
+    };
+  }
+}

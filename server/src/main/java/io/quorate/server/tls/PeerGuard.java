@@ -1,0 +1,93 @@
+package io.quorate.server.tls;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.quorate.base.Bytes;
+import io.quorate.node.PeerClaim;
+import io.quorate.server.config.Endpoint;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.net.LinkGuard;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+
+/// Secures the links between nodes, and ties the node id in a hello to the sender's certificate.
+///
+/// A signature of the CA is not enough, because kubeadm signs clients with the same CA. The
+/// certificate must be valid for a peer URL that this node has for the id. An unknown node, or one
+/// that asks to join, needs a certificate for all URLs that it names.
+public final class PeerGuard implements LinkGuard {
+  private final TlsSide tls;
+  private final ServerConfig config;
+  private final LongFunction<List<String>> urlsOf;
+
+  /// @param urlsOf the peer URLs of a node by the directory and the flags, never by its own word;
+  ///   empty for an unknown node
+  public PeerGuard(TlsSide tls, ServerConfig config, LongFunction<List<String>> urlsOf) {
+    this.tls = tls;
+    this.config = config;
+    this.urlsOf = urlsOf;
+  }
+
+  @Override
+  public void onListen(Channel listener) {
+    tls.guard(listener, config.listenPeer());
+  }
+
+  @Override
+  public void onDial(Channel link, Endpoint to) {
+    if (to.isTls()) {
+      tls.dial(link, to);
+    }
+  }
+
+  @Override
+  public Optional<Bytes> refusal(Channel link, Bytes hello) {
+    var handler = link.pipeline().get(SslHandler.class);
+    if (handler == null || !tls.verifiesOthers() || config.tls().peer().skipsHostCheck()) {
+      return Optional.empty();
+    }
+    var certificate = Certificates.chainOf(handler.engine().getSession()).getFirst();
+    var from = (InetSocketAddress) link.remoteAddress();
+    // The node refuses a hello that has no claim.
+    return PeerClaim.of(hello)
+        .flatMap(claim ->
+            objection(claim, certificate, from.getAddress().isLoopbackAddress())
+                .map(why -> {
+                  tls.warn("refused a peer at %s: %s".formatted(from.getHostString(), why));
+                  return claim.refusal(why);
+                }));
+  }
+
+  private Optional<String> objection(
+      PeerClaim claim, X509Certificate certificate, boolean isLocal) {
+    var listed = claim.isJoin() ? List.<String>of() : urlsOf.apply(claim.node());
+    var urls = listed.isEmpty() ? claim.peerUrls() : listed;
+    var lacking = urls.stream().filter(url -> !covers(certificate, url, isLocal)).toList();
+    boolean isProven = lacking.size() < urls.size() && (lacking.isEmpty() || !listed.isEmpty());
+    return isProven
+        ? Optional.empty()
+        : Optional.of(
+            "%s is valid for %s, but %s has the peer URLs [%s]: give each node a certificate for its own host%s"
+                .formatted(
+                    Certificates.describe(certificate),
+                    Certificates.hosts(certificate),
+                    claim.isJoin() ? "the joining node" : "node " + Long.toHexString(claim.node()),
+                    Certificates.printable(String.join(", ", lacking)),
+                    isLocal ? "" : "; loopback counts only on the same machine"));
+  }
+
+  /// The certificates of all nodes have the loopback names, so those prove nothing from afar.
+  private static boolean covers(X509Certificate certificate, String url, boolean isLocal) {
+    try {
+      var endpoint = Endpoint.parse("initial-advertise-peer-urls", url);
+      return (isLocal || !endpoint.isLoopback())
+          && Certificates.isValidFor(certificate, endpoint.host());
+    } catch (UsageException e) {
+      return false;
+    }
+  }
+}

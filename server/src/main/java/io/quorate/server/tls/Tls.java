@@ -1,0 +1,114 @@
+package io.quorate.server.tls;
+
+import io.quorate.server.config.Endpoint;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UsageException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The TLS of one node. A thread reads its files every second, and compares their content, because
+/// Kubernetes replaces them by swapping links.
+public final class Tls {
+  private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
+
+  private final TlsSide clients;
+  private final TlsSide peers;
+  private final Thread watcher =
+      Thread.ofPlatform().daemon().name("quorate-certificates").unstarted(this::watch);
+
+  /// The warnings about expiry that were logged.
+  private final Set<String> logged = new HashSet<>();
+
+  /// Reads the files, and makes the self-signed certificates that are asked for.
+  ///
+  /// @throws UsageException if a file or a setting is not usable; names the flag
+  public Tls(ServerConfig config) {
+    var tls = config.tls();
+    var ownPeerUrls =
+        config.cluster().getOrDefault(config.name(), List.of()).stream()
+            .map(url -> Endpoint.parse("initial-advertise-peer-urls", url))
+            .toList();
+    var clientUrls =
+        List.of(
+            config.advertiseClient(),
+            config.listenClient(),
+            config.listenHttp(),
+            config.listenMetrics());
+    clients = new TlsSide(tls, SelfSigned.complete(tls.client(), config, clientUrls));
+    peers =
+        new TlsSide(
+            tls,
+            SelfSigned.complete(tls.peer(), config, List.of(ownPeerUrls, config.listenPeer())));
+  }
+
+  /// Begins to follow the files.
+  public void start() {
+    if (clients.hasFiles() || peers.hasFiles()) {
+      logExpiries();
+      watcher.start();
+    }
+  }
+
+  private void watch() {
+    try {
+      while (true) {
+        Thread.sleep(RELOAD_INTERVAL);
+        for (var side : List.of(clients, peers)) {
+          reload(side);
+        }
+        logExpiries();
+      }
+    } catch (InterruptedException e) {
+      // The node stops.
+    }
+  }
+
+  /// No failure may end the thread, because later revocations would go unnoticed.
+  private static void reload(TlsSide side) throws InterruptedException {
+    try {
+      if (side.hasFiles()) {
+        side.reload();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("cannot reload the TLS files", e);
+    }
+  }
+
+  private void logExpiries() {
+    var now = new ArrayList<String>();
+    expiries().forEach(expiry -> expiry.warning().ifPresent(now::add));
+    logged.retainAll(now);
+    now.stream().filter(logged::add).forEach(line -> LOG.warn("{}", line));
+  }
+
+  public TlsSide clients() {
+    return clients;
+  }
+
+  public TlsSide peers() {
+    return peers;
+  }
+
+  /// When the certificates in use expire, file by file.
+  public List<Expiry> expiries() {
+    return Stream.concat(clients.expiries().stream(), peers.expiries().stream()).toList();
+  }
+
+  /// Sentences about certificates that expire soon, and about changed files that are not usable.
+  public List<String> warnings() {
+    return Stream.concat(clients.warnings().stream(), peers.warnings().stream()).toList();
+  }
+
+  public void close() {
+    watcher.interrupt();
+    clients.close();
+    peers.close();
+  }
+}

@@ -1,0 +1,220 @@
+package io.quorate.server.tls;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.ssl.SslProvider;
+import io.quorate.server.config.Endpoint;
+import io.quorate.server.config.TlsConfig;
+import io.quorate.server.config.UsageException;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The TLS of a node towards its clients, or towards its peers: the current certificates, and the
+/// connections that use them.
+public final class TlsSide {
+  static final int HANDSHAKE_SECONDS = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+  private static final int WAITING_HANDSHAKES = 4_096;
+
+  /// Changed files are used once they have stayed the same for this time, because a program that
+  /// replaces several files, or writes one in place, needs a moment.
+  private static final long SETTLE_MILLIS = 100;
+
+  private final TlsConfig config;
+  private final TlsConfig.Side side;
+  private final QuietLog log = new QuietLog();
+  private final Set<Secured> open = ConcurrentHashMap.newKeySet();
+
+  /// Verifies certificates off the loop. Each side has its own, so clients cannot delay peers.
+  private final ThreadPoolExecutor handshakes;
+
+  /// Null until it is needed.
+  private volatile @Nullable Contexts current;
+
+  /// Why the files are not in use as they are now; null if they are.
+  private volatile @Nullable String ignored;
+
+  /// The content at the last reading; null if that failed.
+  private Contexts.@Nullable Contents seen;
+
+  /// @throws UsageException if a file is not usable
+  TlsSide(TlsConfig config, TlsConfig.Side side) {
+    this.config = config;
+    this.side = side;
+    handshakes =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING_HANDSHAKES),
+            Thread.ofPlatform()
+                .daemon()
+                .name("quorate-%shandshakes".formatted(side.prefix()))
+                .factory());
+    if (hasFiles()) {
+      seen = Contexts.Contents.read(side);
+      var first = Contexts.of(config, side, seen);
+      current = first;
+      LOG.info(
+          "TLS for {} uses {}; they {} a certificate",
+          others(),
+          first.provider() == SslProvider.JDK ? "the JDK" : "BoringSSL",
+          verifiesOthers() ? "need" : "do not need");
+    }
+  }
+
+  boolean hasFiles() {
+    return !side.files().isEmpty();
+  }
+
+  private String others() {
+    return side.isForPeers() ? "peers" : "clients";
+  }
+
+  /// Whether the other end of an accepted connection with TLS needs a certificate.
+  boolean verifiesOthers() {
+    return side.trusted().isPresent();
+  }
+
+  /// A node without files gets here only if another node has an https URL.
+  Contexts current() {
+    var contexts = current;
+    if (contexts == null) {
+      contexts = Contexts.of(config, side, Contexts.Contents.read(side));
+      current = contexts;
+    }
+    return contexts;
+  }
+
+  /// Makes a listener serve the schemes that its address has in these URLs. Call it before the
+  /// listener is bound.
+  public <T extends Channel> T guard(T listener, List<Endpoint> urls) {
+    listener.pipeline().addFirst(new Guard(urls));
+    return listener;
+  }
+
+  private final class Guard extends ChannelDuplexHandler {
+    private List<Endpoint> urls;
+
+    Guard(List<Endpoint> urls) {
+      this.urls = urls;
+    }
+
+    @Override
+    public void bind(ChannelHandlerContext context, SocketAddress address, ChannelPromise bound) {
+      urls = urls.stream().filter(url -> url.bindAddress().equals(address)).toList();
+      context.bind(address, bound);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      ((Channel) accepted).pipeline().addFirst(new SchemeCheck(TlsSide.this, urls));
+      context.fireChannelRead(accepted);
+    }
+  }
+
+  /// Adds TLS to an accepted connection, behind the given handler.
+  ///
+  /// @param subject the start of a log line about the connection
+  void accept(ChannelHandlerContext first, String subject) {
+    var tls = requireNonNull(current().serving()).newHandler(first.alloc(), handshakes);
+    tls.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+    first
+        .pipeline()
+        .addAfter(first.name(), null, new Secured(this, first.channel(), tls, subject))
+        .addAfter(first.name(), null, tls);
+  }
+
+  /// Adds TLS to a new connection to another node.
+  void dial(Channel channel, Endpoint to) {
+    var tls =
+        requireNonNull(current().dialing())
+            .newHandler(channel.alloc(), to.host(), to.port(), handshakes);
+    tls.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+    channel.pipeline().addFirst(tls, new Secured(this, channel, tls, "no link to " + to));
+  }
+
+  void register(Secured connection) {
+    open.add(connection);
+  }
+
+  void forget(Secured connection) {
+    open.remove(connection);
+  }
+
+  void warn(String line) {
+    log.warn(line);
+  }
+
+  /// Uses the files for new connections if they have changed and are valid. Called on one thread.
+  void reload() throws InterruptedException {
+    try {
+      var before = seen;
+      seen = null;
+      var contents = Contexts.Contents.read(side);
+      if (contents.equals(before)) {
+        seen = before;
+        return;
+      }
+      Thread.sleep(SETTLE_MILLIS);
+      if (contents.equals(Contexts.Contents.read(side))) {
+        seen = contents;
+        use(Contexts.of(config, side, contents));
+      }
+    } catch (UsageException e) {
+      var line = "the earlier TLS files for %s stay in use: %s".formatted(others(), e.getMessage());
+      if (!line.equals(ignored)) {
+        LOG.warn("{}", line);
+      }
+      ignored = line;
+    }
+  }
+
+  private void use(Contexts next) {
+    for (var expiry : next.expiries()) {
+      if (expiry.isOver() && !current().expiries().contains(expiry)) {
+        throw new UsageException(expiry.warning().orElseThrow());
+      }
+    }
+    current = next;
+    ignored = null;
+    LOG.info("reloaded the TLS files for {}", others());
+    var check = next.check();
+    if (check != null) {
+      open.forEach(connection -> connection.closeIfRevoked(check));
+    }
+  }
+
+  List<Expiry> expiries() {
+    return hasFiles() ? current().expiries() : List.of();
+  }
+
+  List<String> warnings() {
+    var warnings = new ArrayList<String>();
+    expiries().forEach(expiry -> expiry.warning().ifPresent(warnings::add));
+    var line = ignored;
+    if (line != null) {
+      warnings.add(line);
+    }
+    return warnings;
+  }
+
+  void close() {
+    handshakes.shutdown();
+  }
+}
