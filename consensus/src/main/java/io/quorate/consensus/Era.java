@@ -106,10 +106,14 @@ public record Era(
   /// | 3 | transactions across groups |
   /// | 4 | deletions of groups that finish after a crash |
   /// | 5 | eras after the first: changes of members, protocols and options |
-  public static final int UNDERSTOOD = 5;
+  /// | 6 | users and roles |
+  public static final int UNDERSTOOD = 6;
 
   /// The feature level from which eras end.
   public static final int LEVEL_OF_CHANGES = 5;
+
+  /// The feature level that has users and roles.
+  public static final int LEVEL_OF_USERS = 6;
 
   private static final int MAX_MEMBERS = 1_000;
 

@@ -17,6 +17,7 @@ import io.quorate.journal.DamageException;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;
+import io.quorate.store.auth.Authority;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +58,8 @@ public final class Group<R> {
   public interface LeaseHandler {
     /// @param renew whether the lease's whole TTL begins again
     /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
-    void onRequest(boolean renew, long lease, Consumer<@Nullable LeaseState> answer);
+    void onRequest(
+        boolean renew, long lease, Authority authority, Consumer<@Nullable LeaseState> answer);
   }
 
   /// Compares the data of replicas.
@@ -121,7 +123,7 @@ public final class Group<R> {
   private long nextRead = 1;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
-  private LeaseHandler leaseHandler = (renew, lease, answer) -> answer.accept(null);
+  private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
   private HashHandler hashHandler = new NoHashes();
   private Consumer<ElectionEvent> electionListener = event -> {};
 
@@ -217,9 +219,10 @@ public final class Group<R> {
   /// was completed before this call.
   ///
   /// @param renew whether the lease's whole TTL begins again
-  public void askLessor(boolean renew, long lease, Callback<LeaseState> callback) {
+  public void askLessor(
+      boolean renew, long lease, Authority authority, Callback<LeaseState> callback) {
     if (isOpen(callback)) {
-      lessorRequests.ask(clock.getAsLong(), renew, lease, callback);
+      lessorRequests.ask(clock.getAsLong(), renew, lease, authority, callback);
     }
   }
 
@@ -399,11 +402,12 @@ public final class Group<R> {
     replica.barrier(id);
   }
 
-  private void askLessor(ReplicaId to, long number, boolean renew, long lease) {
+  private void askLessor(
+      ReplicaId to, long number, boolean renew, long lease, Authority authority) {
     if (to.equals(self)) {
-      leaseHandler.onRequest(renew, lease, state -> onLeaseAnswer(number, state));
+      leaseHandler.onRequest(renew, lease, authority, state -> onLeaseAnswer(number, state));
     } else {
-      sender.send(to, new GroupMessage.AskLessor(number, renew, lease));
+      sender.send(to, new GroupMessage.AskLessor(number, renew, lease, authority));
     }
   }
 
@@ -457,6 +461,7 @@ public final class Group<R> {
       leaseHandler.onRequest(
           request.renew(),
           request.lease(),
+          request.authority(),
           state -> {
             openLeaseRequests.remove(id);
             sender.send(

@@ -7,6 +7,8 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.request.Failure;
 
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
 /// lease requests on their way to the leader, hashes to compare, and requests about leaders.
@@ -38,7 +40,9 @@ sealed interface GroupMessage {
   ///
   /// @param number echoed by the answer
   /// @param renew whether the lease's whole TTL begins again
-  record AskLessor(long number, boolean renew, long lease) implements GroupMessage {}
+  /// @param authority that of a renewal
+  record AskLessor(long number, boolean renew, long lease, Authority authority)
+      implements GroupMessage {}
 
   record LessorAnswer(long number, LeaseState state) implements GroupMessage {}
 
@@ -73,8 +77,8 @@ sealed interface GroupMessage {
       case AskBarrier _ -> 3;
       case BarrierReady _ -> 4;
       case BarrierLost _ -> 5;
-      case AskLessor _ -> 6;
-      case LessorAnswer _ -> 7;
+      case AskLessor request -> request.authority.equals(Authority.ANONYMOUS) ? 6 : 15;
+      case LessorAnswer answer -> answer.state.refusal() == null ? 7 : 16;
       case NoLessor _ -> 8;
       case AskHash _ -> 9;
       case HashAnswer _ -> 10;
@@ -105,10 +109,17 @@ sealed interface GroupMessage {
               out.varint(index);
             }
             case BarrierLost(long number) -> out.varint(number);
-            case AskLessor(long number, boolean renew, long lease) -> {
+            case AskLessor(long number, boolean renew, long lease, var authority) -> {
               out.varint(number);
               out.bool(renew);
               out.u64(lease);
+              if (!authority.equals(Authority.ANONYMOUS)) {
+                Authority.CODEC.write(authority, out);
+              }
+            }
+            case LessorAnswer(long number, var state) when state.refusal() != null -> {
+              out.varint(number);
+              out.bool(state.refusal() == Failure.POLICY_CHANGED);
             }
             case LessorAnswer(long number, var state) -> {
               out.varint(number);
@@ -139,7 +150,7 @@ sealed interface GroupMessage {
             case 3 -> new AskBarrier(in.count());
             case 4 -> new BarrierReady(in.count(), in.count());
             case 5 -> new BarrierLost(in.count());
-            case 6 -> new AskLessor(in.count(), in.bool(), in.u64());
+            case 6 -> new AskLessor(in.count(), in.bool(), in.u64(), Authority.ANONYMOUS);
             case 7 -> new LessorAnswer(in.count(), new LeaseState(in.count(), in.u64()));
             case 8 -> new NoLessor(in.count());
             case 9 -> new AskHash(in.u64());
@@ -148,6 +159,12 @@ sealed interface GroupMessage {
             case 12 -> new Ping();
             case 13 -> new AskReport(in.count());
             case 14 -> new Report(in.count(), new NodeReport(in.count(), in.count(), in.count()));
+            case 15 -> new AskLessor(in.count(), in.bool(), in.u64(), Authority.CODEC.read(in));
+            case 16 ->
+                new LessorAnswer(
+                    in.count(),
+                    LeaseState.refused(
+                        in.bool() ? Failure.POLICY_CHANGED : Failure.PERMISSION_DENIED));
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

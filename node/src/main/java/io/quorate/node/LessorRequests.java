@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.SharedBudget;
+import io.quorate.store.auth.Authority;
 import java.util.ArrayList;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
@@ -17,19 +18,21 @@ final class LessorRequests {
 
   /// Sends a request to the leader.
   interface Route {
-    void ask(ReplicaId leader, long number, boolean renew, long lease);
+    void ask(ReplicaId leader, long number, boolean renew, long lease, Authority authority);
   }
 
   private static final class Request {
     final long lease;
     final boolean renew;
+    final Authority authority;
     final Callback<LeaseState> call;
     final long start;
     long retryAt;
 
-    Request(long lease, boolean renew, Callback<LeaseState> call, long start) {
+    Request(long lease, boolean renew, Authority authority, Callback<LeaseState> call, long start) {
       this.lease = lease;
       this.renew = renew;
+      this.authority = authority;
       this.call = call;
       this.start = start;
     }
@@ -74,13 +77,13 @@ final class LessorRequests {
     this.route = route;
   }
 
-  void ask(long now, boolean renew, long lease, Callback<LeaseState> call) {
+  void ask(long now, boolean renew, long lease, Authority authority, Callback<LeaseState> call) {
     if (!room.fits(Group.REQUEST_BYTES)) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
     room.add(Group.REQUEST_BYTES);
-    var asked = new Request(lease, renew, call, now);
+    var asked = new Request(lease, renew, authority, call, now);
     requests.put(++lastNumber, asked);
     retryAt(lastNumber, asked, now);
   }
@@ -112,7 +115,7 @@ final class LessorRequests {
       }
       retries.remove();
       retryAt(due.number, asked, now + RETRY_NANOS);
-      route.ask(to, due.number, asked.renew, asked.lease);
+      route.ask(to, due.number, asked.renew, asked.lease, asked.authority);
     }
   }
 

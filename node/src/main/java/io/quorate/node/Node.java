@@ -492,6 +492,11 @@ public final class Node<R> implements Scheduler {
     return ports.clock().getAsLong();
   }
 
+  /// The wall clock in milliseconds. It may jump, and differ between nodes.
+  public long wallMillis() {
+    return ports.wallClock().getAsLong() / 1_000_000;
+  }
+
   /// The only source of randomness.
   public RandomGenerator random() {
     return ports.random();

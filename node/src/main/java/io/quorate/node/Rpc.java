@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.command.GroupEntry;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,14 @@ public interface Rpc {
   /// @param sequence the place of a write in its session; null if it has none
   /// @param group the name of the group; null for the default one
   /// @param credentials who the client claims to be
+  /// @param caller the result of the check of its rights
   record Metadata(
       boolean requiresLeader,
       @Nullable Consistency consistency,
       SessionId.@Nullable Sequence sequence,
       @Nullable String group,
-      Credentials credentials) {
+      Credentials credentials,
+      Caller caller) {
     /// The key of the group's name.
     public static final String GROUP_KEY = "quorate-group";
 
@@ -37,7 +40,7 @@ public interface Rpc {
         @Nullable Consistency consistency,
         SessionId.@Nullable Sequence sequence,
         @Nullable String group) {
-      this(requiresLeader, consistency, sequence, group, Credentials.NONE);
+      this(requiresLeader, consistency, sequence, group, Credentials.NONE, Caller.UNCHECKED);
     }
 
     /// Adds what the transport knows about the client.
@@ -46,7 +49,21 @@ public interface Rpc {
     /// @param commonName the CN of its verified certificate; null if it is not to name a user
     public Metadata from(String address, @Nullable String commonName) {
       var known = new Credentials(credentials.token(), commonName, address);
-      return new Metadata(requiresLeader, consistency, sequence, group, known);
+      return new Metadata(requiresLeader, consistency, sequence, group, known, caller);
+    }
+
+    public Metadata by(Caller checked) {
+      return new Metadata(requiresLeader, consistency, sequence, group, credentials, checked);
+    }
+
+    /// The same for another group.
+    public Metadata in(@Nullable String name) {
+      return new Metadata(requiresLeader, consistency, sequence, name, credentials, caller);
+    }
+
+    /// The name of the group, also if it is the default one.
+    public String groupName() {
+      return group == null ? GroupEntry.DEFAULT : group;
     }
 
     /// Parses the headers of a request.
@@ -67,7 +84,8 @@ public interface Rpc {
           consistency,
           sequence,
           headers.apply(GROUP_KEY),
-          Credentials.parse(headers));
+          Credentials.parse(headers),
+          Caller.UNCHECKED);
     }
   }
 

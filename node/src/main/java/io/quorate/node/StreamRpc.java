@@ -1,6 +1,10 @@
 package io.quorate.node;
 
 import io.quorate.base.Bytes;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One method of the client API that streams requests, responses or both. Everything happens in the
 /// node's loop. Never blocks, and throws for no request, however malformed.
@@ -22,6 +26,17 @@ public interface StreamRpc {
 
     /// The client reads again, after [Responses#isReady()] was false.
     void onReady();
+  }
+
+  /// A stream of watchers. Each of them needs a right of its own.
+  interface Watchers extends Requests {
+    /// Replaces [#onRequest] for a watcher that the client may not create.
+    void onRefused(Failure why);
+
+    /// Cancels the watchers that have lost their right.
+    ///
+    /// @param refusal why the client may not read a range; null if it may
+    void cancelRefused(Function<KeyRange, @Nullable Failure> refusal);
   }
 
   /// The node's side of a call. Responses are dropped after the call has ended.

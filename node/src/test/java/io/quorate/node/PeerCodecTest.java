@@ -12,6 +12,9 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +56,12 @@ class PeerCodecTest {
                   new GroupMessage.AskBarrier(Long.MAX_VALUE),
                   new GroupMessage.BarrierReady(300, 1_000_000),
                   new GroupMessage.BarrierLost(0),
-                  new GroupMessage.AskLessor(7, true, -3),
-                  new GroupMessage.AskLessor(0, false, Long.MIN_VALUE),
+                  new GroupMessage.AskLessor(7, true, -3, Authority.ANONYMOUS),
+                  new GroupMessage.AskLessor(
+                      7, true, -3, new Authority(9, 4, false, List.of(KeyRange.ALL))),
+                  new GroupMessage.LessorAnswer(8, LeaseState.refused(Failure.POLICY_CHANGED)),
+                  new GroupMessage.LessorAnswer(8, LeaseState.refused(Failure.PERMISSION_DENIED)),
+                  new GroupMessage.AskLessor(0, false, Long.MIN_VALUE, Authority.ANONYMOUS),
                   new GroupMessage.LessorAnswer(300, new LeaseState(9_000_000_000L, -1)),
                   new GroupMessage.LessorAnswer(1, LeaseState.GONE),
                   new GroupMessage.NoLessor(5),

@@ -109,7 +109,11 @@ final class Life {
     // Must run before the first turn, which already calls the listeners.
     var groups =
         new ServedGroups(
-            node, parts.stores, GroupSettings.of(config), parts.measurements.reports(LOG::info));
+            node,
+            parts.stores,
+            GroupSettings.of(config),
+            parts.measurements.reports(LOG::info),
+            parts.auth.start(new ThreadWorker(parts.passwords, parts.loop::submit)));
     if (!node.isWithoutIds()) {
       Membership.keep(parts.disk, node.members());
     }

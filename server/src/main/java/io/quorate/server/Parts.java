@@ -8,6 +8,7 @@ import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.groups.KvStores;
+import io.quorate.server.auth.ServerAuth;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.DiskThread;
 import io.quorate.server.disk.FileDisk;
@@ -42,6 +43,8 @@ final class Parts {
   final FileDisk disk;
   final DiskThread storage;
   final DiskThread reader;
+  final DiskThread passwords;
+  final ServerAuth auth;
   final NettyNetwork network;
   final RocksEngines engines;
   final Measurements measurements = new Measurements();
@@ -54,6 +57,7 @@ final class Parts {
   /// @param failed called if the node must stop
   Parts(ServerConfig config, Consumer<Throwable> failed) {
     tls = new Tls(config);
+    auth = new ServerAuth(config.auth());
     var sockets = Sockets.ofThisMachine();
     loops = sockets.newLoop("quorate-" + config.name());
     var thread = (SingleThreadEventLoop) loops.next();
@@ -61,6 +65,7 @@ final class Parts {
     disk = new FileDisk(config.dataDir(), loop::submit, failed);
     storage = new DiskThread("storage", failed);
     reader = new DiskThread("reader", failed);
+    passwords = new DiskThread("passwords", failed);
     var membership = Membership.of(config, disk);
     var guard = new PeerGuard(tls.peers(), config, id -> peerUrls(id, membership.members()));
     network =

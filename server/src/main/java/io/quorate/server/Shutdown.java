@@ -136,7 +136,7 @@ final class Shutdown {
       Thread.currentThread().interrupt();
     }
     parts.tls.close();
-    endReader();
+    endWorkers();
     parts.storage.finish();
     if (atRest) {
       // Also closes the engines whose last task ended too late for the store to close them.
@@ -150,8 +150,10 @@ final class Shutdown {
     }
   }
 
-  private void endReader() {
+  private void endWorkers() {
     try {
+      parts.passwords.finishWithin(0);
+      parts.auth.close();
       if (!parts.reader.finishWithin(LAST_READ_MILLIS)) {
         LOG.info("the stop does not wait for a running read");
       }

@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.node.Rpc;
 import io.quorate.node.RpcMethods;
 
 /// Adds the name of a group to the metadata of all calls, as a client of that group does.
@@ -13,17 +12,12 @@ record GroupCalls(String group) {
                 .unary()
                 .put(
                     method,
-                    (metadata, request, reply) -> rpc.call(named(metadata), request, reply)));
+                    (metadata, request, reply) -> rpc.call(metadata.in(group), request, reply)));
     all.streams()
         .forEach((method, rpc) ->
             named
                 .streams()
-                .put(method, (metadata, responses) -> rpc.open(named(metadata), responses)));
+                .put(method, (metadata, responses) -> rpc.open(metadata.in(group), responses)));
     return named;
-  }
-
-  private Rpc.Metadata named(Rpc.Metadata metadata) {
-    return new Rpc.Metadata(
-        metadata.requiresLeader(), metadata.consistency(), metadata.sequence(), group);
   }
 }

@@ -38,6 +38,9 @@ final class ExtremeRequest {
   /// @param revision the revision that created [#KEY]
   record Context(String group, long lease, String session, long revision) {}
 
+  /// The name of a queue, a user and a role.
+  static final String NAME = "name";
+
   static final String KEY = "name/key";
 
   /// Comes before [#KEY] in its queue, so that requests have something to wait for.
@@ -101,7 +104,8 @@ final class ExtremeRequest {
     return switch (field.getName()) {
       case "key" ->
           message.equals("SeenRange") ? "unused" + element : KEY + (element == 0 ? "" : element);
-      case "name" -> message.equals("SwitchGroupRequest") ? GROUP : "name";
+      case "name" -> message.equals("SwitchGroupRequest") ? GROUP : NAME;
+      case "user", "role" -> NAME;
       case "value" -> field.getName();
       case "protocol" -> message.equals("SwitchGroupRequest") ? "raft" : "";
       case "peerURLs", "peer_urls" -> "http://new%s:2380".formatted(element);
@@ -118,6 +122,9 @@ final class ExtremeRequest {
   static List<Change> changesOfMetadata() {
     var changes = new ArrayList<Change>();
     Rpc.Metadata.parse(key -> {
+      if (key.equals("token") || key.equals("authorization")) {
+        return null; // authentication is off
+      }
       var example = validHeader(key, EXAMPLE);
       for (var change : ExtremeValues.changesOf(example)) {
         changes.add(

@@ -15,6 +15,10 @@ import com.google.protobuf.Parser;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.quorate.api.AlarmRequest;
 import io.quorate.api.AlarmResponse;
+import io.quorate.api.AuthRoleAddRequest;
+import io.quorate.api.AuthRoleGrantPermissionRequest;
+import io.quorate.api.AuthUserAddRequest;
+import io.quorate.api.AuthUserGrantRoleRequest;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseRevokeRequest;
@@ -63,6 +67,8 @@ class ExtremeRequestsTest {
   /// These methods fail also without an extreme value, because their target does not exist.
   private static final Set<String> NEVER_SUCCEED =
       Set.of(
+          "AuthEnable",
+          "Authenticate",
           "MoveLeader",
           "Downgrade",
           "Delete",
@@ -190,10 +196,28 @@ class ExtremeRequestsTest {
           group, LEASE, opened.getSession(), put(ExtremeRequest.KEY, LEASE));
     }
 
+    /// Earlier requests may have left a part of them.
+    private void addUserAndRole() {
+      var auth = "etcdserverpb.Auth/";
+      var name = ExtremeRequest.NAME;
+      call(auth + "UserAdd", AuthUserAddRequest.newBuilder().setName(name), Empty.parser());
+      call(auth + "RoleAdd", AuthRoleAddRequest.newBuilder().setName(name), Empty.parser());
+      call(
+          auth + "UserGrantRole",
+          AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name),
+          Empty.parser());
+      var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(name);
+      grant.getPermBuilder().setKey(ByteString.copyFromUtf8(ExtremeRequest.KEY));
+      call(auth + "RoleGrantPermission", grant, Empty.parser());
+    }
+
     Answer check(MethodDescriptor method, List<Change> changes) {
       // The session of a transaction across groups must belong to the first group.
       boolean isAcrossGroups = method.getService().getName().equals("Transactions");
       group = isAcrossGroups || random.nextBoolean() ? GroupEntry.DEFAULT : ExtremeRequest.GROUP;
+      if (method.getService().getName().equals("Auth") && !method.getName().endsWith("Add")) {
+        addUserAndRole();
+      }
       var request = new ExtremeRequest(method.getInputType(), context());
       changes.forEach(change -> change.action().accept(request));
       var answer = new Answer();

@@ -63,8 +63,7 @@ class LeavingTest {
     scenario.propose(
         first,
         GROUP_A,
-        new Command(Command.Type.TXN_DECIDE, session, 1, 0, 0, Decide.CODEC.encode(decide))
-            .encode());
+        new Command(Command.Type.TXN_DECIDE, session, 1, 0, Decide.CODEC.encode(decide)).encode());
     scenario.world.run(10 * SECOND);
     assertThat(removal.isOver()).as("the removal waits for `b`").isFalse();
 

@@ -15,6 +15,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Rpc;
+import io.quorate.store.auth.Authority;
 import io.quorate.store.request.Outcome;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,8 @@ class LessorTest {
 
   private Renewal ask(SimulatedHost<Outcome> host, boolean renew) {
     var renewal = new Renewal();
-    host.onLoop(() -> Scenario.nodeOf(host).group().askLessor(renew, LEASE, renewal));
+    host.onLoop(
+        () -> Scenario.nodeOf(host).group().askLessor(renew, LEASE, Authority.ANONYMOUS, renewal));
     return renewal;
   }
 

@@ -256,7 +256,7 @@ abstract class TransactionScenario {
     var participants = List.of(new Participant(ZAB, position));
     var request = Decide.CODEC.encode(new Decide(PAXOS, part(part), participants));
     var command =
-        new Command(Command.Type.TXN_DECIDE, session.number(), number, number - 1, 0, request);
+        new Command(Command.Type.TXN_DECIDE, session.number(), number, number - 1, request);
     assertThat(((Outcome.Settled) propose(PAXOS, command.encode())).answer())
         .isInstanceOf(Outcome.Done.class);
   }

@@ -8,6 +8,7 @@ import io.quorate.store.commit.SeenRange;
 import io.quorate.store.hash.HashJobs;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.hash.StoreHash;
+import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.StoreView;
@@ -17,6 +18,7 @@ import io.quorate.store.query.RangeQuery;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.txn.Transaction;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class KvReads {
   /// Limit of pending reads, because each holds its request in memory. Further reads are rejected.
   private static final int MAX_PENDING_READS = 10_000;
+
+  private static final Outcome DENIED = new Outcome.Failed(Failure.PERMISSION_DENIED);
 
   private final Layers layers;
   private final SnapshotReads reads;
@@ -166,8 +170,41 @@ final class KvReads {
                 last));
   }
 
-  void leaseKeys(long id, Consumer<Outcome> then) {
-    begin(then, last -> reads.submit(false, state -> leaseKeys(id, state), last));
+  void leaseKeys(long id, KeySet readable, Consumer<Outcome> then) {
+    begin(
+        then,
+        last ->
+            reads.submit(
+                false,
+                state ->
+                    isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
+                last));
+  }
+
+  void checkLeasedKeys(KeySet readable, Consumer<Outcome> then) {
+    begin(
+        then,
+        last ->
+            reads.submit(
+                false,
+                state ->
+                    isWithin(new EngineKeys(state.engine()).attachedToAny(), readable)
+                        ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
+                        : DENIED,
+                last));
+  }
+
+  /// Closes the walk.
+  private static boolean isWithin(Keys.Walk keys, KeySet readable) {
+    try (keys) {
+      boolean isAll = readable.gaps().isEmpty();
+      while (!isAll && keys.next()) {
+        if (!readable.contains(keys.key())) {
+          return false;
+        }
+      }
+      return true;
+    }
   }
 
   private Outcome leaseKeys(long id, StoreView state) {

@@ -12,6 +12,12 @@ import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.apply.ApplyGate;
 import io.quorate.store.apply.Fetcher;
 import io.quorate.store.apply.Layers;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.Guard;
+import io.quorate.store.auth.Policy;
+import io.quorate.store.auth.PolicyChange;
+import io.quorate.store.auth.Token;
 import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.cache.VersionCacheLoader;
 import io.quorate.store.command.Command;
@@ -79,6 +85,8 @@ final class KvState {
   private final Directory cluster;
   private final Leases leases;
   private final Sessions sessions;
+  private final Policy policy;
+  private final Guard guard;
   private final Transactions transactions;
   private final Alarms alarms;
   private final long origin;
@@ -121,6 +129,8 @@ final class KvState {
             limits.valueCacheBytes(),
             shared == null ? null : shared.caches());
     this.keys = new LayeredKeys(memtables, cache, new EngineKeys(stored));
+    this.policy = new Policy(stored, memtables::active);
+    this.guard = new Guard(stored, policy, sessions, keys, memtables::active);
     this.flusher =
         new MemtableFlusher(
             engine,
@@ -216,6 +226,14 @@ final class KvState {
     return transactions;
   }
 
+  Policy policy() {
+    return policy;
+  }
+
+  Guard guard() {
+    return guard;
+  }
+
   MemtableFlusher flusher() {
     return flusher;
   }
@@ -270,6 +288,10 @@ final class KvState {
   private Outcome outcome(Bytes bytes, boolean responseNeeded) {
     try {
       var command = Command.decode(bytes);
+      var refusal = guard.refusal(command);
+      if (refusal != null) {
+        return new Outcome.Failed(refusal);
+      }
       return command.session() == 0
           ? apply(command, responseNeeded)
           : sessions.apply(
@@ -302,14 +324,14 @@ final class KvState {
       case BECOME_LESSOR -> becomeLessor(Lessorship.CODEC.decode(bytes));
       case ALARM -> change(Request.ChangeAlarm.read(bytes));
       case LEASE_EXPIRE -> expire(LeaseExpiry.CODEC.decode(bytes));
-      case OPEN_SESSION -> openSession(new WireReader(bytes).u64());
+      case OPEN_SESSION -> openSession(new WireReader(bytes).u64(), command.authority());
       case SETTLE, ACKNOWLEDGE -> new Outcome.Failed(Failure.SESSION_ENDED);
       case DIRECTORY -> doneUnless(cluster.create(NodeEntry.LIST_CODEC.decode(bytes)));
       case PUBLISH -> doneUnless(cluster.publish(Publication.CODEC.decode(bytes)));
       case RAISE_LEVEL -> raiseLevel(new WireReader(bytes).count());
 
       case CREATE_GROUP -> doneUnless(cluster.createGroup(GroupEntry.CODEC.decode(bytes)));
-      case DELETE_GROUP -> doneUnless(cluster.deleteGroup(GroupDeletion.CODEC.decode(bytes)));
+      case DELETE_GROUP -> deleteGroup(GroupDeletion.CODEC.decode(bytes));
       case CHANGE_PLAN -> doneUnless(cluster.change(PlanChange.CODEC.decode(bytes), featureLevel));
       case TXN_PREPARE -> {
         var asked = TransactionCommands.Prepare.CODEC.decode(bytes);
@@ -332,6 +354,16 @@ final class KvState {
             : transactions.reserve(asked);
       }
       case NOTICE -> announce(Notice.CODEC.decode(bytes));
+      case CHANGE_POLICY -> change(PolicyChange.CODEC.decode(bytes));
+      case RAISE_FLOOR -> {
+        guard.raise(Floor.CODEC.decode(bytes));
+        yield done();
+      }
+      case ISSUE_TOKEN -> doneUnless(policy.issue(Token.Issue.CODEC.decode(bytes)));
+      case EXTEND_TOKEN -> {
+        policy.tokens().extend(Token.CODEC.decode(bytes));
+        yield done();
+      }
     };
   }
 
@@ -423,14 +455,17 @@ final class KvState {
     for (long id : ids) {
       if (leases.contains(id)) {
         leases.remove(id, expired, memtables.active());
-        sessions.onLeaseEnd(id);
+        for (long session : sessions.ofLease(id)) {
+          sessions.end(session);
+          guard.onSessionEnd(session);
+        }
       }
     }
     return outcome;
   }
 
   /// The response is the session's id (8 bytes).
-  private Outcome openSession(long lease) {
+  private Outcome openSession(long lease, Authority authority) {
     // A session takes up space, like a lease.
     var failure = alarms.refusal(new Request.LeaseGrant(1, lease));
     if (failure == null && !leases.contains(lease)) {
@@ -443,6 +478,7 @@ final class KvState {
     if (failure != null) {
       return new Outcome.Failed(failure);
     }
+    guard.onSessionOpen(id, authority);
     return Outcome.Done.ofPosition(revisions.newest(), id);
   }
 
@@ -474,6 +510,20 @@ final class KvState {
   private Outcome change(Request.ChangeAlarm change) {
     boolean ofNode = cluster.contains(change.node());
     return alarms.change(change, ofNode, revisions.newest(), memtables.active());
+  }
+
+  private Outcome change(PolicyChange change) {
+    var failure = policy.change(change, cluster.groups()::exists);
+    if (policy.isEnabled()) {
+      guard.endSessionsWithoutOwner();
+    }
+    return doneUnless(failure);
+  }
+
+  private Outcome deleteGroup(GroupDeletion deletion) {
+    var failure = cluster.deleteGroup(deletion);
+    policy.keepGroups(cluster.groups()::exists);
+    return doneUnless(failure);
   }
 
   /// Checks the directory again: a node may have returned to an earlier version since the command
@@ -576,7 +626,8 @@ final class KvState {
           alarms.raised(),
           featureLevel,
           sessions,
-          transactions);
+          transactions,
+          guard);
     }
   }
 }

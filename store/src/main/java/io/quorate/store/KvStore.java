@@ -4,6 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine;
 import io.quorate.replica.Worker;
+import io.quorate.store.auth.Guard;
+import io.quorate.store.auth.Policy;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDirectory;
@@ -21,6 +23,7 @@ import io.quorate.store.lease.LeaseObserver;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.snapshot.StoreInstallation;
@@ -131,6 +134,7 @@ public final class KvStore implements StateMachine<Outcome> {
   private @Nullable LeaseObserver leaseObserver;
   private @Nullable CommandObserver commandObserver;
   private Notice.Observer noticeObserver = (position, notice) -> {};
+  private Runnable floorObserver = () -> {};
 
   private KvStore(Ports ports, Limits limits, SharedEngine engine) {
     this.ports = ports;
@@ -179,12 +183,17 @@ public final class KvStore implements StateMachine<Outcome> {
   /// @param command an encoded [Command]; invalid bytes give a failure as outcome
   @Override
   public Outcome apply(Bytes command, boolean responseNeeded) {
-    if (commandObserver == null) {
-      return state.apply(command, responseNeeded);
+    if (commandObserver != null) {
+      commandObserver.onCommandStart(command);
     }
-    commandObserver.onCommandStart(command);
+    long floor = guard().floor();
     var outcome = state.apply(command, responseNeeded);
-    commandObserver.onCommandEnd(outcome);
+    if (guard().floor() != floor) {
+      floorObserver.run();
+    }
+    if (commandObserver != null) {
+      commandObserver.onCommandEnd(outcome);
+    }
     return outcome;
   }
 
@@ -218,6 +227,7 @@ public final class KvStore implements StateMachine<Outcome> {
     purgedBefore += replaced.purger().purgedVersions();
     state = new KvState(ports, limits, installation.take(), counts);
     replaced.retire(true);
+    floorObserver.run();
     state.observeNotices(noticeObserver);
     if (observer != null) {
       state.observe(observer);
@@ -312,11 +322,36 @@ public final class KvStore implements StateMachine<Outcome> {
 
   /// Reads the keys attached to a lease, encoded as the end of a `LeaseTimeToLiveResponse`.
   ///
+  /// @param readable the call is denied if the lease has another key
   /// @param then is called on the loop
-  public void leaseKeys(long lease, Consumer<Outcome> then) {
+  public void leaseKeys(long lease, KeySet readable, Consumer<Outcome> then) {
     if (isReadable(then)) {
-      state.reads().leaseKeys(lease, then);
+      state.reads().leaseKeys(lease, readable, then);
     }
+  }
+
+  /// Checks that the keys of all leases are readable.
+  ///
+  /// @param then is called on the loop, with a denial if they are not
+  public void checkLeasedKeys(KeySet readable, Consumer<Outcome> then) {
+    if (isReadable(then)) {
+      state.reads().checkLeasedKeys(readable, then);
+    }
+  }
+
+  /// Users and roles. Only those of the group `default` count.
+  public Policy policy() {
+    return state.policy();
+  }
+
+  /// The floor, and the owners of sessions.
+  public Guard guard() {
+    return state.guard();
+  }
+
+  /// Registers who is told when the floor may have risen. In `default`, it rises with the policy.
+  public void observeFloor(Runnable by) {
+    floorObserver = by;
   }
 
   /// The TTL of each lease in seconds, by lease id.

@@ -27,6 +27,8 @@ import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import java.util.ArrayList;
@@ -251,7 +253,8 @@ public final class StoreHarness {
   /// The keys of a lease.
   public List<String> leaseKeys(long lease) {
     var slot = new Slot();
-    store.leaseKeys(lease, outcome -> slot.answer = Answer.of(outcome));
+    store.leaseKeys(
+        lease, new KeySet(List.of(KeyRange.ALL)), outcome -> slot.answer = Answer.of(outcome));
     settle();
     try {
       var response = LeaseTimeToLiveResponse.parseFrom(slot.taken().bytes());

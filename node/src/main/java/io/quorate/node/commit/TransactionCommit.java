@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.Countdown;
 import io.quorate.node.SessionId;
 import io.quorate.node.contention.Hold;
@@ -51,6 +52,7 @@ final class TransactionCommit {
     void onFailure(CallFailure why);
   }
 
+  private final Caller caller;
   private final SessionId.Sequence sequence;
   private final TransactionId id;
   private final List<Share> shares;
@@ -67,7 +69,8 @@ final class TransactionCommit {
   private @Nullable CallFailure lost;
 
   /// @param shares the coordinator's first
-  TransactionCommit(SessionId.Sequence sequence, List<Share> shares, Result result) {
+  TransactionCommit(Caller caller, SessionId.Sequence sequence, List<Share> shares, Result result) {
+    this.caller = caller;
     this.sequence = sequence;
     this.coordinator = shares.getFirst();
     this.participants = shares.subList(1, shares.size());
@@ -112,7 +115,7 @@ final class TransactionCommit {
 
   private void prepare(Share share, boolean waits, Runnable done) {
     var request = Prepare.CODEC.encode(new Prepare(id, sequence.acknowledged(), share.part));
-    var command = Command.of(Command.Type.TXN_PREPARE, request).encode();
+    var command = Command.of(Command.Type.TXN_PREPARE, request);
     var call =
         step(
             outcome -> {
@@ -123,11 +126,18 @@ final class TransactionCommit {
               }
             },
             done);
-    if (waits) {
-      share.group.member().locks().propose(command, () -> hasLocks(share), call);
-    } else {
-      share.group.group().propose(command, call);
-    }
+    var member = share.group.member();
+    member.authorize(
+        caller,
+        command,
+        call,
+        encoded -> {
+          if (waits) {
+            member.locks().propose(encoded, () -> hasLocks(share), call);
+          } else {
+            member.group().propose(encoded, call);
+          }
+        });
   }
 
   /// The callback for one of several parallel commands.
@@ -161,35 +171,29 @@ final class TransactionCommit {
       prepares.add(new Participant(group, requireNonNull(positions.get(group))));
     }
     var request = Decide.CODEC.encode(new Decide(id.coordinator(), coordinator.part, prepares));
-    coordinator
-        .group
-        .group()
-        .propose(
-            SessionService.command(Command.Type.TXN_DECIDE, sequence, request).encode(),
-            new Callback<>() {
-              @Override
-              public void onResult(Outcome outcome) {
-                if (outcome instanceof Outcome.Failed(var why) && mayStillBeDecided(why)) {
-                  obstacle = outcome;
-                  abort();
-                } else {
-                  onDecided(outcome);
-                }
+    var command = SessionService.command(Command.Type.TXN_DECIDE, sequence, request);
+    var member = coordinator.group.member();
+    var call =
+        Callback.<Outcome>of(
+            outcome -> {
+              if (TransactionEnd.isOpen(outcome)) {
+                obstacle = outcome;
+                abort();
+              } else {
+                onDecided(outcome);
               }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                result.onFailure(why);
-              }
-            });
-  }
-
-  private static boolean mayStillBeDecided(Failure why) {
-    return why != Failure.SESSION_ENDED && why != Failure.ACKNOWLEDGED;
+            },
+            result::onFailure);
+    member.authorize(caller, command, call, encoded -> member.group().propose(encoded, call));
   }
 
   private void abort() {
+    if (obstacle instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
+      result.onRefused(obstacle); // the node checks the call again, and repeats it
+      return;
+    }
     TransactionEnd.settle(
+        caller,
         coordinator.group,
         id,
         sequence.acknowledged(),

@@ -3,6 +3,7 @@ package io.quorate.node.commit;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Finish;
@@ -19,16 +20,24 @@ public final class TransactionEnd {
   ///
   /// @param acknowledged the client needs no answers up to this number
   static void settle(
-      GroupServices coordinator, TransactionId id, long acknowledged, Callback<Outcome> call) {
+      Caller caller,
+      GroupServices coordinator,
+      TransactionId id,
+      long acknowledged,
+      Callback<Outcome> call) {
     var command =
-        new Command(Command.Type.SETTLE, id.session(), id.number(), acknowledged, 0, Bytes.EMPTY);
-    coordinator.group().propose(command.encode(), call);
+        new Command(Command.Type.SETTLE, id.session(), id.number(), acknowledged, Bytes.EMPTY);
+    coordinator
+        .member()
+        .authorize(caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
 
   /// Whether the coordinator has answered without a decision, and may still decide. After any other
   /// answer, it has decided or never will.
   static boolean isOpen(Outcome settled) {
-    return settled instanceof Outcome.Failed(var why) && why == Failure.TOO_MANY_UNACKNOWLEDGED;
+    return settled instanceof Outcome.Failed(var why)
+        && why != Failure.SESSION_ENDED
+        && why != Failure.ACKNOWLEDGED;
   }
 
   /// Has a participant follow the decision.

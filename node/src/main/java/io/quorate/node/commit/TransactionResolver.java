@@ -2,6 +2,7 @@ package io.quorate.node.commit;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.Scheduler;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.groups.GroupKeeper;
@@ -96,6 +97,7 @@ public final class TransactionResolver {
             return;
           }
           TransactionEnd.settle(
+              Caller.NODE,
               coordinator,
               id,
               held.acknowledged(),

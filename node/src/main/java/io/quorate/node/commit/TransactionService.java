@@ -10,6 +10,7 @@ import io.quorate.api.quorate.ReservedPart;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
+import io.quorate.node.Caller;
 import io.quorate.node.Rpc;
 import io.quorate.node.SessionId;
 import io.quorate.node.commit.TransactionCommit.Share;
@@ -204,11 +205,11 @@ public final class TransactionService {
       }
     }
     admit(
-        metadata.sequence(),
+        metadata,
         shares.stream().map(Share::group).toList(),
         reply,
         sequence -> {
-          var commit = new TransactionCommit(sequence, shares, answer);
+          var commit = new TransactionCommit(metadata.caller(), sequence, shares, answer);
           if (isGone) {
             commit.giveUp();
           } else {
@@ -227,10 +228,11 @@ public final class TransactionService {
   ///
   /// @param all in the order of their names
   private void admit(
-      SessionId.@Nullable Sequence sequence,
+      Rpc.Metadata metadata,
       List<GroupServices> all,
       Rpc.Reply reply,
       Consumer<SessionId.Sequence> then) {
+    var sequence = metadata.sequence();
     var coordinator = all.getFirst();
     if (sequence == null) {
       refuse("a transaction that writes needs the metadata " + SessionId.Sequence.KEY, reply);
@@ -247,13 +249,13 @@ public final class TransactionService {
     } else if (sequence.number() - sequence.acknowledged() > WriteLimits.MAX_UNACKNOWLEDGED) {
       EtcdMember.fail(Failure.TOO_MANY_UNACKNOWLEDGED, reply);
     } else {
-      coordinator
-          .member()
-          .sessions()
-          .admit(
-              sequence.session(),
-              coordinator.member().replyTo(reply),
-              () -> whenSupported(all, reply, () -> then.accept(sequence)));
+      var sessions = coordinator.member().sessions();
+      var call = coordinator.member().replyTo(reply);
+      Runnable begin = () -> whenSupported(all, reply, () -> then.accept(sequence));
+      sessions.admit(
+          sequence.session(),
+          call,
+          () -> sessions.requireOwner(metadata.caller(), sequence.session().number(), call, begin));
     }
   }
 
@@ -348,11 +350,13 @@ public final class TransactionService {
                         KeyRange.of(
                             Bytes.of(each.getKey().toByteArray()),
                             Bytes.of(each.getRangeEnd().toByteArray())))
+                    // A user who only reads must not hold up writers.
+                    .filter(metadata.caller().permit().rights().writable(group.number())::covers)
                     .toList()),
         reply,
         all ->
             admit(
-                metadata.sequence(),
+                metadata,
                 all.stream().map(Reservation::group).toList(),
                 reply,
                 sequence -> {
@@ -362,7 +366,8 @@ public final class TransactionService {
                           sequence.session().number(),
                           sequence.number());
                   Hold.afterAll(
-                      earlierThan(id, all), () -> reserve(id, sequence.acknowledged(), all, reply));
+                      earlierThan(id, all),
+                      () -> reserve(metadata.caller(), id, sequence.acknowledged(), all, reply));
                 }));
   }
 
@@ -381,7 +386,7 @@ public final class TransactionService {
 
   /// Reserves in the order of the groups' names, so that transactions cannot deadlock.
   private void reserve(
-      TransactionId id, long acknowledged, List<Reservation> left, Rpc.Reply reply) {
+      Caller caller, TransactionId id, long acknowledged, List<Reservation> left, Rpc.Reply reply) {
     if (left.isEmpty()) {
       var response =
           ReserveResponse.newBuilder().setHeader(member.header(member.store().revision())).build();
@@ -396,12 +401,13 @@ public final class TransactionService {
     next.group
         .member()
         .propose(
-            command.encode(),
+            caller,
+            command,
             EtcdMember.replyTo(
                 reply,
                 outcome -> {
                   if (outcome instanceof Outcome.Done) {
-                    reserve(id, acknowledged, left.subList(1, left.size()), reply);
+                    reserve(caller, id, acknowledged, left.subList(1, left.size()), reply);
                   } else {
                     next.group.member().answer(outcome, reply);
                   }

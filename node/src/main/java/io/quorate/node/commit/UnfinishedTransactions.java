@@ -10,6 +10,7 @@ import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.Rpc;
 import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.GroupServices;
@@ -18,6 +19,7 @@ import io.quorate.store.commit.TransactionRecord.Holding;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.TransactionRecord.Reserved;
 import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
@@ -158,13 +160,28 @@ public final class UnfinishedTransactions {
     }
     try {
       var id = TransactionId.parse(request.getId());
-      whenCurrent(() -> resolve(id, reply));
+      whenCurrent(() -> resolve(metadata.caller(), id, reply));
     } catch (IllegalArgumentException e) {
       TransactionService.refuse(String.valueOf(e.getMessage()), reply);
     }
   }
 
-  private void resolve(TransactionId id, Rpc.Reply reply) {
+  /// Whether the caller is neither root nor the owner of the transaction's session.
+  private boolean isOfAnother(Caller caller, TransactionId id) {
+    var user = caller.permit().user();
+    var coordinator = groups.numbered(id.coordinator());
+    return user != null
+        && !user.isRoot()
+        && (coordinator == null
+            || !coordinator.store().guard().isOpen(id.session())
+            || coordinator.store().guard().belongsToAnother(id.session(), user.id()));
+  }
+
+  private void resolve(Caller caller, TransactionId id, Rpc.Reply reply) {
+    if (isOfAnother(caller, id)) {
+      EtcdMember.fail(Failure.PERMISSION_DENIED, reply);
+      return;
+    }
     var holding =
         groups.all().stream()
             .filter(each -> each.store().transactions().holding(id) != null)
@@ -189,6 +206,7 @@ public final class UnfinishedTransactions {
           }
           var held = holding.getFirst().store().transactions().holding(id);
           TransactionEnd.settle(
+              caller,
               coordinator,
               id,
               held == null ? 0 : held.acknowledged(),

@@ -6,8 +6,10 @@ import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.consensus.Era;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.Rpc;
@@ -186,11 +188,6 @@ public final class EtcdMember {
   /// Proposes a client's request, unless it is too large (etcd-12) or an alarm forbids it.
   ///
   /// @param bytes the encoded request
-  void propose(Command.Type type, Request request, Bytes bytes, Callback<Outcome> call) {
-    propose(type, Rpc.Metadata.NONE, request, bytes, call);
-  }
-
-  /// The same for a request that may belong to a session.
   void propose(
       Command.Type type,
       Rpc.Metadata metadata,
@@ -199,21 +196,23 @@ public final class EtcdMember {
       Callback<Outcome> call) {
     var sequence = metadata.sequence();
     if (sequence == null) {
-      propose(Command.of(type, bytes).encode(), request, call);
+      propose(metadata.caller(), Command.of(type, bytes), request, call);
     } else {
       sessions.admit(
           sequence.session(),
           call,
-          () -> propose(SessionService.command(type, sequence, bytes).encode(), request, call));
+          () ->
+              propose(
+                  metadata.caller(), SessionService.command(type, sequence, bytes), request, call));
     }
   }
 
-  private void propose(Bytes command, Request request, Callback<Outcome> call) {
-    var tooLarge = Validation.checkSize(command.length(), maxRequestBytes);
+  private void propose(Caller caller, Command command, Request request, Callback<Outcome> call) {
+    var tooLarge = Validation.checkSize(command.lengthWithoutUser(), maxRequestBytes);
     if (tooLarge != null) {
       call.onResult(new Outcome.Failed(tooLarge));
     } else if (store.refusal(request) == null) {
-      propose(command, call);
+      propose(caller, command, call);
     } else {
       // The alarm may already have been disarmed at another node.
       afterBarrier(
@@ -221,7 +220,7 @@ public final class EtcdMember {
           () -> {
             var refusal = store.refusal(request);
             if (refusal == null) {
-              propose(command, call);
+              propose(caller, command, call);
             } else {
               call.onResult(new Outcome.Failed(refusal));
             }
@@ -231,14 +230,38 @@ public final class EtcdMember {
 
   /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
   /// a lock of a transaction across groups, it is proposed again after that transaction.
-  public void propose(Bytes command, Callback<Outcome> call) {
+  public void propose(Caller caller, Command command, Callback<Outcome> call) {
 
     var replica = group().replica();
     if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
-    locks.propose(command, call);
+    authorize(caller, command, call, encoded -> locks.propose(encoded, call));
+  }
+
+  /// Encodes a command with the authority of its caller.
+  ///
+  /// A check that is older than this node's policy does not count. So a new group needs no floor at
+  /// first: a node that serves it knows the policy of its creation.
+  ///
+  /// @param call gets the failure if the command must not be proposed
+  public void authorize(
+      Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {
+    var authority = caller.authority(group.number(), command);
+    if (caller.isOutdated()) {
+      call.onResult(new Outcome.Failed(Failure.POLICY_CHANGED));
+    } else if (authority.isTooLarge()) {
+      call.onResult(new Outcome.Failed(Failure.TOO_MANY_WRITABLE_RANGES));
+    } else if (authority.version() == 0 || store.featureLevel() >= Era.LEVEL_OF_USERS) {
+      then.accept(command.by(authority).encode());
+    } else {
+      whenSupported(
+          Era.LEVEL_OF_USERS,
+          Failure.NO_USERS_YET,
+          call,
+          () -> authorize(caller, command, call, then));
+    }
   }
 
   /// Answers a call with the result of its command.
@@ -358,6 +381,10 @@ public final class EtcdMember {
             unavailable("request timed out, possibly due to connection lost");
         case STOPPED -> STOPPED;
       };
+    }
+
+    public boolean is(Failure why) {
+      return text.equals(why.text());
     }
 
     public void sendTo(Rpc.Reply reply) {

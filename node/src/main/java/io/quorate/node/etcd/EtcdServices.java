@@ -2,6 +2,7 @@ package io.quorate.node.etcd;
 
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServiceDescriptor;
+import io.quorate.api.AuthGrpc;
 import io.quorate.api.ClusterGrpc;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.LeaseGrpc;
@@ -61,6 +62,7 @@ public final class EtcdServices {
           KVGrpc.getServiceDescriptor(),
           ClusterGrpc.getServiceDescriptor(),
           MaintenanceGrpc.getServiceDescriptor(),
+          AuthGrpc.getServiceDescriptor(),
           WatchGrpc.getServiceDescriptor(),
           LeaseGrpc.getServiceDescriptor(),
           LockGrpc.getServiceDescriptor(),

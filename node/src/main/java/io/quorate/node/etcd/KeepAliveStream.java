@@ -6,6 +6,7 @@ import io.quorate.api.LeaseKeepAliveResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.LeaseState;
 import io.quorate.node.StreamRpc;
 import io.quorate.store.request.Failure;
@@ -32,10 +33,26 @@ final class KeepAliveStream implements StreamRpc.Requests {
       this.lease = lease;
     }
 
+    void ask() {
+      var authority = caller.permit().authority(member.group().number(), true);
+      if (authority.isTooLarge()) {
+        fail(EtcdMember.RpcError.of(Failure.TOO_MANY_WRITABLE_RANGES));
+      } else {
+        member.group().askLessor(true, lease, authority, this);
+      }
+    }
+
     @Override
     public void onResult(LeaseState now) {
-      state = now;
-      sendAnswered();
+      var refusal = now.refusal();
+      if (refusal == null) {
+        state = now;
+        sendAnswered();
+      } else if (refusal == Failure.POLICY_CHANGED && !over) {
+        caller.checkAgain(this::ask, (code, text) -> fail(new EtcdMember.RpcError(code, text)));
+      } else {
+        fail(EtcdMember.RpcError.of(refusal));
+      }
     }
 
     @Override
@@ -55,6 +72,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
   }
 
   private final EtcdMember member;
+  private final Caller caller;
   private final LeaderlessStreams leaderless;
   private final StreamRpc.Responses responses;
   private final ArrayDeque<Renewal> underWay = new ArrayDeque<>();
@@ -65,8 +83,13 @@ final class KeepAliveStream implements StreamRpc.Requests {
   private boolean ended;
   private boolean over;
 
-  KeepAliveStream(EtcdMember member, LeaderlessStreams leaderless, StreamRpc.Responses responses) {
+  KeepAliveStream(
+      EtcdMember member,
+      Caller caller,
+      LeaderlessStreams leaderless,
+      StreamRpc.Responses responses) {
     this.member = member;
+    this.caller = caller;
     this.leaderless = leaderless;
     this.responses = responses;
     askForMore();
@@ -91,7 +114,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
     }
     var renewal = new Renewal(lease);
     underWay.addLast(renewal);
-    member.group().askLessor(true, lease, renewal);
+    renewal.ask();
     askForMore();
   }
 

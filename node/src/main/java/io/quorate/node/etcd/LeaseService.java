@@ -9,13 +9,16 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.LeaseState;
 import io.quorate.node.Rpc;
 import io.quorate.node.RpcMethods;
 import io.quorate.node.StreamRpc;
 import io.quorate.node.lease.Lessor;
+import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 
@@ -45,7 +48,8 @@ final class LeaseService {
     rpcs.streams()
         .put(
             "quorate.v1.Sessions/TieLease",
-            (metadata, responses) -> new LeaseTie(member, responses, this::revokeTied));
+            (metadata, responses) ->
+                new LeaseTie(member, responses, lease -> revokeTied(metadata.caller(), lease)));
   }
 
   private void grant(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -101,17 +105,18 @@ final class LeaseService {
   }
 
   /// Nobody waits for the outcome. After a failure, the lease expires.
-  private void revokeTied(long lease) {
-    revoke(
-        Rpc.Metadata.NONE,
-        Bytes.of(LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray()),
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {}
-
-          @Override
-          public void fail(int code, String text) {}
-        });
+  private void revokeTied(Caller caller, long lease) {
+    var request = LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray();
+    member.propose(
+        caller,
+        Command.of(Command.Type.LEASE_REVOKE, Bytes.of(request)),
+        Callback.of(
+            outcome -> {
+              if (outcome instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
+                caller.checkAgain(() -> revokeTied(caller, lease), (_, _) -> {});
+              }
+            },
+            _ -> {}));
   }
 
   // Time to live
@@ -123,14 +128,14 @@ final class LeaseService {
     if (request == null) {
       return;
     } else if (request.getKeys()) {
-      withKeys(request.getID(), reply);
+      withKeys(request.getID(), readable(metadata), reply);
     } else {
       timeToLive(request.getID(), Bytes.EMPTY, reply);
     }
   }
 
   /// Reads the keys first: a lease that exists afterwards also existed when its keys were read.
-  private void withKeys(long lease, Rpc.Reply reply) {
+  private void withKeys(long lease, KeySet readable, Rpc.Reply reply) {
     member
         .group()
         .barrier(
@@ -141,6 +146,7 @@ final class LeaseService {
                     .store()
                     .leaseKeys(
                         lease,
+                        readable,
                         outcome -> {
                           switch (outcome) {
                             case Outcome.Done(long _, Bytes keys) -> timeToLive(lease, keys, reply);
@@ -163,6 +169,7 @@ final class LeaseService {
         .askLessor(
             false,
             lease,
+            Authority.ANONYMOUS,
             new Callback<>() {
               @Override
               public void onResult(LeaseState state) {
@@ -204,7 +211,9 @@ final class LeaseService {
 
   private StreamRpc.Requests keepAlive(Rpc.Metadata metadata, StreamRpc.Responses responses) {
     return leaderless.open(
-        metadata, responses, () -> new KeepAliveStream(member, leaderless, responses));
+        metadata,
+        responses,
+        () -> new KeepAliveStream(member, metadata.caller(), leaderless, responses));
   }
 
   // All leases
@@ -213,9 +222,31 @@ final class LeaseService {
     if (!member.hasLeader(metadata, reply)) {
       return;
     }
+    if (metadata.caller().permit().rights().isRoot()) {
+      list(reply);
+      return;
+    }
+    member
+        .store()
+        .checkLeasedKeys(
+            readable(metadata),
+            outcome -> {
+              if (outcome instanceof Outcome.Done) {
+                list(reply);
+              } else {
+                member.answer(outcome, reply);
+              }
+            });
+  }
+
+  private void list(Rpc.Reply reply) {
     var response =
         LeaseLeasesResponse.newBuilder().setHeader(member.header(member.store().revision()));
     lessor.leases().forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
     EtcdMember.complete(response, reply);
+  }
+
+  private KeySet readable(Rpc.Metadata metadata) {
+    return metadata.caller().permit().rights().readable(member.group().number());
   }
 }

@@ -101,7 +101,7 @@ public final class Quota {
     member
         .group()
         .propose(
-            Command.of(Command.Type.ALARM, raise.encode()).encode(),
+            Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
             new Callback<>() {
               @Override
               public void onResult(Outcome outcome) {

@@ -11,6 +11,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.Rpc;
 import io.quorate.node.SessionId;
 import io.quorate.store.command.Command;
@@ -45,7 +46,7 @@ public final class SessionService {
   /// The command for a request of a session.
   public static Command command(Command.Type type, SessionId.Sequence sequence, Bytes request) {
     return new Command(
-        type, sequence.session().number(), sequence.number(), sequence.acknowledged(), 0, request);
+        type, sequence.session().number(), sequence.number(), sequence.acknowledged(), request);
   }
 
   /// Continues if a command of this session may be proposed.
@@ -65,6 +66,34 @@ public final class SessionService {
     member.whenSupported(LEVEL, Failure.NO_SESSIONS_YET, call, then);
   }
 
+  /// Continues if the caller may use a session. Other groups than the session's own cannot check
+  /// that.
+  ///
+  /// @param call gets the failure otherwise
+  public void requireOwner(Caller caller, long session, Callback<Outcome> call, Runnable then) {
+    var user = caller.permit().user();
+    if (user == null || user.isRoot()) {
+      then.run();
+      return;
+    }
+    Runnable check =
+        () -> {
+          var guard = member.store().guard();
+          if (!guard.isOpen(session)) {
+            call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
+          } else if (guard.belongsToAnother(session, user.id())) {
+            call.onResult(new Outcome.Failed(Failure.PERMISSION_DENIED));
+          } else {
+            then.run();
+          }
+        };
+    if (member.store().guard().isOpen(session)) {
+      check.run();
+    } else {
+      member.afterBarrier(call, check);
+    }
+  }
+
   private void open(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
         member.admit(
@@ -74,9 +103,9 @@ public final class SessionService {
     }
     var lease = new WireWriter(Long.BYTES);
     lease.u64(request.getLeaseId());
-    var command = Command.of(Command.Type.OPEN_SESSION, lease.toBytes()).encode();
+    var command = Command.of(Command.Type.OPEN_SESSION, lease.toBytes());
     var call = EtcdMember.replyTo(reply, outcome -> onOpened(outcome, reply));
-    admit(call, () -> member.propose(command, call));
+    admit(call, () -> member.propose(metadata.caller(), command, call));
   }
 
   private void onOpened(Outcome outcome, Rpc.Reply reply) {
@@ -112,7 +141,12 @@ public final class SessionService {
             : sequence(
                 request.getSession(), request.getSequence(), request.getAcknowledged(), reply);
     if (sequence != null) {
-      propose(Command.Type.SETTLE, sequence, reply, outcome -> onSettled(outcome, reply));
+      propose(
+          metadata.caller(),
+          Command.Type.SETTLE,
+          sequence,
+          reply,
+          outcome -> onSettled(outcome, reply));
     }
   }
 
@@ -155,7 +189,12 @@ public final class SessionService {
     // The command has no number of its own.
     var sequence = sequence(request.getSession(), upTo + 1, upTo, reply);
     if (sequence != null) {
-      propose(Command.Type.ACKNOWLEDGE, sequence, reply, outcome -> onAcknowledged(outcome, reply));
+      propose(
+          metadata.caller(),
+          Command.Type.ACKNOWLEDGE,
+          sequence,
+          reply,
+          outcome -> onAcknowledged(outcome, reply));
     }
   }
 
@@ -174,11 +213,15 @@ public final class SessionService {
 
   /// Neither the quota nor an alarm refuses these commands, because they free space.
   private void propose(
-      Command.Type type, SessionId.Sequence sequence, Rpc.Reply reply, Consumer<Outcome> then) {
+      Caller caller,
+      Command.Type type,
+      SessionId.Sequence sequence,
+      Rpc.Reply reply,
+      Consumer<Outcome> then) {
     var call = EtcdMember.replyTo(reply, then);
     admit(
         sequence.session(),
         call,
-        () -> member.propose(command(type, sequence, Bytes.EMPTY).encode(), call));
+        () -> member.propose(caller, command(type, sequence, Bytes.EMPTY), call));
   }
 }

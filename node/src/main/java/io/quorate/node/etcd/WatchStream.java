@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One client's stream of watchers.
-final class WatchStream implements StreamRpc.Requests, EventSink {
+final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// The watch id of responses that concern no watcher or all of them.
   private static final long NONE = -1;
-
-  private static final Bytes ZERO = Bytes.of(new byte[1]);
 
   /// Maximum number of watchers per stream. Each uses memory until its client cancels it.
   private static final int MAX_WATCHERS = 100_000;
@@ -95,6 +95,38 @@ final class WatchStream implements StreamRpc.Requests, EventSink {
       fail(Failure.MALFORMED_REQUEST.code().number(), Failure.MALFORMED_REQUEST.text());
       return;
     }
+    askForMore();
+  }
+
+  @Override
+  public void onRefused(Failure why) {
+    refuse(statusOf(why));
+    askForMore();
+  }
+
+  @Override
+  public void cancelRefused(Function<KeyRange, @Nullable Failure> refusal) {
+    for (long id : List.copyOf(watchers.keySet())) {
+      var own = watchers.get(id);
+      var why = own == null ? null : refusal.apply(own.watcher.filter().keys());
+      if (why != null) {
+        end(id, statusOf(why));
+      }
+    }
+  }
+
+  /// A denial in the form in which Go prints a status. Clients match on it (etcd-A14).
+  private static String statusOf(Failure why) {
+    var code =
+        switch (why.code()) {
+          case PERMISSION_DENIED -> "PermissionDenied";
+          case UNAUTHENTICATED -> "Unauthenticated";
+          default -> "InvalidArgument";
+        };
+    return "rpc error: code = %s desc = %s".formatted(code, why.text());
+  }
+
+  private void askForMore() {
     isPaused = !responses.isReady();
     if (!isPaused) {
       responses.requestNext();
@@ -134,8 +166,7 @@ final class WatchStream implements StreamRpc.Requests, EventSink {
   private void create(WatchCreateRequest request) {
     // Sends pending events first, because they are not after the revision in the response.
     hub.flush();
-    var key = request.getKey().isEmpty() ? ZERO : Bytes.of(request.getKey().toByteArray());
-    var keys = KeyRange.of(key, Bytes.of(request.getRangeEnd().toByteArray()));
+    var keys = WatchedKeys.of(request);
     long asked = request.getWatchId();
     if (request.getStartRevision() < 0) {
       refuse(Failure.COMPACTED.text());
@@ -181,13 +212,17 @@ final class WatchStream implements StreamRpc.Requests, EventSink {
 
   private void cancel(long id) {
     hub.flush();
+    end(id, "");
+  }
+
+  private void end(long id, String reason) {
     var own = watchers.remove(id);
     if (own == null) {
       return;
     }
     ids.remove(own.watcher);
     hub.close(own.watcher);
-    send(new WatchResponses(head(hub.revision()), id).cancelled(0, "").done());
+    send(new WatchResponses(head(hub.revision()), id).cancelled(0, reason).done());
   }
 
   /// Answers only if all watchers are synced. Otherwise the client has to ask again (etcd-146,

@@ -36,7 +36,7 @@ final class DeletionResolver {
     var request = GroupDeletion.CODEC.encode(new GroupDeletion(own.name(), own.number()));
     node.group()
         .propose(
-            Command.of(Command.Type.DELETE_GROUP, request).encode(), TransactionEnd.UNOBSERVED);
+            Command.ofNode(Command.Type.DELETE_GROUP, request).encode(), TransactionEnd.UNOBSERVED);
     node.after(own.group(), PATIENCE_NANOS, this::remove);
   }
 }

@@ -41,6 +41,9 @@ public final class GroupKeeper {
   /// The groups that are open here, by number, with `default` as the first one.
   private final Map<Integer, GroupServices> served = new TreeMap<>();
 
+  /// The same by name.
+  private final Map<String, GroupServices> byName = new TreeMap<>();
+
   /// The directory that [#served] follows.
   private GroupDirectory directory = GroupDirectory.EMPTY;
 
@@ -70,6 +73,7 @@ public final class GroupKeeper {
 
   private void serve(GroupServices services) {
     served.put(services.number(), services);
+    byName.put(services.name(), services);
   }
 
   private void check() {
@@ -85,7 +89,7 @@ public final class GroupKeeper {
 
   /// Runs an action at the beginning of the next turn, when this node has opened all groups that
   /// its directory has by then. The node's groups cannot change while it applies entries.
-  void whenCurrent(Runnable action) {
+  public void whenCurrent(Runnable action) {
     node.after(
         0,
         () -> {
@@ -120,7 +124,10 @@ public final class GroupKeeper {
     }
     if (!ended.isEmpty()) {
       for (int number : ended) {
-        served.remove(number);
+        var gone = served.remove(number);
+        if (gone != null) {
+          byName.remove(gone.name(), gone);
+        }
         node.table().retire(number);
       }
       // A restart takes the directory back to its durable state, which must not name these
@@ -206,12 +213,7 @@ public final class GroupKeeper {
 
   /// A group by its name; null if it is not open here.
   public @Nullable GroupServices named(String name) {
-    for (var each : served.values()) {
-      if (each.name().equals(name)) {
-        return each;
-      }
-    }
-    return null;
+    return byName.get(name);
   }
 
   /// A group by its number; null if it is not open here.

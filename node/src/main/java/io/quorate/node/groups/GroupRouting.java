@@ -19,7 +19,11 @@ import java.util.Objects;
 public final class GroupRouting {
   /// These services concern the whole cluster.
   private static final List<String> OF_THE_CLUSTER =
-      List.of("quorate.v1.Groups/", "quorate.v1.Members/", "quorate.v1.Transactions/");
+      List.of(
+          "etcdserverpb.Auth/",
+          "quorate.v1.Groups/",
+          "quorate.v1.Members/",
+          "quorate.v1.Transactions/");
 
   /// A node that is out of service still answers these, in the group `default`.
   private static final List<String> DIAGNOSTIC =

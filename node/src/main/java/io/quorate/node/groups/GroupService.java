@@ -12,6 +12,7 @@ import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Caller;
 import io.quorate.node.Group;
 import io.quorate.node.Protocols;
 import io.quorate.node.Rpc;
@@ -76,6 +77,7 @@ final class GroupService {
       return;
     }
     propose(
+        metadata.caller(),
         Command.Type.CREATE_GROUP,
         GroupEntry.CODEC.encode(new GroupEntry(0, request.getName(), era)),
         revision -> CreateGroupResponse.newBuilder().setHeader(member.header(revision)).build(),
@@ -127,7 +129,7 @@ final class GroupService {
       return;
     }
     if (request.getForce()) {
-      member.afterBarrier(reply, () -> deleteByForce(request.getName(), reply));
+      member.afterBarrier(reply, () -> deleteByForce(metadata.caller(), request.getName(), reply));
       return;
     }
     groups.find(
@@ -138,17 +140,20 @@ final class GroupService {
             EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
           } else {
             endTransactions(
+                metadata.caller(),
                 services,
                 member.node().now(),
                 reply,
-                () -> delete(services.name(), services.number(), reply));
+                // The closed group is as good as deleted, whatever becomes of the caller's rights.
+                () -> delete(Caller.NODE, services.name(), services.number(), reply));
           }
         });
   }
 
   /// Waits until no transaction across groups needs the group, and closes it for further ones.
-  private void endTransactions(GroupServices deleted, long since, Rpc.Reply reply, Runnable then) {
-    var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY).encode();
+  private void endTransactions(
+      Caller caller, GroupServices deleted, long since, Rpc.Reply reply, Runnable then) {
+    var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY);
     var call =
         EtcdMember.replyTo(
             reply,
@@ -156,10 +161,13 @@ final class GroupService {
               long now = member.node().now();
               if (outcome instanceof Outcome.Done) {
                 then.run();
-              } else if (now - since < member.group().timeoutNanos()) {
+              } else if (!outcome.equals(new Outcome.Failed(Failure.POLICY_CHANGED))
+                  && now - since < member.group().timeoutNanos()) {
                 member
                     .node()
-                    .after(CLOSE_RETRY_NANOS, () -> endTransactions(deleted, since, reply, then));
+                    .after(
+                        CLOSE_RETRY_NANOS,
+                        () -> endTransactions(caller, deleted, since, reply, then));
               } else {
                 member.answer(outcome, reply);
               }
@@ -170,21 +178,26 @@ final class GroupService {
             TransactionService.LEVEL,
             Failure.NO_TRANSACTIONS_YET,
             call,
-            () -> deleted.group().propose(close, call));
+            () ->
+                deleted
+                    .member()
+                    .authorize(
+                        caller, close, call, encoded -> deleted.group().propose(encoded, call)));
   }
 
-  private void deleteByForce(String name, Rpc.Reply reply) {
+  private void deleteByForce(Caller caller, String name, Rpc.Reply reply) {
     var entry = member.store().groups().named(name);
     if (entry == null) {
       EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
     } else {
-      delete(name, entry.number(), reply);
+      delete(caller, name, entry.number(), reply);
     }
   }
 
-  private void delete(String name, int group, Rpc.Reply reply) {
+  private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
     long number = member.store().featureLevel() >= GroupDeletion.LEVEL ? group : GroupDeletion.ANY;
     propose(
+        caller,
         Command.Type.DELETE_GROUP,
         GroupDeletion.CODEC.encode(new GroupDeletion(name, number)),
         revision -> DeleteGroupResponse.newBuilder().setHeader(member.header(revision)).build(),
@@ -192,7 +205,11 @@ final class GroupService {
   }
 
   private void propose(
-      Command.Type type, Bytes request, LongFunction<MessageLite> response, Rpc.Reply reply) {
+      Caller caller,
+      Command.Type type,
+      Bytes request,
+      LongFunction<MessageLite> response,
+      Rpc.Reply reply) {
     var call =
         EtcdMember.replyTo(
             reply,
@@ -207,7 +224,7 @@ final class GroupService {
         LEVEL,
         Failure.NO_GROUPS_YET,
         call,
-        () -> member.propose(Command.of(type, request).encode(), call));
+        () -> member.propose(caller, Command.of(type, request), call));
   }
 
   private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -217,17 +234,21 @@ final class GroupService {
     if (request == null) {
       return;
     } else if (request.getSerializable()) {
-      list(reply);
+      list(metadata.caller(), reply);
     } else {
-      member.afterBarrier(reply, () -> groups.whenCurrent(() -> list(reply)));
+      member.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));
     }
   }
 
-  private void list(Rpc.Reply reply) {
+  /// Lists the groups that the caller may use.
+  private void list(Caller caller, Rpc.Reply reply) {
     var response =
         ListGroupsResponse.newBuilder().setHeader(member.header(member.store().revision()));
     response.addGroups(status(GroupEntry.DEFAULT, member.group(), member.store()));
     for (var entry : member.store().groups().groups()) {
+      if (!caller.permit().rights().mayUse(entry.number())) {
+        continue;
+      }
       var here = groups.numbered(entry.number());
       response.addGroups(
           here == null

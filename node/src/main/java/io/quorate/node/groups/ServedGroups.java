@@ -6,6 +6,9 @@ import io.quorate.journal.DamageException;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.RpcMethods;
+import io.quorate.node.auth.AuthPorts;
+import io.quorate.node.auth.Floors;
+import io.quorate.node.auth.Gate;
 import io.quorate.node.commit.TransactionLatencies;
 import io.quorate.node.commit.TransactionResolver;
 import io.quorate.node.commit.TransactionService;
@@ -61,13 +64,16 @@ public final class ServedGroups {
   private final Parts ofDefault;
   private final GroupKeeper keeper;
   private final MemberServices members;
+  private final Floors floors;
   private final RpcMethods rpcs;
 
   /// Serves the groups that a started node knows, and all that are created later.
   ///
   /// @param stores the node's state machines
+  /// @param auth the cryptography for users, and the audit log
   /// @throws DamageException if the data of a group are damaged
-  public ServedGroups(Node<Outcome> node, KvStores stores, Settings settings, Reports reports)
+  public ServedGroups(
+      Node<Outcome> node, KvStores stores, Settings settings, Reports reports, AuthPorts auth)
       throws DamageException {
     this.node = node;
     this.stores = stores;
@@ -75,6 +81,7 @@ public final class ServedGroups {
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.keeper = new GroupKeeper(node, ofDefault.services(), this::start);
+    this.floors = new Floors(ofDefault.services().member(), keeper);
     this.members =
         new MemberServices(
             ofDefault.services().member(),
@@ -83,13 +90,16 @@ public final class ServedGroups {
             reports.info());
     complete(ofDefault.services());
     keeper.open();
-    this.rpcs = ofAll();
+    this.rpcs = ofAll(auth);
   }
 
-  /// The methods of `default` and of the whole cluster, routed by the group that a call names.
-  private RpcMethods ofAll() {
+  /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
+  /// call names.
+  private RpcMethods ofAll(AuthPorts auth) {
     var own = ofDefault.services().rpcs();
     var member = ofDefault.services().member();
+    var gate = new Gate(member, floors, auth);
+    gate.addTo(own.unary());
     members.addTo(own.unary());
     new GroupService(member, keeper).addTo(own.unary());
     new TransactionService(member, keeper, reports.transactions(), settings.services())
@@ -97,7 +107,7 @@ public final class ServedGroups {
     new UnfinishedTransactions(member, keeper).addTo(own.unary());
     var all = GroupRouting.of(node, own, keeper);
     new BackupService(ofDefault.services(), keeper).addTo(all.streams());
-    return all;
+    return gate.guard(all);
   }
 
   private GroupServices start(String name, Group<Outcome> group) {
@@ -109,6 +119,7 @@ public final class ServedGroups {
   /// Starts those parts of a group that need other groups.
   private void complete(GroupServices services) {
     members.serve(services);
+    floors.serve(services);
     new TransactionResolver(node, keeper, services);
     new DeletionResolver(node, services);
   }

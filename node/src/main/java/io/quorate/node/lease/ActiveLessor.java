@@ -8,6 +8,7 @@ import io.quorate.node.LeaseState;
 import io.quorate.node.Scheduler;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
@@ -175,9 +176,12 @@ final class ActiveLessor {
 
   // Requests
 
-  void onRequest(boolean renew, long id, Consumer<@Nullable LeaseState> answer) {
-    var known = leases.get(id);
-    if (renew && known != null) {
+  void onRequest(
+      boolean renew, long id, Authority authority, Consumer<@Nullable LeaseState> answer) {
+    // A renewal that will be refused must not delay the expiry.
+    var known =
+        renew && store.guard().refusalToRenew(id, authority) == null ? leases.get(id) : null;
+    if (known != null) {
       known.renewals++;
     }
     group.barrier(
@@ -185,7 +189,12 @@ final class ActiveLessor {
           @Override
           public void onResult(Long index) {
             confirmed();
-            reply(renew, id, answer);
+            var refusal = renew ? store.guard().refusalToRenew(id, authority) : null;
+            if (refusal == null) {
+              reply(renew, id, answer);
+            } else {
+              answer.accept(LeaseState.refused(refusal));
+            }
           }
 
           @Override
@@ -195,7 +204,7 @@ final class ActiveLessor {
           }
 
           private void confirmed() {
-            if (renew && known != null) {
+            if (known != null) {
               known.renewals--;
             }
           }

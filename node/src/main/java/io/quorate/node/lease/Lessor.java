@@ -8,6 +8,7 @@ import io.quorate.node.LeaseState;
 import io.quorate.node.Node;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.lease.LeaseObserver;
@@ -176,11 +177,12 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   // Requests
 
   @Override
-  public void onRequest(boolean renew, long lease, Consumer<@Nullable LeaseState> answer) {
+  public void onRequest(
+      boolean renew, long lease, Authority authority, Consumer<@Nullable LeaseState> answer) {
     if (active == null) {
       answer.accept(null);
     } else {
-      active.onRequest(renew, lease, answer);
+      active.onRequest(renew, lease, authority, answer);
     }
   }
 

@@ -87,6 +87,7 @@ final class ClusterService {
         Member.newBuilder().setID(id).addAllPeerURLs(urls).setIsLearner(request.getIsLearner());
     var result =
         replyTo(
+            metadata,
             reply,
             () ->
                 EtcdMember.complete(
@@ -116,6 +117,7 @@ final class ClusterService {
     long id = request.getID();
     var result =
         replyTo(
+            metadata,
             reply,
             () ->
                 EtcdMember.complete(
@@ -160,7 +162,8 @@ final class ClusterService {
                     .setHeader(member.header(0))
                     .addAllMembers(members().stream().filter(each -> each.getID() != id).toList()),
                 reply);
-    var result = replyTo(reply, () -> planner.await(isGone, "the removal", reply, answer));
+    var result =
+        replyTo(metadata, reply, () -> planner.await(isGone, "the removal", reply, answer));
     planner.consider(
         result,
         check -> {
@@ -184,6 +187,7 @@ final class ClusterService {
     }
     var result =
         replyTo(
+            metadata,
             reply,
             () ->
                 EtcdMember.complete(
@@ -211,8 +215,8 @@ final class ClusterService {
     return objection == null;
   }
 
-  private Planner.Result replyTo(Rpc.Reply reply, Runnable planned) {
-    return planner.replyTo(reply, Objection::sendWithEtcdsText, planned);
+  private Planner.Result replyTo(Rpc.Metadata metadata, Rpc.Reply reply, Runnable planned) {
+    return planner.replyTo(metadata.caller(), reply, Objection::sendWithEtcdsText, planned);
   }
 
   private void proposeUnless(

@@ -3,6 +3,7 @@ package io.quorate.node.members;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.journal.DiskId;
+import io.quorate.node.Caller;
 import io.quorate.node.Join;
 import io.quorate.node.Members;
 import io.quorate.node.Node;
@@ -157,6 +158,11 @@ final class JoinService implements Join.Handler {
     }
 
     @Override
+    public Caller caller() {
+      return Caller.NODE;
+    }
+
+    @Override
     public void onPlanned() {
       end(null);
     }
@@ -171,7 +177,7 @@ final class JoinService implements Join.Handler {
       // These mean that another node was faster.
       boolean isRace =
           Stream.of(Failure.MEMBER_EXISTS, Failure.PEER_URL_EXISTS, Failure.MEMBER_NOT_FOUND)
-              .anyMatch(each -> each.text().equals(error.text()));
+              .anyMatch(error::is);
       end(isRace ? null : new Setback(disk, error.text()));
     }
 

@@ -51,11 +51,12 @@ final class MembersService {
       return;
     }
     planner.consider(
-        planner.replyTo(reply, Objection::sendTo, () -> {}),
-        check -> replace(request, check, reply));
+        planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
+        check -> replace(metadata, request, check, reply));
   }
 
-  private void replace(ReplaceMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
+  private void replace(
+      Rpc.Metadata metadata, ReplaceMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
     var named =
         planner.nodes().stream().filter(entry -> isNamed(entry, request.getMember())).toList();
     var staying = named.stream().filter(entry -> !seatOf(entry, check).isLeaving()).toList();
@@ -86,7 +87,8 @@ final class MembersService {
     }
     long successor = planner.newId();
     var result =
-        planner.replyTo(reply, Objection::sendTo, () -> answer(old.id(), successor, reply));
+        planner.replyTo(
+            metadata.caller(), reply, Objection::sendTo, () -> answer(old.id(), successor, reply));
     var taken = planner.checkFree(urls, old.id());
     if (taken == null) {
       replace(planner, new PlanChange.Replace(old.id(), successor, urls), check, result);

@@ -2,6 +2,7 @@ package io.quorate.node.members;
 
 import io.quorate.consensus.Era;
 import io.quorate.node.Callback;
+import io.quorate.node.Caller;
 import io.quorate.node.Node;
 import io.quorate.node.Rpc;
 import io.quorate.node.etcd.EtcdMember;
@@ -30,6 +31,9 @@ final class Planner {
 
   /// Takes the outcome of a change.
   interface Result {
+    /// Who asks for the change.
+    Caller caller();
+
     /// The change is part of the plan.
     void onPlanned();
 
@@ -138,7 +142,12 @@ final class Planner {
   /// Proposes a change, after all that the first change of a cluster needs.
   void propose(PlanChange change, Result result) {
     Runnable proposing =
-        () -> member.group().propose(change.command(), step(result, result::onPlanned));
+        () -> {
+          var call = step(result, result::onPlanned);
+          var command = Command.of(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(change));
+          member.authorize(
+              result.caller(), command, call, encoded -> member.group().propose(encoded, call));
+        };
     if (store.plan().hasBegun()) {
       proposing.run();
       return;
@@ -207,8 +216,14 @@ final class Planner {
   /// The result of a call.
   ///
   /// @param refusal answers the call with an objection
-  Result replyTo(Rpc.Reply reply, BiConsumer<Objection, Rpc.Reply> refusal, Runnable planned) {
+  Result replyTo(
+      Caller caller, Rpc.Reply reply, BiConsumer<Objection, Rpc.Reply> refusal, Runnable planned) {
     return new Result() {
+      @Override
+      public Caller caller() {
+        return caller;
+      }
+
       @Override
       public void onPlanned() {
         planned.run();

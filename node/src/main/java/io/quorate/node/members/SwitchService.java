@@ -45,12 +45,13 @@ final class SwitchService {
             metadata, bytes, each -> SwitchGroupRequest.parseFrom(each.asByteBuffer()), reply);
     if (request != null) {
       planner.consider(
-          planner.replyTo(reply, Objection::sendTo, () -> {}),
-          check -> decide(request, check, reply));
+          planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
+          check -> decide(metadata, request, check, reply));
     }
   }
 
-  private void decide(SwitchGroupRequest request, QuorumCheck check, Rpc.Reply reply) {
+  private void decide(
+      Rpc.Metadata metadata, SwitchGroupRequest request, QuorumCheck check, Rpc.Reply reply) {
     var entry = check.groups().named(request.getName());
     if (entry == null
         && !request.getName().isEmpty()
@@ -71,7 +72,11 @@ final class SwitchService {
     var target = Target.of(wanted);
     boolean isChange = !target.isMetBy(present.confirmed());
     var result =
-        planner.replyTo(reply, Objection::sendTo, () -> await(number, target, isChange, reply));
+        planner.replyTo(
+            metadata.caller(),
+            reply,
+            Objection::sendTo,
+            () -> await(number, target, isChange, reply));
     var objection = check.ofGroup(number);
     if (present.target().isMetBy(wanted)) {
       await(number, present.target(), isChange, reply);

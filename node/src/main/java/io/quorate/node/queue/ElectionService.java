@@ -67,6 +67,7 @@ final class ElectionService {
             metadata, bytes, each -> CampaignRequest.parseFrom(each.asByteBuffer()), reply);
     if (campaign != null) {
       queue.enter(
+          metadata,
           new OwnerQueue.Request(
               campaign.getName(), campaign.getLease(), campaign.getValue(), NOT_LEADER),
           reply,
@@ -101,6 +102,7 @@ final class ElectionService {
             .setLease(leader.getLease())
             .setIgnoreLease(leader.getLease() == 0); // otherwise the key would outlive its leader
     ifLeader(
+        metadata,
         leader,
         RequestOp.newBuilder().setRequestPut(put).build(),
         reply,
@@ -125,6 +127,7 @@ final class ElectionService {
     }
     var leader = resign.getLeader();
     ifLeader(
+        metadata,
         leader,
         OwnerQueue.delete(leader.getKey()),
         reply,
@@ -136,12 +139,16 @@ final class ElectionService {
 
   /// Changes the key of a leadership unless it has ended.
   private void ifLeader(
-      LeaderKey leader, RequestOp change, Rpc.Reply reply, Consumer<TxnResponse> then) {
+      Rpc.Metadata metadata,
+      LeaderKey leader,
+      RequestOp change,
+      Rpc.Reply reply,
+      Consumer<TxnResponse> then) {
     var txn =
         TxnRequest.newBuilder()
             .addCompare(OwnerQueue.isCreatedAt(leader.getKey(), leader.getRev()))
             .addSuccess(change);
-    calls.txn(txn.build(), why -> LocalCalls.forClient(why).sendTo(reply), then);
+    calls.of(metadata).txn(txn.build(), why -> LocalCalls.forClient(why).sendTo(reply), then);
   }
 
   private void leader(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {

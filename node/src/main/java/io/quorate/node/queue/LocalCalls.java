@@ -14,20 +14,36 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.base.Bytes;
+import io.quorate.node.Caller;
 import io.quorate.node.Rpc;
 import io.quorate.node.etcd.EtcdMember.RpcError;
 import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /// Calls the node's own services for services that are built on them. These calls have the same
-/// checks, limits and errors as those of clients.
+/// limits and errors as those of clients. Their rights follow from those of the call that causes
+/// them.
 final class LocalCalls {
   private final Map<String, Rpc> rpcs;
+  private final Caller caller;
 
+  /// The calls of the node itself.
+  ///
   /// @param rpcs the node's unary methods, by full name
   LocalCalls(Map<String, Rpc> rpcs) {
+    this(rpcs, Caller.NODE);
+  }
+
+  private LocalCalls(Map<String, Rpc> rpcs, Caller caller) {
     this.rpcs = rpcs;
+    this.caller = caller;
+  }
+
+  /// The calls in the name of a client.
+  LocalCalls of(Rpc.Metadata metadata) {
+    return new LocalCalls(rpcs, metadata.caller());
   }
 
   void txn(TxnRequest request, Consumer<RpcError> failed, Consumer<TxnResponse> then) {
@@ -64,7 +80,7 @@ final class LocalCalls {
       throw new IllegalStateException("the node does not provide " + method);
     }
     rpc.call(
-        Rpc.Metadata.NONE,
+        Rpc.Metadata.NONE.by(caller),
         Bytes.of(request.toByteArray()),
         new Rpc.Reply() {
           @Override
@@ -74,7 +90,14 @@ final class LocalCalls {
 
           @Override
           public void fail(int code, String text) {
-            failed.accept(new RpcError(code, text));
+            var error = new RpcError(code, text);
+            if (error.is(Failure.POLICY_CHANGED)) {
+              caller.checkAgain(
+                  () -> call(method, request, parser, failed, then),
+                  (refusal, why) -> failed.accept(new RpcError(refusal, why)));
+            } else {
+              failed.accept(error);
+            }
           }
         });
   }

@@ -32,6 +32,7 @@ final class LockService {
         member.admit(metadata, bytes, each -> LockRequest.parseFrom(each.asByteBuffer()), reply);
     if (lock != null) {
       queue.enter(
+          metadata,
           new OwnerQueue.Request(
               lock.getName(), lock.getLease(), null, "mutex: session is expired"),
           reply,
@@ -43,13 +44,15 @@ final class LockService {
     var unlock =
         member.admit(metadata, bytes, each -> UnlockRequest.parseFrom(each.asByteBuffer()), reply);
     if (unlock != null) {
-      calls.delete(
-          DeleteRangeRequest.newBuilder().setKey(unlock.getKey()).build(),
-          why -> LocalCalls.forClient(why).sendTo(reply),
-          done -> {
-            var response = UnlockResponse.newBuilder().setHeader(done.getHeader()).build();
-            reply.complete(Bytes.of(response.toByteArray()));
-          });
+      calls
+          .of(metadata)
+          .delete(
+              DeleteRangeRequest.newBuilder().setKey(unlock.getKey()).build(),
+              why -> LocalCalls.forClient(why).sendTo(reply),
+              done -> {
+                var response = UnlockResponse.newBuilder().setHeader(done.getHeader()).build();
+                reply.complete(Bytes.of(response.toByteArray()));
+              });
     }
   }
 }

@@ -62,8 +62,12 @@ final class OwnerQueue {
   }
 
   /// Answers when the client owns the name. If it stops waiting, its key is deleted.
-  void enter(Request request, Rpc.Reply reply, Function<Owned, MessageLite> response) {
-    new Place(request, reply, response).begin();
+  void enter(
+      Rpc.Metadata metadata,
+      Request request,
+      Rpc.Reply reply,
+      Function<Owned, MessageLite> response) {
+    new Place(calls.of(metadata), request, reply, response).begin();
   }
 
   /// All keys of a name.
@@ -98,6 +102,7 @@ final class OwnerQueue {
   /// The last one that wrote the key deletes it if it is cancelled. So the end of an abandoned call
   /// never takes a lock away from its successor.
   private final class Place {
+    private final LocalCalls ofClient;
     private final Request request;
     private final Rpc.Reply reply;
     private final Function<Owned, MessageLite> response;
@@ -119,7 +124,12 @@ final class OwnerQueue {
     private boolean isCancelled;
     private boolean isAnswered;
 
-    Place(Request request, Rpc.Reply reply, Function<Owned, MessageLite> response) {
+    Place(
+        LocalCalls ofClient,
+        Request request,
+        Rpc.Reply reply,
+        Function<Owned, MessageLite> response) {
+      this.ofClient = ofClient;
       this.request = request;
       this.reply = reply;
       this.response = response;
@@ -130,7 +140,7 @@ final class OwnerQueue {
       reply.whenCancelled(this::cancel);
       if (lease == 0) {
         var grant = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
-        calls.grant(grant, this::fail, this::onGranted);
+        ofClient.grant(grant, this::fail, this::onGranted);
       } else {
         enter();
       }
@@ -150,7 +160,7 @@ final class OwnerQueue {
               .addCompare(isCreatedAt(key, 0))
               .addSuccess(put(false))
               .addFailure(QueueReader.operation(RangeRequest.newBuilder().setKey(key)));
-      calls.txn(txn.build(), this::fail, this::onEntered);
+      ofClient.txn(txn.build(), this::fail, this::onEntered);
     }
 
     private RequestOp put(boolean exists) {
@@ -206,7 +216,7 @@ final class OwnerQueue {
     ///   cancelled, because the client may know that it owns the name
     private void takeOver(boolean isFirst) {
       var txn = TxnRequest.newBuilder().addCompare(isCreatedAt(key, created)).addSuccess(put(true));
-      calls.txn(
+      ofClient.txn(
           txn.build(),
           this::fail,
           done -> {
@@ -268,6 +278,7 @@ final class OwnerQueue {
 
     /// Deletes what this call has created, and repeats that until it is certain. If it is unknown
     /// whether the key was created, it stays until the client repeats its call or its lease ends.
+    /// The node does this in its own name, because the client may have lost its rights.
     private void leave() {
       if (isLeaseOurs) {
         var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();

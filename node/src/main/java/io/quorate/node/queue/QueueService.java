@@ -65,17 +65,19 @@ final class QueueService {
             .addFailure(
                 QueueReader.operation(
                     RangeRequest.newBuilder().setKey(request.getKey()).setKeysOnly(true)));
-    calls.txn(
-        txn.build(),
-        why -> why.sendTo(reply),
-        entered ->
-            new Place(
-                    request.getKey(),
-                    created(entered),
-                    request.getRange(),
-                    nanos(request.getWaitMillis()),
-                    reply)
-                .follow());
+    calls
+        .of(metadata)
+        .txn(
+            txn.build(),
+            why -> why.sendTo(reply),
+            entered ->
+                new Place(
+                        request.getKey(),
+                        created(entered),
+                        request.getRange(),
+                        nanos(request.getWaitMillis()),
+                        reply)
+                    .follow());
   }
 
   private static long created(TxnResponse entered) {

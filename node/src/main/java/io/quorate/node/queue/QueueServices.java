@@ -1,5 +1,7 @@
 package io.quorate.node.queue;
 
+import com.google.protobuf.ByteString;
+import io.quorate.api.RangeRequest;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.watch.WatchHub;
 
@@ -19,5 +21,10 @@ public final class QueueServices {
     var queue = new OwnerQueue(member, calls, hub);
     new LockService(member, calls, queue).addTo(unary);
     new ElectionService(member, calls, queue, hub, services.leaderless()).addTo(rpcs);
+  }
+
+  /// The keys of a lock or an election.
+  public static RangeRequest keysOf(ByteString name) {
+    return OwnerQueue.keysOf(name).build();
   }
 }

@@ -88,7 +88,7 @@ public final class AutoCompactor {
     underWay = true;
     var request = new Request.Compact(revision, false).encode();
     group.propose(
-        Command.of(Command.Type.COMPACT, request).encode(),
+        Command.ofNode(Command.Type.COMPACT, request).encode(),
         new Callback<>() {
           @Override
           public void onResult(Outcome outcome) {

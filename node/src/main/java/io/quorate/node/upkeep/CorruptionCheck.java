@@ -154,7 +154,7 @@ public final class CorruptionCheck implements Group.HashHandler {
     var raise =
         new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, corrupt, Alarm.CORRUPT);
     group.propose(
-        Command.of(Command.Type.ALARM, raise.encode()).encode(),
+        Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
         new Callback<>() {
           @Override
           public void onResult(Outcome outcome) {}

@@ -94,7 +94,7 @@ public final class DirectoryPublisher {
   private void propose(Command.Type type, Bytes request) {
     underWay = true;
     group.propose(
-        Command.of(type, request).encode(),
+        Command.ofNode(type, request).encode(),
         new Callback<>() {
           @Override
           public void onResult(Outcome outcome) {

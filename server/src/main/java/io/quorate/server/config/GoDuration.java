@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Parses durations in Go's notation, as etcd's flags use it: `300ms`, `1.5h`, `2h45m` (etcd-F13).
-final class GoDuration {
+public final class GoDuration {
   private static final Map<String, Long> NANOS =
       Map.of(
           "ns", 1L,
@@ -23,7 +23,7 @@ final class GoDuration {
   private GoDuration() {}
 
   /// @throws IllegalArgumentException with Go's message
-  static Duration parse(String text) {
+  public static Duration parse(String text) {
     var unsigned = text.replaceFirst("^[-+]", "");
     if (unsigned.equals("0")) {
       return Duration.ZERO;

@@ -146,6 +146,10 @@ final class StoreMetrics {
       case TXN_CLOSE -> "TxnClose";
       case TXN_RESERVE -> "TxnReserve";
       case NOTICE -> "Notice";
+      case CHANGE_POLICY -> "ChangePolicy";
+      case RAISE_FLOOR -> "RaiseFloor";
+      case ISSUE_TOKEN -> "Authenticate";
+      case EXTEND_TOKEN -> "ExtendToken";
     };
   }
 

@@ -119,7 +119,11 @@ public final class ReadSet {
           TXN_FORGET,
           TXN_CLOSE,
           TXN_RESERVE,
-          NOTICE -> {}
+          NOTICE,
+          CHANGE_POLICY,
+          RAISE_FLOOR,
+          ISSUE_TOKEN,
+          EXTEND_TOKEN -> {}
     }
   }
 

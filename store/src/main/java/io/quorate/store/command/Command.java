@@ -4,20 +4,20 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.store.auth.Authority;
 import java.util.Optional;
 
-/// A command in a batch: its type, four fields for sessions and permissions, and the request as the
+/// A command in a batch: its type, its place in a session, its authority, and the request as the
 /// client encoded it.
 ///
 /// @param session the client's session; 0 for none
 /// @param sequence the command's number in the session, from 1
 /// @param acknowledged the client needs no answers up to this number
-/// @param authRevision reserved for the revision of users and roles with which the command was
-///   authorized
+/// @param authority who has sent the command, and which version of the policy has allowed it
 public record Command(
-    Type type, long session, long sequence, long acknowledged, long authRevision, Bytes request) {
+    Type type, long session, long sequence, long acknowledged, Authority authority, Bytes request) {
 
-  /// The kind of a command. Numbers must never change; 32 to 63 are reserved for users and roles.
+  /// The kind of a command. Numbers must never change.
   public enum Type {
     PUT(1),
     DELETE_RANGE(2),
@@ -57,12 +57,37 @@ public record Command(
     NOTICE(27),
 
     /// Changes the members, or a group's protocol. The request is a `directory.PlanChange`.
-    CHANGE_PLAN(28);
+    CHANGE_PLAN(28),
+
+    /// The package `auth` describes these commands, which concern users and roles.
+    CHANGE_POLICY(32),
+    RAISE_FLOOR(33),
+    ISSUE_TOKEN(34),
+    EXTEND_TOKEN(35);
 
     private final int number;
 
     Type(int number) {
       this.number = number;
+    }
+
+    /// Whether a client's call can cause such a command. If so, its [Authority] is checked.
+    public boolean mayComeFromClients() {
+      return switch (this) {
+        case BECOME_LESSOR,
+            LEASE_EXPIRE,
+            DIRECTORY,
+            PUBLISH,
+            RAISE_LEVEL,
+            TXN_FINISH,
+            TXN_FORGET,
+            NOTICE,
+            RAISE_FLOOR,
+            ISSUE_TOKEN,
+            EXTEND_TOKEN ->
+            false;
+        default -> true;
+      };
     }
 
     private static Type of(int number) throws MalformedException {
@@ -92,15 +117,33 @@ public record Command(
         case 26 -> TXN_RESERVE;
         case 27 -> NOTICE;
         case 28 -> CHANGE_PLAN;
+        case 32 -> CHANGE_POLICY;
+        case 33 -> RAISE_FLOOR;
+        case 34 -> ISSUE_TOKEN;
+        case 35 -> EXTEND_TOKEN;
 
         default -> throw new MalformedException("unknown command type " + number);
       };
     }
   }
 
+  /// A command of a cluster that never had users.
+  public Command(Type type, long session, long sequence, long acknowledged, Bytes request) {
+    this(type, session, sequence, acknowledged, Authority.ANONYMOUS, request);
+  }
+
   /// A command without a session.
   public static Command of(Type type, Bytes request) {
-    return new Command(type, 0, 0, 0, 0, request);
+    return new Command(type, 0, 0, 0, request);
+  }
+
+  /// A command that a node proposes by itself, although a client could cause one of its type.
+  public static Command ofNode(Type type, Bytes request) {
+    return of(type, request).by(Authority.NODE);
+  }
+
+  public Command by(Authority sender) {
+    return new Command(type, session, sequence, acknowledged, sender, request);
   }
 
   /// A command whose request is one number.
@@ -116,9 +159,18 @@ public record Command(
     out.varint(session);
     out.varint(sequence);
     out.varint(acknowledged);
-    out.varint(authRevision);
+    Authority.CODEC.write(authority, out);
     out.raw(request);
     return Bytes.of(out.array(), 0, out.length());
+  }
+
+  /// The length of its encoding in a cluster that never had users.
+  public int lengthWithoutUser() {
+    return 2 + lengthOf(session) + lengthOf(sequence) + lengthOf(acknowledged) + request.length();
+  }
+
+  private static int lengthOf(long varint) {
+    return Math.max(1, Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(varint), 7));
   }
 
   /// Whether an encoded command belongs to a session.
@@ -143,7 +195,7 @@ public record Command(
         in.varint(),
         in.varint(),
         in.varint(),
-        in.varint(),
+        Authority.CODEC.read(in),
         in.raw(in.remaining()));
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.store.auth.Permission;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,4 +65,10 @@ public record GroupDirectory(int lastNumber, List<GroupEntry> groups) {
           return new GroupDirectory((int) lastNumber, groups);
         }
       };
+
+  /// Whether a group exists, which `default` always does.
+  public boolean exists(int number) {
+    return number == Permission.DEFAULT_GROUP
+        || groups.stream().anyMatch(each -> each.number() == number);
+  }
 }

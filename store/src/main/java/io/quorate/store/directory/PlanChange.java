@@ -50,7 +50,7 @@ public sealed interface PlanChange {
 
   /// The encoded command.
   default Bytes command() {
-    return Command.of(Command.Type.CHANGE_PLAN, CODEC.encode(this)).encode();
+    return Command.ofNode(Command.Type.CHANGE_PLAN, CODEC.encode(this)).encode();
   }
 
   Codec<PlanChange> CODEC =

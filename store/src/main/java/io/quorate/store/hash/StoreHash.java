@@ -2,6 +2,7 @@ package io.quorate.store.hash;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.store.auth.Guard;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
@@ -77,7 +78,8 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
       List<Alarm> alarms,
       long featureLevel,
       Sessions sessions,
-      Transactions transactions) {
+      Transactions transactions,
+      Guard guard) {
     var upper = new CRC32();
     var lower = new CRC32C();
     var out = new WireWriter();
@@ -90,6 +92,7 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
     ClusterPlan.CODEC.write(directory.plan(), out);
     sessions.write(out);
     transactions.write(out);
+    guard.write(out);
     leases.ttls().forEach((id, ttlSeconds) -> add(id, ttlSeconds, keys, out));
     update(upper, out);
     update(lower, out);

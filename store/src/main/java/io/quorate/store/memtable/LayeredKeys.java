@@ -73,6 +73,22 @@ public final class LayeredKeys implements Keys {
         engine.attached(lease), memtables.attached(lease).iterator(), memtables);
   }
 
+  /// Whether a key of a range is attached to a lease. The time does not grow with the lease's other
+  /// keys.
+  public boolean hasAttached(long lease, KeyRange range) {
+    if (memtables.hasAttached(lease, range)) {
+      return true;
+    }
+    try (var stored = engine.attached(lease, range)) {
+      while (stored.next()) {
+        if (memtables.newest(stored.key()) == null) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   @Override
   public Bytes keyValue(Bytes key, Version version) {
     var change = memtables.of(key, version);

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +54,9 @@ public final class Memtable {
 
   /// Changed transactions across groups; null for one that has ended here.
   private final TreeMap<TransactionId, @Nullable TransactionRecord> transactions = new TreeMap<>();
+
+  /// Changed records about users and roles; null for a deleted one.
+  private final TreeMap<Bytes, @Nullable Bytes> auth = new TreeMap<>();
 
   private @Nullable Lessorship lessorship;
   private @Nullable GroupDirectory groups;
@@ -99,9 +101,9 @@ public final class Memtable {
   }
 
   /// The changes that attached keys to a lease, by key. Only the last change of a key counts.
-  SortedMap<Bytes, Change> attached(long lease) {
+  NavigableMap<Bytes, Change> attached(long lease) {
     var keys = attached.get(lease);
-    return keys == null ? Collections.emptySortedMap() : keys;
+    return keys == null ? Collections.emptyNavigableMap() : keys;
   }
 
   /// @param ttlSeconds null to delete the lease
@@ -138,6 +140,12 @@ public final class Memtable {
     if (record instanceof TransactionRecord.Prepared prepared) {
       bytes += prepared.part().encodedWrites().length();
     }
+  }
+
+  /// @param value null to delete the record
+  public void putAuth(Bytes key, @Nullable Bytes value) {
+    auth.put(key, value);
+    bytes += CHANGE_OVERHEAD + key.length() + (value == null ? 0 : value.length());
   }
 
   public void putFeatureLevel(long level) {
@@ -216,6 +224,7 @@ public final class Memtable {
     answers.forEach((session, changed) ->
         changed.forEach((number, answer) -> Meta.putAnswer(batch, session, number, answer)));
     transactions.forEach((id, record) -> Meta.putTransaction(batch, id, record));
+    auth.forEach((key, value) -> Meta.putAuth(batch, key, value));
     alarms.forEach((alarm, raised) -> Meta.putAlarm(batch, alarm, raised));
     if (lessorship != null) {
       Meta.putLessorship(batch, lessorship);

@@ -132,6 +132,14 @@ public final class Memtables {
     return all.values();
   }
 
+  /// Whether the last change of a key in a range has attached it to a lease.
+  boolean hasAttached(long lease, KeyRange range) {
+    return !range.select(active.attached(lease)).isEmpty()
+        || (flushing != null
+            && range.select(flushing.attached(lease)).keySet().stream()
+                .anyMatch(key -> active.newest(key) == null));
+  }
+
   /// The changed keys of a range, in order.
   Iterable<Bytes> keys(KeyRange range) {
     var filled = part(active.newest(), range).navigableKeySet();

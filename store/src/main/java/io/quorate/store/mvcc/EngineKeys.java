@@ -87,6 +87,18 @@ public final class EngineKeys implements Keys {
         view.cursor(Family.META, Layout.attached(lease, Bytes.EMPTY), Layout.attachedEnd(lease)));
   }
 
+  /// Iterates over the keys of a range that are attached to a lease.
+  public Walk attached(long lease, KeyRange range) {
+    var end = range.to() == null ? Layout.attachedEnd(lease) : Layout.attached(lease, range.to());
+    return new StoredAttached(view.cursor(Family.META, Layout.attached(lease, range.from()), end));
+  }
+
+  /// Iterates over the keys of all leases.
+  public Walk attachedToAny() {
+    return new StoredAttached(
+        view.cursor(Family.META, Layout.META_ATTACHED, Layout.META_ATTACHED_END));
+  }
+
   @Override
   public Bytes keyValue(Bytes key, Version version) {
     return required(

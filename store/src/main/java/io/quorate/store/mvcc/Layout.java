@@ -37,11 +37,12 @@ import io.quorate.store.session.SessionState;
 /// | `META` | 0D | the [GroupDirectory]; absent if there was never a group beside `default` |
 /// | `META` | 0E, transaction id | a [TransactionRecord] |
 /// | `META` | 0F | the `ClusterPlan`; absent before the first change of members or of a protocol |
+/// | `META` | 10, key | a record about users and roles, see [StoredAuth] |
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
 /// 00 of a key. This keeps the order of keys, and separates the entries of a key from those of
-/// longer keys. `META` kinds from 10 on are reserved, for example for users.
+/// longer keys.
 public final class Layout {
   static final int FORMAT = 1;
 
@@ -57,8 +58,8 @@ public final class Layout {
   static final Bytes META_LEASES = META_NODES_END;
   static final Bytes META_LEASES_END = Bytes.of(new byte[] {6});
   static final Bytes META_LESSORSHIP = META_LEASES_END;
-  private static final Bytes META_ATTACHED = Bytes.of(new byte[] {7});
-  private static final Bytes META_ATTACHED_END = Bytes.of(new byte[] {8});
+  static final Bytes META_ATTACHED = Bytes.of(new byte[] {7});
+  static final Bytes META_ATTACHED_END = Bytes.of(new byte[] {8});
   static final Bytes META_ALARMS = META_ATTACHED_END;
   static final Bytes META_ALARMS_END = Bytes.of(new byte[] {9});
   static final Bytes META_ORIGIN = META_ALARMS_END;
@@ -70,6 +71,8 @@ public final class Layout {
   static final Bytes META_TRANSACTIONS = Bytes.of(new byte[] {14});
   static final Bytes META_TRANSACTIONS_END = Bytes.of(new byte[] {15});
   static final Bytes META_PLAN = META_TRANSACTIONS_END;
+  static final Bytes META_AUTH = Bytes.of(new byte[] {16});
+  static final Bytes META_AUTH_END = Bytes.of(new byte[] {17});
 
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;
@@ -170,6 +173,15 @@ public final class Layout {
     out.raw(META_TRANSACTIONS);
     TransactionId.CODEC.write(id, out);
     return out.toBytes();
+  }
+
+  // Users and roles
+
+  static Bytes auth(Bytes key) {
+    var out = new WireWriter(1 + key.length());
+    out.raw(META_AUTH);
+    out.raw(key);
+    return Bytes.of(out.array());
   }
 
   // REV

@@ -283,6 +283,11 @@ public final class Meta {
         record == null ? null : TransactionRecord.CODEC.encode(record));
   }
 
+  /// @param value null to delete the record
+  public static void putAuth(Batch batch, Bytes key, @Nullable Bytes value) {
+    put(batch, Layout.auth(key), value);
+  }
+
   private static void put(Batch batch, Bytes key, @Nullable Bytes value) {
     if (value == null) {
       batch.remove(Family.META, key);

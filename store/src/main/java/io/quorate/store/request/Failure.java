@@ -150,6 +150,47 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate",
       "the group has transactions that are not finished: see quorate txn list"),
+  PERMISSION_DENIED(Code.PERMISSION_DENIED, "permission denied"),
+  USER_EMPTY(Code.INVALID_ARGUMENT, "user name is empty"),
+  INVALID_TOKEN(Code.UNAUTHENTICATED, "invalid auth token"),
+  OLD_TOKEN(Code.INVALID_ARGUMENT, "revision of auth store is old"),
+  AUTH_FAILED(Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),
+  AUTH_NOT_ENABLED(Code.FAILED_PRECONDITION, "authentication is not enabled"),
+  NO_ROOT_USER(Code.FAILED_PRECONDITION, "root user does not exist"),
+  NO_ROOT_ROLE(Code.FAILED_PRECONDITION, "root user does not have root role"),
+  USER_EXISTS(Code.FAILED_PRECONDITION, "user name already exists"),
+  USER_NOT_FOUND(Code.FAILED_PRECONDITION, "user name not found"),
+  ROLE_EMPTY(Code.INVALID_ARGUMENT, "role name is empty"),
+  ROLE_EXISTS(Code.FAILED_PRECONDITION, "role name already exists"),
+  ROLE_NOT_FOUND(Code.FAILED_PRECONDITION, "role name not found"),
+  ROLE_NOT_GRANTED(Code.FAILED_PRECONDITION, "role is not granted to the user"),
+  PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "permission not given"),
+  PERMISSION_NOT_GRANTED(Code.FAILED_PRECONDITION, "permission is not granted to the role"),
+  INVALID_AUTH_MANAGEMENT(Code.INVALID_ARGUMENT, "invalid auth management"),
+  USER_WITHOUT_PASSWORD(
+      Code.UNKNOWN, "auth", "authentication failed, password was given for no password user"),
+  PASSWORD_TOO_LONG(Code.UNKNOWN, "bcrypt", "password length exceeds 72 bytes"),
+  VERIFY_ONLY_KEY(Code.UNKNOWN, "auth", "token signing attempted with verify-only key"),
+  POLICY_TOO_LARGE(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate",
+      "a user or role would take up more than 1 MiB, or all of them more than 16 MiB: use prefixes,"
+          + " or delete what is not needed"),
+  TOO_MANY_WRITABLE_RANGES(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "the ranges that this user may write take up more than 256 KiB, which is too much for a"
+          + " request with a lease: grant prefixes instead"),
+
+  /// The node checks the call again. Clients see this only if that happens too often.
+  POLICY_CHANGED(
+      Code.UNAVAILABLE, "quorate", "users or roles have changed during the request: try again"),
+
+  /// Some nodes run an earlier version.
+  NO_USERS_YET(
+      Code.UNAVAILABLE,
+      "quorate",
+      "the cluster supports users once all nodes have started with a version that does"),
   TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, "too many requests"),
   RESPONSE_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,

@@ -1,12 +1,15 @@
 package io.quorate.store.request;
 
 import io.quorate.base.Bytes;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
 /// The union of key ranges. A query for a range takes logarithmic time.
 public final class KeySet {
+  private static final Bytes FIRST_KEY = Bytes.of(new byte[1]);
+
   /// Disjoint ranges, by their first key.
   private final TreeMap<Bytes, KeyRange> ranges = new TreeMap<>();
 
@@ -16,6 +19,19 @@ public final class KeySet {
         .filter(range -> !range.isEmpty())
         .sorted(Comparator.comparing(KeyRange::from))
         .forEach(this::append);
+  }
+
+  /// The same union, in which adjacent ranges count as one.
+  public static KeySet joined(List<KeyRange> all) {
+    var joined = new ArrayList<KeyRange>();
+    for (var next : new KeySet(all).ranges.values()) {
+      if (!joined.isEmpty() && next.from().equals(joined.getLast().to())) {
+        joined.add(new KeyRange(joined.removeLast().from(), next.to(), false));
+      } else {
+        joined.add(next);
+      }
+    }
+    return new KeySet(joined);
   }
 
   private void append(KeyRange next) {
@@ -34,6 +50,28 @@ public final class KeySet {
   /// Disjoint ranges, in key order.
   public List<KeyRange> ranges() {
     return List.copyOf(ranges.values());
+  }
+
+  /// The ranges of all other keys, in key order.
+  public List<KeyRange> gaps() {
+    var gaps = new ArrayList<KeyRange>();
+    var from = FIRST_KEY;
+    for (var range : ranges.values()) {
+      if (from.compareTo(range.from()) < 0) {
+        gaps.add(new KeyRange(from, range.from(), false));
+      }
+      if (range.to() == null) {
+        return gaps;
+      }
+      from = range.to();
+    }
+    gaps.add(new KeyRange(from, null, false));
+    return gaps;
+  }
+
+  public boolean contains(Bytes key) {
+    var last = ranges.floorEntry(key);
+    return last != null && last.getValue().contains(key);
   }
 
   public boolean overlaps(KeyRange range) {

@@ -1,5 +1,7 @@
 package io.quorate.store.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.command.Command;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,19 +126,31 @@ public final class Sessions {
     changed.clear();
   }
 
-  /// A lease has ended, and its sessions with it.
-  public void onLeaseEnd(long lease) {
-    var ended = byLease.remove(lease);
-    if (ended == null) {
-      return;
+  public boolean contains(long id) {
+    return sessions.containsKey(id);
+  }
+
+  /// The ids of a lease's sessions.
+  public List<Long> ofLease(long lease) {
+    var ids = byLease.get(lease);
+    return ids == null ? List.of() : List.copyOf(ids);
+  }
+
+  /// Ends the sessions whose ids match. Their leases stay.
+  public void endAll(LongPredicate matches) {
+    sessions.keySet().stream().filter(matches::test).toList().forEach(this::end);
+  }
+
+  /// Ends an open session.
+  public void end(long id) {
+    var session = requireNonNull(sessions.remove(id));
+    var ofLease = requireNonNull(byLease.get(session.lease));
+    ofLease.remove(id);
+    if (ofLease.isEmpty()) {
+      byLease.remove(session.lease);
     }
-    for (long id : ended) {
-      var session = sessions.remove(id);
-      if (session != null) {
-        delete(session, Long.MAX_VALUE);
-        memtable.get().putSession(id, null);
-      }
-    }
+    delete(session, Long.MAX_VALUE);
+    memtable.get().putSession(id, null);
   }
 
   /// Deletes the answers up to a number.

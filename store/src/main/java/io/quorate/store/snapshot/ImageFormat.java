@@ -23,9 +23,9 @@ import java.util.List;
 ///
 /// The content of all pieces, joined: the [Head]; each lease as 02, id, TTL; each session as 03,
 /// id, state; each stored answer as 04, session, number, answer; each transaction across groups as
-/// 05, record; each change as 01, revision, position, encoded `mvccpb.KeyValue`; finally 00 and the
-/// number of changes. The keys attached to a lease follow from the changes. No item is split
-/// between pieces.
+/// 05, record; each record about users and roles as 06, key, value; each change as 01, revision,
+/// position, encoded `mvccpb.KeyValue`; finally 00 and the number of changes. The keys attached to
+/// a lease follow from the changes. No item is split between pieces.
 final class ImageFormat {
   static final int VERSION = 1;
 
@@ -39,6 +39,7 @@ final class ImageFormat {
   static final int SESSION = 3;
   static final int ANSWER = 4;
   static final int TRANSACTION = 5;
+  static final int AUTH = 6;
 
   /// The start of an image.
   ///

@@ -20,6 +20,9 @@ final class ImageReader {
 
     void transaction(TransactionRecord record);
 
+    /// Receives a record about users and roles.
+    void auth(Bytes key, Bytes value);
+
     /// Receives the changes in order.
     void change(Version version, Bytes key, Bytes keyValue);
   }
@@ -106,6 +109,7 @@ final class ImageReader {
       case ImageFormat.SESSION -> content.session(in.u64(), SessionState.CODEC.read(in));
       case ImageFormat.ANSWER -> content.answer(in.u64(), in.count(), StoredAnswer.CODEC.read(in));
       case ImageFormat.TRANSACTION -> content.transaction(TransactionRecord.CODEC.read(in));
+      case ImageFormat.AUTH -> content.auth(in.bytes(), in.bytes());
       case ImageFormat.END -> {
         ended = true;
         long claimed = in.count();

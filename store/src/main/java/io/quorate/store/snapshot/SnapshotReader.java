@@ -39,6 +39,9 @@ public final class SnapshotReader {
         public void transaction(TransactionRecord record) {}
 
         @Override
+        public void auth(Bytes key, Bytes value) {}
+
+        @Override
         public void change(Version version, Bytes key, Bytes keyValue) {}
       };
 

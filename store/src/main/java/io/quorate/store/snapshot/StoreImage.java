@@ -13,6 +13,7 @@ import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.RetainedChanges;
 import io.quorate.store.mvcc.StoreView;
+import io.quorate.store.mvcc.StoredAuth;
 import io.quorate.store.mvcc.StoredLeases;
 import io.quorate.store.mvcc.StoredSessions;
 import io.quorate.store.mvcc.StoredTransactions;
@@ -29,6 +30,7 @@ public final class StoreImage implements Image {
   private StoredLeases leases;
   private StoredSessions sessions;
   private StoredTransactions transactions;
+  private StoredAuth auth;
   private RetainedChanges content;
 
   private @Nullable SharedEngine user;
@@ -57,6 +59,7 @@ public final class StoreImage implements Image {
     this.leases = new StoredLeases(snapshot);
     this.sessions = new StoredSessions(snapshot);
     this.transactions = new StoredTransactions(snapshot);
+    this.auth = new StoredAuth(snapshot);
     this.content = content(state);
   }
 
@@ -77,10 +80,12 @@ public final class StoreImage implements Image {
     leases.close();
     sessions.close();
     transactions.close();
+    auth.close();
     content.close();
     leases = new StoredLeases(snapshot);
     sessions = new StoredSessions(snapshot);
     transactions = new StoredTransactions(snapshot);
+    auth = new StoredAuth(snapshot);
     content = content(StoreView.of(snapshot));
     begun = false;
     ended = false;
@@ -130,6 +135,10 @@ public final class StoreImage implements Image {
     } else if (transactions.next()) {
       out.u8(ImageFormat.TRANSACTION);
       TransactionRecord.CODEC.write(transactions.record(), out);
+    } else if (auth.next()) {
+      out.u8(ImageFormat.AUTH);
+      out.bytes(auth.key());
+      out.bytes(auth.value());
     } else if (content.next()) {
       count++;
       out.u8(ImageFormat.CHANGE);
@@ -177,6 +186,7 @@ public final class StoreImage implements Image {
       leases.close();
       sessions.close();
       transactions.close();
+      auth.close();
       content.close();
       snapshot.close();
       if (user != null) {

@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Installation;
 import io.quorate.replica.Worker;
+import io.quorate.store.auth.RestoredPolicy;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.commit.TransactionRecord;
 import io.quorate.store.engine.Batch;
@@ -84,6 +85,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   }
 
   @Override
+  public void auth(Bytes key, Bytes value) {
+    changes.putAuth(key, value);
+  }
+
+  @Override
   public void change(Version version, Bytes key, Bytes keyValue) {
     changes.add(version, keyValue.compact(), superseded(key, version));
   }
@@ -129,8 +135,10 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     var head = pieces.end();
     var batch = new Batch();
     Meta.putOrigin(batch, origin);
-    // Versions without groups must not open a store with a directory of them.
-    Meta.putFeatureLevel(batch, groups.equals(GroupDirectory.EMPTY) ? 0 : head.featureLevel());
+    boolean hasPolicy = RestoredPolicy.fromSnapshot(engine(), groups::exists);
+    // Earlier versions must not open a store with users, or with a directory of groups.
+    boolean needsLevel = hasPolicy || !groups.equals(GroupDirectory.EMPTY);
+    Meta.putFeatureLevel(batch, needsLevel ? head.featureLevel() : 0);
     putGroups(batch, groups);
     finish(head, revisions, batch);
   }

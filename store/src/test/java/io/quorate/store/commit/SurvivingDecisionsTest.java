@@ -55,7 +55,7 @@ class SurvivingDecisionsTest {
     var decide = new Decide(COORDINATOR, writing("own"), List.of(new Participant(group, position)));
     var request = Decide.CODEC.encode(decide);
     coordinator.entry(
-        List.of(new Command(Command.Type.TXN_DECIDE, session, number, 0, 0, request).encode()));
+        List.of(new Command(Command.Type.TXN_DECIDE, session, number, 0, request).encode()));
     assertThat(coordinator.store.transactions().decisions()).isNotEmpty();
   }
 

@@ -301,7 +301,7 @@ class TransactionsTest {
   private Outcome decide(long session, long number, TransactionPart part) {
     var request = Decide.CODEC.encode(new Decide(1, part, List.of(new Participant(2, 300))));
     return apply(
-        new Command(Command.Type.TXN_DECIDE, session, number, number - 1, 0, request).encode());
+        new Command(Command.Type.TXN_DECIDE, session, number, number - 1, request).encode());
   }
 
   @Test

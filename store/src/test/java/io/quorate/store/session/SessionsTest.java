@@ -92,7 +92,7 @@ class SessionsTest {
   }
 
   private Bytes command(Command.Type type, long number, long acknowledged, MessageLite request) {
-    return new Command(type, session, number, acknowledged, 0, Bytes.of(request.toByteArray()))
+    return new Command(type, session, number, acknowledged, Bytes.of(request.toByteArray()))
         .encode();
   }
 
@@ -102,11 +102,11 @@ class SessionsTest {
   }
 
   private Outcome settle(long number) {
-    return apply(new Command(Command.Type.SETTLE, session, number, 0, 0, Bytes.EMPTY).encode());
+    return apply(new Command(Command.Type.SETTLE, session, number, 0, Bytes.EMPTY).encode());
   }
 
   private Outcome acknowledge(long upTo) {
-    return apply(new Command(Command.Type.ACKNOWLEDGE, session, 0, upTo, 0, Bytes.EMPTY).encode());
+    return apply(new Command(Command.Type.ACKNOWLEDGE, session, 0, upTo, Bytes.EMPTY).encode());
   }
 
   private static Settled settled(Failure why) {
@@ -150,7 +150,7 @@ class SessionsTest {
   @Test
   void malformedRequestIsFinal() {
     var bytes = Bytes.of(new byte[] {8});
-    var command = new Command(Command.Type.PUT, session, 1, 0, 0, bytes).encode();
+    var command = new Command(Command.Type.PUT, session, 1, 0, bytes).encode();
     assertThat(apply(command)).isEqualTo(settled(Failure.MALFORMED_REQUEST));
     assertThat(put(1, 0, "a")).isEqualTo(settled(Failure.MALFORMED_REQUEST));
   }

@@ -177,7 +177,7 @@ class SnapshotTest {
   void restoredClusterHasNoSessions() throws Exception {
     long session = open(5);
     var put = Bytes.of(StoreHarness.putOf("a", "1").build().toByteArray());
-    var write = new Command(Command.Type.PUT, session, 1, 0, 0, put).encode();
+    var write = new Command(Command.Type.PUT, session, 1, 0, put).encode();
     assertThat(store.entry(List.of(write)).getFirst().failure()).isNull();
     var engines = new HeapEngines();
     var reader = new SnapshotReader(engines, "1");

@@ -1,0 +1,99 @@
+package io.quorate.node.auth;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.node.CallFailure;
+import io.quorate.node.Rpc;
+import io.quorate.node.etcd.EtcdMember;
+import io.quorate.replica.Worker;
+import io.quorate.store.request.Failure;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs slow hashes off the loop, one at a time. The addresses of the callers take turns, so a
+/// flood of logins from one address delays others by only one hash each.
+final class PasswordQueue {
+  private static final int MAX_PER_ADDRESS = 256;
+  private static final int MAX_WAITING = 4_096;
+
+  private static final class Job<T> {
+    final Supplier<T> work;
+    final Consumer<T> then;
+    @Nullable T result;
+
+    Job(Supplier<T> work, Consumer<T> then) {
+      this.work = work;
+      this.then = then;
+    }
+
+    void run() {
+      result = work.get();
+    }
+
+    void end() {
+      then.accept(requireNonNull(result));
+    }
+  }
+
+  private final Worker worker;
+
+  /// The address whose turn is next comes first.
+  private final LinkedHashMap<String, ArrayDeque<Job<?>>> waiting = new LinkedHashMap<>();
+
+  private int count;
+  private boolean isRunning;
+
+  PasswordQueue(Worker worker) {
+    this.worker = worker;
+  }
+
+  /// @param reply fails if too many jobs wait, or if the call is cancelled before its turn
+  <T> void submit(Rpc.Metadata metadata, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
+    var address = metadata.credentials().address();
+    var own = waiting.getOrDefault(address, new ArrayDeque<>());
+    if (count >= MAX_WAITING || own.size() >= MAX_PER_ADDRESS) {
+      EtcdMember.fail(Failure.TOO_MANY_REQUESTS, reply);
+      return;
+    }
+    var job = new Job<>(work, then);
+    own.addLast(job);
+    count++;
+    waiting.putIfAbsent(address, own);
+    reply.whenCancelled(() -> drop(address, job, reply));
+    runNext();
+  }
+
+  private void drop(String address, Job<?> job, Rpc.Reply reply) {
+    var own = waiting.get(address);
+    if (own != null && own.remove(job)) {
+      count--;
+      if (own.isEmpty()) {
+        waiting.remove(address);
+      }
+      EtcdMember.fail(CallFailure.STOPPED, reply);
+    }
+  }
+
+  private void runNext() {
+    if (isRunning || waiting.isEmpty()) {
+      return;
+    }
+    var next = waiting.pollFirstEntry();
+    var job = next.getValue().removeFirst();
+    count--;
+    if (!next.getValue().isEmpty()) {
+      waiting.put(next.getKey(), next.getValue());
+    }
+    isRunning = true;
+    worker.run(
+        job::run,
+        () -> {
+          isRunning = false;
+          job.end();
+          runNext();
+        });
+  }
+}

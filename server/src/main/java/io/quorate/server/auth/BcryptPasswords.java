@@ -1,0 +1,31 @@
+package io.quorate.server.auth;
+
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.quorate.node.auth.AuthPorts;
+import java.nio.charset.StandardCharsets;
+
+/// Password hashes in etcd's format, so that its users keep their passwords.
+record BcryptPasswords(int cost) implements AuthPorts.Passwords {
+  @Override
+  public String hash(String password) {
+    var hash =
+        BCrypt.with(BCrypt.Version.VERSION_2A)
+            .hash(cost, password.getBytes(StandardCharsets.UTF_8));
+    return new String(hash, StandardCharsets.UTF_8);
+  }
+
+  /// As in etcd, only the first 72 bytes of the password count.
+  @Override
+  public boolean matches(String password, String hash) {
+    var verifier =
+        BCrypt.verifyer(null, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A));
+    try {
+      return verifier.verify(
+              password.getBytes(StandardCharsets.UTF_8), hash.getBytes(StandardCharsets.UTF_8))
+          .verified;
+    } catch (IllegalArgumentException e) {
+      return false; // an administrator has set something that is not a hash
+    }
+  }
+}

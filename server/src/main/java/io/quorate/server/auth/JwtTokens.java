@@ -1,0 +1,158 @@
+package io.quorate.server.auth;
+
+import static java.util.Objects.requireNonNull;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import io.quorate.node.auth.AuthPorts;
+import io.quorate.server.config.GoDuration;
+import io.quorate.server.config.UsageException;
+import java.nio.file.Path;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// JSON Web Tokens with etcd's claims: `username`, `revision` and `exp` (etcd-A4).
+final class JwtTokens implements AuthPorts.SignedTokens {
+  private static final List<String> METHODS =
+      List.of(
+          "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256",
+          "HS384", "HS512", "EdDSA");
+  private static final List<String> OPTIONS = List.of("sign-method", "priv-key", "pub-key", "ttl");
+  private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
+
+  /// A verification takes up to half a millisecond, so its result is kept for this many tokens.
+  private static final int MAX_VERIFIED = 4_096;
+
+  private record Verified(AuthPorts.Claims claims, long fromMillis, long untilMillis) {}
+
+  private final JWSAlgorithm method;
+  private final JwtKeys keys;
+  private final Duration ttl;
+
+  /// Only the loop uses it. The token that was unused for longest comes first.
+  private final LinkedHashMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
+
+  /// @param options those of `--auth-token`, by name
+  /// @throws UsageException if they or their files are not valid
+  JwtTokens(Map<String, String> options) {
+    for (var name : options.keySet()) {
+      if (!OPTIONS.contains(name)) {
+        throw new UsageException(
+            "--auth-token has no option \"%s\": use %s"
+                .formatted(name, String.join(", ", OPTIONS)));
+      }
+    }
+    var name = options.getOrDefault("sign-method", "");
+    if (!METHODS.contains(name)) {
+      throw new UsageException(
+          "--auth-token needs sign-method=M, where M is one of " + String.join(", ", METHODS));
+    } else if (!options.containsKey("priv-key") && !options.containsKey("pub-key")) {
+      throw new UsageException(
+          "--auth-token needs a key: add priv-key=FILE, or pub-key=FILE to verify only");
+    }
+    method = JWSAlgorithm.parse(name);
+    ttl = ttl(options.get("ttl"));
+    keys = JwtKeys.read(method, file(options.get("priv-key")), file(options.get("pub-key")));
+    requireWorking();
+  }
+
+  private static @Nullable Path file(@Nullable String name) {
+    return name == null ? null : Path.of(name);
+  }
+
+  private static Duration ttl(@Nullable String text) {
+    try {
+      var ttl = text == null ? DEFAULT_TTL : GoDuration.parse(text);
+      if (ttl.toSeconds() > 0) {
+        return ttl;
+      }
+    } catch (IllegalArgumentException e) {
+      // Reported below.
+    }
+    throw new UsageException(
+        "--auth-token: ttl must be a time of at least 1s, such as 10m, not \"%s\"".formatted(text));
+  }
+
+  private void requireWorking() {
+    try {
+      if (!keys.verifier().supportedJWSAlgorithms().contains(method)) {
+        throw new JOSEException("the key is on another curve");
+      } else if (canSign() && check(signed("", 0, 0)) == null) {
+        throw new JOSEException("pub-key does not belong to priv-key");
+      }
+    } catch (JOSEException e) {
+      throw new UsageException(
+          "--auth-token: the keys do not suit the method %s: %s".formatted(method, e.getMessage()));
+    }
+  }
+
+  @Override
+  public boolean canSign() {
+    return keys.signer() != null;
+  }
+
+  @Override
+  public String sign(String user, long revision, long nowMillis) {
+    try {
+      return signed(user, revision, nowMillis);
+    } catch (JOSEException e) {
+      throw new IllegalStateException("the key for tokens has stopped working", e);
+    }
+  }
+
+  private String signed(String user, long revision, long nowMillis) throws JOSEException {
+    var claims =
+        new JWTClaimsSet.Builder()
+            .claim("username", user)
+            .claim("revision", revision)
+            .claim("exp", nowMillis / 1_000 + ttl.toSeconds());
+    var token =
+        new SignedJWT(
+            new JWSHeader.Builder(method).type(JOSEObjectType.JWT).build(), claims.build());
+    token.sign(requireNonNull(keys.signer()));
+    return token.serialize();
+  }
+
+  @Override
+  public AuthPorts.@Nullable Claims verify(String token, long nowMillis) {
+    var known = verified.computeIfAbsent(token, this::check);
+    if (verified.size() > MAX_VERIFIED) {
+      verified.pollFirstEntry();
+    }
+    return known == null || nowMillis < known.fromMillis || nowMillis >= known.untilMillis
+        ? null
+        : known.claims;
+  }
+
+  /// Checks all but the time. As in etcd, a token without `exp` never expires.
+  private @Nullable Verified check(String text) {
+    try {
+      var token = SignedJWT.parse(text);
+      if (!token.getHeader().getAlgorithm().equals(method) || !token.verify(keys.verifier())) {
+        return null;
+      }
+      var claims = token.getJWTClaimsSet();
+      var user = claims.getStringClaim("username");
+      var revision = claims.getLongClaim("revision");
+      var from = claims.getNotBeforeTime();
+      var until = claims.getExpirationTime();
+      if (user == null || revision == null) {
+        return null;
+      }
+      return new Verified(
+          new AuthPorts.Claims(user, revision),
+          from == null ? Long.MIN_VALUE : from.toInstant().toEpochMilli(),
+          until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli());
+    } catch (ParseException | JOSEException | RuntimeException e) {
+      return null; // a client's token must not stop the node, whatever the library throws
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.quorate.store.auth;
+
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// What a user may do: the union of the permissions of all their roles (etcd-A12).
+public final class Rights {
+  public static final Rights ROOT = new Rights(true, List.of());
+  public static final Rights NONE = new Rights(false, List.of());
+
+  private static final KeySet ALL_KEYS = new KeySet(List.of(KeyRange.ALL));
+  private static final KeySet NO_KEYS = new KeySet(List.of());
+
+  private final boolean isRoot;
+
+  /// By the number of the group.
+  private final Map<Integer, KeySet> readable;
+
+  private final Map<Integer, KeySet> writable;
+
+  Rights(boolean isRoot, List<Permission> permissions) {
+    this.isRoot = isRoot;
+    this.readable = keysExcept(Permission.Type.WRITE, permissions);
+    this.writable = keysExcept(Permission.Type.READ, permissions);
+  }
+
+  private static Map<Integer, KeySet> keysExcept(Permission.Type type, List<Permission> all) {
+    var ranges = new TreeMap<Integer, List<KeyRange>>();
+    for (var each : all) {
+      if (each.type() != type) {
+        ranges.computeIfAbsent(each.group(), _ -> new ArrayList<>()).add(each.keys());
+      }
+    }
+    var keys = new TreeMap<Integer, KeySet>();
+    ranges.forEach((group, its) -> keys.put(group, KeySet.joined(its)));
+    return keys;
+  }
+
+  public boolean isRoot() {
+    return isRoot;
+  }
+
+  /// Whether the user may use a group at all. Every user may use `default` (etcd-A9).
+  public boolean mayUse(int group) {
+    return isRoot
+        || group == Permission.DEFAULT_GROUP
+        || readable.containsKey(group)
+        || writable.containsKey(group);
+  }
+
+  public KeySet readable(int group) {
+    return isRoot ? ALL_KEYS : readable.getOrDefault(group, NO_KEYS);
+  }
+
+  public KeySet writable(int group) {
+    return isRoot ? ALL_KEYS : writable.getOrDefault(group, NO_KEYS);
+  }
+}

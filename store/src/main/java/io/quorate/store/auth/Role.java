@@ -1,0 +1,56 @@
+package io.quorate.store.auth;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// A named set of permissions.
+///
+/// @param permissions ordered by key
+public record Role(String name, List<Permission> permissions) {
+  /// The role that may do everything. Users may have it even if it was never added (etcd-A1).
+  public static final String ROOT = "root";
+
+  static final Codec<Role> CODEC =
+      new Codec<>() {
+        @Override
+        public void write(Role role, WireWriter out) {
+          out.string(role.name);
+          out.varint(role.permissions.size());
+          role.permissions.forEach(each -> Permission.CODEC.write(each, out));
+        }
+
+        @Override
+        public Role read(WireReader in) throws MalformedException {
+          var name = in.string();
+          var permissions = new ArrayList<Permission>();
+          for (int left = in.size(7); left > 0; left--) {
+            permissions.add(Permission.CODEC.read(in));
+          }
+          return new Role(name, permissions);
+        }
+      };
+
+  public Role {
+    permissions = permissions.stream().sorted(Comparator.comparing(Permission::key)).toList();
+  }
+
+  /// Adds a permission, or replaces the type of the one with the same keys.
+  Role with(Permission granted) {
+    var all = new ArrayList<>(permissions);
+    all.replaceAll(each -> each.hasKeysOf(granted) ? granted : each);
+    if (!all.contains(granted)) {
+      all.add(granted);
+    }
+    return new Role(name, all);
+  }
+
+  Role without(Predicate<Permission> isRevoked) {
+    return new Role(name, permissions.stream().filter(isRevoked.negate()).toList());
+  }
+}
