@@ -25,7 +25,7 @@ public class RequestReaderTest {
     return Bytes.of(bytes.toByteArray());
   }
 
-  private static Request.Range expected(RangeRequest request) {
+  static Request.Range expected(RangeRequest request) {
     return new Request.Range(
         bytes(request.getKey()),
         bytes(request.getRangeEnd()),
@@ -54,7 +54,7 @@ public class RequestReaderTest {
         request.getMaxCreateRevision());
   }
 
-  private static Request.Put expected(PutRequest request) {
+  static Request.Put expected(PutRequest request) {
     return new Request.Put(
         bytes(request.getKey()),
         bytes(request.getValue()),
@@ -64,7 +64,7 @@ public class RequestReaderTest {
         request.getIgnoreLease());
   }
 
-  private static Request.DeleteRange expected(DeleteRangeRequest request) {
+  static Request.DeleteRange expected(DeleteRangeRequest request) {
     return new Request.DeleteRange(
         bytes(request.getKey()), bytes(request.getRangeEnd()), request.getPrevKv());
   }
@@ -79,7 +79,7 @@ public class RequestReaderTest {
     };
   }
 
-  private static Request.Txn expected(TxnRequest request) {
+  static Request.Txn expected(TxnRequest request) {
     return new Request.Txn(
         request.getCompareList().stream().map(RequestReaderTest::expected).toList(),
         request.getSuccessList().stream().map(RequestReaderTest::expected).toList(),
