@@ -8,6 +8,8 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.node.RpcMethods;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.gateway.Gateway;
+import io.quorate.server.http.BrowserRules;
 import io.quorate.server.http.Health;
 import io.quorate.server.http.HealthCounts;
 import io.quorate.server.http.HttpHandler;
@@ -48,6 +50,7 @@ final class ClientListeners {
           Sockets.ofThisMachine()::newListener, ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
 
   private @Nullable ClientPort grpc;
+  private @Nullable Gateway gateway;
 
   ClientListeners(ServerConfig config, TlsSide tls, EventLoopGroup loops, NodeLoop loop) {
     this.tls = tls;
@@ -60,16 +63,29 @@ final class ClientListeners {
   /// @param metrics writes all metrics in the Prometheus format
   /// @throws IOException if an address is not available; the message names it
   void open(RpcMethods rpcs, Health health, Supplier<String> metrics) throws IOException {
-    var toWatch = HttpPages.toWatch(health, probes, metrics);
-    var all = toWatch.withVersion(health, Version.QUORATE, Version.ETCD_API);
+    var toWatch = HttpPages.toWatch(health, probes, metrics).with(browserRules(List.of()));
+    var all =
+        toWatch
+            .withVersion(health, Version.QUORATE, Version.ETCD_API)
+            .with(browserRules(config.gateway().hostWhitelist()));
     // Netty may use as much direct memory as the maximum heap size.
     long waitingBytes = Runtime.getRuntime().maxMemory() / 4;
     var services =
         new RpcServices(
             rpcs, calls, loop::take, loops.next(), waitingBytes, config.tls().client().certAuth());
+    if (config.gateway().enabled()) {
+      gateway = new Gateway(services, config.maxRequestBytes());
+      all = all.with(gateway);
+    }
     openGrpc(services, config.listenHttp().isEmpty() ? all : null);
     openPages("HTTP", "listen-client-http-urls", config.listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.listenMetrics(), toWatch);
+  }
+
+  /// @param whitelist empty for the metrics listener, which etcd does not restrict either
+  private BrowserRules browserRules(List<String> whitelist) {
+    var advertised = config.advertiseClient().stream().map(Endpoint::host).toList();
+    return new BrowserRules(config.gateway().cors(), whitelist, advertised);
   }
 
   /// @param http the pages for HTTP/1 clients on this port; null if they have a port of their own
@@ -166,6 +182,9 @@ final class ClientListeners {
       grpc.stop();
     }
     pages.forEach(HttpPort::close);
-    http1.close().await(CLOSE_MILLIS);
+    HttpHandler.closeAll(http1, CLOSE_MILLIS);
+    if (gateway != null) {
+      gateway.close();
+    }
   }
 }

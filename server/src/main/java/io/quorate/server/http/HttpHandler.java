@@ -3,54 +3,80 @@ package io.quorate.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.flow.FlowControlHandler;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves HTTP/1 on a connection: one small request at a time.
+/// Serves HTTP/1 on a connection, one request at a time.
 ///
 /// Clients may pipeline requests. The next request is handled only when the last response has been
 /// written. So responses keep the order of the requests (RFC 9112, section 9.3.2), and a client
-/// that does not read costs at most one page.
-public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-  private static final int BODY_BYTES = 64 << 10;
+/// that does not read costs at most one response.
+public final class HttpHandler extends ChannelInboundHandlerAdapter {
+  private static final int HEADER_BYTES = 64 << 10;
   private static final int IDLE_SECONDS = 60;
 
-  private static final String NO_ESCAPE =
-      "a % in a URL must be followed by two hexadecimal digits; a % itself is written %25\n";
-  private static final String FAILED = "internal error: see the node's log\n";
+  /// Reading pauses when later requests take this much.
+  private static final int READ_AHEAD_BYTES = 32 << 10;
+
+  /// The memory of a part or a header, without its text.
+  private static final int OVERHEAD_BYTES = 100;
+
+  private static final HttpPages.Answer MALFORMED =
+      text(HttpResponseStatus.BAD_REQUEST, "400 bad request\n");
+  private static final HttpPages.Answer NO_ESCAPE =
+      text(
+          HttpResponseStatus.BAD_REQUEST,
+          "a % in a URL must be followed by two hexadecimal digits; a % itself is written %25\n");
+  private static final HttpPages.Answer BAD_UPGRADE =
+      text(HttpResponseStatus.BAD_REQUEST, "a WebSocket needs a key and version 13\n");
+  private static final HttpPages.Answer FAILED =
+      text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error: see the node's log\n");
   private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
 
-  /// Runs as a separate task, so that other connections are served between two requests.
-  private static final ChannelFutureListener READ_NEXT =
-      written -> {
-        var channel = written.channel();
-        channel.eventLoop().execute(() -> channel.config().setAutoRead(true));
-      };
+  private enum Event {
+    STOP
+  }
 
   private final HttpPages pages;
   private final Executor node;
   private final ChannelGroup open;
+
+  /// Parts of later requests.
+  private final ArrayDeque<HttpObject> waiting = new ArrayDeque<>();
+
+  private long waitingBytes;
+  private @Nullable PlainExchange exchange;
+  private Exchange.Listener listener = Exchange.Listener.DISCARDING;
+  private boolean hasWholeRequest;
+  private boolean isUpgraded;
+  private boolean isStopping;
+  private boolean isAdvancing;
 
   private HttpHandler(HttpPages pages, Executor node, ChannelGroup open) {
     this.pages = pages;
@@ -65,10 +91,16 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
   public static List<ChannelHandler> handlers(HttpPages pages, Executor node, ChannelGroup open) {
     return List.of(
         new IdleStateHandler(0, 0, IDLE_SECONDS),
-        new HttpServerCodec(),
-        new HttpObjectAggregator(BODY_BYTES),
-        new FlowControlHandler(),
+        new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES)),
         new HttpHandler(pages, node, open));
+  }
+
+  /// Closes each connection when its current response has been written, or after a time limit.
+  /// Called outside the loop.
+  public static void closeAll(ChannelGroup open, long millis) throws InterruptedException {
+    open.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.STOP));
+    open.newCloseFuture().await(millis);
+    open.close().await(millis);
   }
 
   @Override
@@ -77,43 +109,174 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-    if (!context.channel().isActive()) {
-      return; // the connection was closed after this request had been read
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof HttpObject part && !isUpgraded && context.channel().isActive()) {
+      waiting.add(part);
+      waitingBytes += sizeOf(part);
+      advance(context);
+    } else {
+      ReferenceCountUtil.release(message);
     }
-    context.channel().config().setAutoRead(false);
-    boolean keepAlive = HttpUtil.isKeepAlive(request);
-    if (request.decoderResult().isFailure()) {
-      answer(context, false, text(HttpResponseStatus.BAD_REQUEST, "400 bad request\n"));
+  }
+
+  private static int sizeOf(HttpObject part) {
+    int bytes = OVERHEAD_BYTES;
+    if (part instanceof HttpRequest request) {
+      bytes += request.uri().length() + sizeOf(request.headers());
+    }
+    if (part instanceof HttpContent content) {
+      bytes += content.content().readableBytes();
+    }
+    return part instanceof LastHttpContent last ? bytes + sizeOf(last.trailingHeaders()) : bytes;
+  }
+
+  private static int sizeOf(HttpHeaders headers) {
+    int bytes = 0;
+    for (var header : headers) {
+      bytes += OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
+    }
+    return bytes;
+  }
+
+  /// Handles what may be handled now, and decides whether the socket is read.
+  private void advance(ChannelHandlerContext context) {
+    if (isAdvancing) {
       return;
     }
-    var query = new QueryStringDecoder(request.uri());
-    String path;
+    isAdvancing = true;
+    try {
+      while (!isUpgraded && context.channel().isActive() && step(context)) {}
+    } finally {
+      isAdvancing = false;
+    }
+    if (!isUpgraded) {
+      // Reading continues during a call, to notice a client that has gone.
+      boolean wantsContent = exchange == null || hasWholeRequest || exchange.isReading();
+      context.channel().config().setAutoRead(waitingBytes < READ_AHEAD_BYTES && wantsContent);
+    }
+  }
+
+  /// @return whether another step may follow
+  private boolean step(ChannelHandlerContext context) {
+    // Closing before the body has ended could reset the connection and lose the response.
+    if (exchange != null && exchange.isWritten() && (hasWholeRequest || isStopping)) {
+      if (!exchange.keepsAlive() || isStopping) {
+        context.close();
+        return false;
+      }
+      exchange = null;
+      listener = Exchange.Listener.DISCARDING;
+    }
+    if (waiting.isEmpty() || (exchange != null && hasWholeRequest)) {
+      return false;
+    }
+    var part = waiting.remove();
+    waitingBytes -= sizeOf(part);
+    try {
+      if (part instanceof HttpRequest request) {
+        start(context, request);
+      }
+      if (part instanceof HttpContent content && exchange != null) {
+        onContent(exchange, content);
+      }
+    } finally {
+      ReferenceCountUtil.release(part);
+    }
+    return true;
+  }
+
+  private void onContent(PlainExchange current, HttpContent content) {
+    hasWholeRequest = content instanceof LastHttpContent;
+    if (content.decoderResult().isSuccess()) {
+      listener.onContent(content.content());
+      if (hasWholeRequest) {
+        listener.onEnd();
+      }
+      return;
+    }
+    listener.onBroken();
+    current.closeAfterResponse();
+    if (current.hasBegun()) {
+      current.flush().addListener(written -> current.abort());
+    } else {
+      answer(current, MALFORMED);
+    }
+  }
+
+  private void start(ChannelHandlerContext context, HttpRequest request) {
+    var target = Target.of(request);
+    var path = pathOf(target);
+    var headers = pages.rules().responseHeaders(request.headers());
+    var started =
+        new PlainExchange(
+            context, request, path == null ? "" : path, headers, () -> advance(context));
+    exchange = started;
+    hasWholeRequest = request.decoderResult().isFailure();
+    if (request.decoderResult().isFailure()) {
+      started.closeAfterResponse();
+      answer(started, MALFORMED);
+      return;
+    }
+    if (HttpUtil.is100ContinueExpected(request)) {
+      context.writeAndFlush(
+          new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+    boolean isTls = context.pipeline().get(SslHandler.class) != null;
+    var refusal = pages.rules().refusal(request.headers(), target.host(), isTls);
+    var api = pages.api();
+    if (refusal != null) {
+      answer(started, refusal);
+    } else if (path == null) {
+      answer(started, NO_ESCAPE);
+    } else if (request.method().equals(HttpMethod.OPTIONS)) {
+      started.respond(HttpResponseStatus.OK, Unpooled.EMPTY_BUFFER);
+    } else if (api == null || !api.serves(path)) {
+      show(started, target);
+    } else if (!WebSocketExchange.isAskedFor(request)) {
+      listener = api.start(started);
+    } else if (WebSocketExchange.isValid(request)) {
+      isUpgraded = true;
+      context.channel().config().setAutoRead(true);
+      new WebSocketExchange(context, request, path, headers).open(api);
+    } else {
+      headers.set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, WebSocketExchange.VERSION);
+      answer(started, BAD_UPGRADE);
+    }
+  }
+
+  /// @return null if the path has a malformed escape
+  private static @Nullable String pathOf(Target target) {
+    try {
+      return target.resource().path();
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private void show(PlainExchange started, Target target) {
     Map<String, List<String>> parameters;
     try {
-      path = query.path();
-      parameters = query.parameters();
+      parameters = target.resource().parameters();
     } catch (IllegalArgumentException e) {
-      answer(context, keepAlive, text(HttpResponseStatus.BAD_REQUEST, NO_ESCAPE));
+      answer(started, NO_ESCAPE);
       return;
     }
-    var page = pages.at(path);
+    var page = pages.at(started.path());
     if (page == null) {
-      answer(context, keepAlive, text(HttpResponseStatus.NOT_FOUND, "404 page not found\n"));
-    } else if (!request.method().equals(HttpMethod.GET)) {
-      answer(
-          context, keepAlive, text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"));
+      answer(started, text(HttpResponseStatus.NOT_FOUND, "404 page not found\n"));
+    } else if (!started.request().method().equals(HttpMethod.GET)) {
+      started.headers().set(HttpHeaderNames.ALLOW, HttpMethod.GET.name());
+      answer(started, text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"));
     } else {
-      var reader = new Connection(context, keepAlive, path);
+      var reader = new PageReader(started);
       node.execute(() -> reader.take(() -> page.show(parameters, reader)));
     }
   }
 
-  private record Connection(ChannelHandlerContext context, boolean keepAlive, String path)
-      implements HttpPages.Reader {
+  private record PageReader(PlainExchange exchange) implements HttpPages.Reader {
     @Override
     public void answer(HttpPages.Answer answer) {
-      HttpHandler.answer(context, keepAlive, answer);
+      HttpHandler.answer(exchange, answer);
     }
 
     @Override
@@ -121,8 +284,9 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
       try {
         step.run();
       } catch (RuntimeException e) {
-        LOG.warn("cannot serve {}", path, e);
-        HttpHandler.answer(context, false, text(HttpResponseStatus.INTERNAL_SERVER_ERROR, FAILED));
+        LOG.warn("cannot serve {}", exchange.path(), e);
+        exchange.closeAfterResponse();
+        answer(FAILED);
       }
     }
   }
@@ -131,33 +295,36 @@ public final class HttpHandler extends SimpleChannelInboundHandler<FullHttpReque
     return new HttpPages.Answer(status, HttpPages.TEXT, body);
   }
 
-  private static void answer(
-      ChannelHandlerContext context, boolean keepAlive, HttpPages.Answer answer) {
-    var response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1,
-            answer.status(),
-            Unpooled.wrappedBuffer(answer.body().getBytes(UTF_8)));
-    response
-        .headers()
-        .set(HttpHeaderNames.CONTENT_TYPE, answer.type())
-        .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
-    if (answer.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
-      response.headers().set(HttpHeaderNames.ALLOW, HttpMethod.GET.name());
+  private static void answer(PlainExchange exchange, HttpPages.Answer answer) {
+    if (!exchange.hasBegun()) {
+      exchange.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
+      exchange.respond(answer.status(), Unpooled.wrappedBuffer(answer.body().getBytes(UTF_8)));
     }
-    HttpUtil.setKeepAlive(response, keepAlive);
-    context
-        .writeAndFlush(response)
-        .addListener(keepAlive ? READ_NEXT : ChannelFutureListener.CLOSE);
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-    if (event instanceof IdleStateEvent) {
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event == Event.STOP) {
+      isStopping = true;
+      if (exchange == null) {
+        context.close();
+      } else {
+        exchange.closeAfterResponse();
+        advance(context);
+      }
+    } else if (!(event instanceof IdleStateEvent)) {
+      context.fireUserEventTriggered(event);
+    } else if (!listener.isWaiting()) {
       context.close();
-    } else {
-      super.userEventTriggered(context, event);
     }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    waiting.forEach(ReferenceCountUtil::release);
+    waiting.clear();
+    listener.onBroken();
+    context.fireChannelInactive();
   }
 
   @Override

@@ -36,9 +36,17 @@ public final class HttpPages {
   }
 
   private final Map<String, Page> pages;
+  private final BrowserRules rules;
+  private final @Nullable HttpApi api;
 
   HttpPages(Map<String, Page> pages) {
+    this(pages, BrowserRules.DEFAULT, null);
+  }
+
+  private HttpPages(Map<String, Page> pages, BrowserRules rules, @Nullable HttpApi api) {
     this.pages = pages;
+    this.rules = rules;
+    this.api = api;
   }
 
   /// Adds the pages for monitoring (etcd-H1 to H4, H6).
@@ -75,7 +83,24 @@ public final class HttpPages {
                           begun ? etcdVersion : "unknown",
                           version)));
         });
-    return new HttpPages(more);
+    return new HttpPages(more, rules, api);
+  }
+
+  public HttpPages with(BrowserRules others) {
+    return new HttpPages(pages, others, api);
+  }
+
+  /// Adds an API beside the pages.
+  public HttpPages with(HttpApi added) {
+    return new HttpPages(pages, rules, added);
+  }
+
+  BrowserRules rules() {
+    return rules;
+  }
+
+  @Nullable HttpApi api() {
+    return api;
   }
 
   @Nullable Page at(String path) {

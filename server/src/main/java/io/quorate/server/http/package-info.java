@@ -1,4 +1,5 @@
-/// HTTP pages: health, version and metrics.
+/// HTTP/1 and WebSocket connections, the rules for browsers, and the pages for health, version and
+/// metrics.
 @NullMarked
 package io.quorate.server.http;
 

@@ -3,20 +3,18 @@ package io.quorate.server.rpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
+import io.quorate.server.tls.Certificates;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.security.cert.X509Certificate;
-import javax.naming.NamingException;
-import javax.naming.ldap.LdapName;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import java.util.Objects;
 import javax.net.ssl.SSLSession;
-import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /// What a connection shows about its client. It is computed once, not for each call.
 ///
 /// @param address the IP address; empty if it is unknown
-/// @param commonName the CN of the verified certificate; null if none may name a user
+/// @param commonName the CN of the verified certificate, which may be empty; null if no certificate
+///   may name a user
 public record Caller(String address, @Nullable String commonName) {
   private static final Attributes.Key<Caller> KEY = Attributes.Key.create("quorate-caller");
   private static final Caller UNKNOWN = new Caller("", null);
@@ -54,27 +52,7 @@ public record Caller(String address, @Nullable String commonName) {
         : "";
   }
 
-  private static @Nullable String commonNameOf(SSLSession session) {
-    try {
-      var leaf = (X509Certificate) session.getPeerCertificates()[0];
-      return commonNameOf(leaf.getSubjectX500Principal());
-    } catch (SSLPeerUnverifiedException e) {
-      return null;
-    }
-  }
-
-  /// The last CN of a subject, as in Go; empty if it has none.
-  static String commonNameOf(X500Principal subject) {
-    try {
-      for (var part : new LdapName(subject.getName()).getRdns().reversed()) {
-        var name = part.toAttributes().get("CN");
-        if (name != null && name.get() instanceof String text) {
-          return text;
-        }
-      }
-      return "";
-    } catch (NamingException e) {
-      return "";
-    }
+  private static String commonNameOf(SSLSession session) {
+    return Objects.requireNonNullElse(Certificates.commonName(session), "");
   }
 }

@@ -161,7 +161,7 @@ public final class RpcServices {
                 node.execute(() -> rpc.call(metadata, request, reply));
               }
             });
-    onStarted(counter, headers, unaryCall::fail);
+    onStarted(counter, headers);
     call.request(2); // a second message is refused
     return unaryCall;
   }
@@ -172,16 +172,15 @@ public final class RpcServices {
       ServerCall<InputStream, Bytes> call,
       Metadata headers) {
     var streamCall = new StreamCall(call, counter, node, open, unread);
-    onStarted(counter, headers, streamCall::end);
+    onStarted(counter, headers);
+    unfinished.ofThisCall(streamCall::end);
     var metadata = parse(call, headers, streamCall::fail);
     return metadata == null ? streamCall : streamCall.open(rpc, metadata);
   }
 
-  private void onStarted(
-      RpcCounters.Method counter, Metadata headers, UnfinishedRequests.Refusal call) {
+  private void onStarted(RpcCounters.Method counter, Metadata headers) {
     counter.countStarted();
     counters.countClient(counter.isUnary(), headers.get(CLIENT_VERSION));
-    UnfinishedRequests.ofThisCall(call);
   }
 
   /// @return null if a value is not valid; then the call has been refused

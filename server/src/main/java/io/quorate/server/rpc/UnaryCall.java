@@ -47,7 +47,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
     this.node = node;
     this.open = open;
     this.unread = unread;
-    this.unfinished = requests.share(this::fail);
+    this.unfinished = requests.ofThisCall(this::fail);
     this.rpc = rpc;
   }
 
@@ -72,12 +72,15 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   @Override
   public void onHalfClose() {
     var message = request;
-    if (message != null) {
-      dropRequest();
-      rpc.accept(message, this);
-    } else if (!over) {
-      close(Statuses.NO_REQUEST);
+    if (over || unfinished.isRefused()) {
+      return;
     }
+    if (message == null) {
+      close(Statuses.NO_REQUEST);
+      return;
+    }
+    dropRequest();
+    rpc.accept(message, this);
   }
 
   private void dropRequest() {

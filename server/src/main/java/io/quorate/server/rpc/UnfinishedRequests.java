@@ -39,18 +39,12 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
     this.later = later;
   }
 
-  /// Sets the gRPC call to cancel if a message that is still arriving is refused. Called when the
-  /// call starts.
-  static void ofThisCall(Refusal call) {
+  /// The share of the call that is starting. For gRPC, it also counts messages while they arrive.
+  ///
+  /// @param call ends the call if its request is refused
+  public Share ofThisCall(Refusal call) {
     var tracer = TRACER.get();
-    if (tracer != null) {
-      tracer.share.call = call;
-    }
-  }
-
-  /// Starts to count bytes that a call keeps itself.
-  public Share share(Refusal call) {
-    var share = new Share();
+    var share = tracer == null ? new Share() : tracer.share;
     share.call = call;
     return share;
   }
@@ -74,6 +68,7 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
     if (largest != null) {
       var call = largest.call;
       largest.hold(0);
+      largest.isRefused = true;
       if (call != null) {
         later.execute(() -> call.fail(Status.Code.RESOURCE_EXHAUSTED.value(), TOO_MANY));
       }
@@ -89,8 +84,14 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
   public final class Share {
     private @Nullable Refusal call;
     private long held;
+    private boolean isRefused;
 
     private Share() {}
+
+    /// Whether the call is about to fail. Then its request must not be run.
+    public boolean isRefused() {
+      return isRefused;
+    }
 
     /// Sets the number of bytes that the call keeps now. It must be 0 in the end.
     public void hold(long now) {

@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.zip.GZIPOutputStream;
-import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -281,13 +280,5 @@ class GrpcProtocolTest {
   @Test
   void acceptedStreamSendsHeadersBeforeTheFirstRequest() {
     assertThat(new Call(WATCH).responseHeaders).succeedsWithin(20, SECONDS);
-  }
-
-  @Test
-  void commonNameIsReadFromItsOwnAttribute() {
-    assertThat(Caller.commonNameOf(new X500Principal("O=CN\\=root, CN=a\\,b"))).isEqualTo("a,b");
-    assertThat(Caller.commonNameOf(new X500Principal("CN=last, CN=first"))).isEqualTo("last");
-    assertThat(Caller.commonNameOf(new X500Principal("OU=x+CN=zoë"))).isEqualTo("zoë");
-    assertThat(Caller.commonNameOf(new X500Principal("O=nobody"))).isEmpty();
   }
 }

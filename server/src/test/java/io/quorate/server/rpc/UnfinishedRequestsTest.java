@@ -20,7 +20,7 @@ class UnfinishedRequestsTest {
     tracer
         .filterContext(Context.ROOT)
         .run(() ->
-            UnfinishedRequests.ofThisCall((code, text) -> {
+            requests.ofThisCall((code, text) -> {
               assertThat(code).isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
               refused.add(name);
             }));

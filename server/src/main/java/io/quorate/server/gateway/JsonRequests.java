@@ -1,0 +1,182 @@
+package io.quorate.server.gateway;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.netty.buffer.ByteBuf;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.server.http.Exchange;
+import io.quorate.server.rpc.Statuses;
+import io.quorate.server.rpc.UnfinishedRequests;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The requests in the body of a call. One is parsed ahead; then reading pauses until the call
+/// takes it. Used only on the node's loop.
+final class JsonRequests {
+  private static final Bytes EMPTY_OBJECT = Bytes.of("{}".getBytes(US_ASCII));
+
+  /// Reading continues up to this many bytes of later requests, to notice a client that has gone.
+  private static final int READ_AHEAD = 32 << 10;
+
+  /// The call.
+  interface Receiver {
+    /// [#hasNext] or [#isExhausted] may have become true.
+    void onProgress();
+
+    void onFailure(Status why);
+  }
+
+  private final Exchange exchange;
+  private final Route route;
+  private final ParserThread parser;
+  private final UnfinishedRequests.Share memory;
+  private final Receiver receiver;
+  private final JsonSplitter splitter = new JsonSplitter();
+
+  /// The task that parses the next request.
+  private @Nullable Runnable parsing;
+
+  private @Nullable Bytes parsed;
+  private int nextBytes;
+  private int frameBytes;
+  private boolean hasBodyEnded;
+
+  /// Whether further bytes of the body are discarded.
+  private boolean hasAll;
+
+  private boolean isClosed;
+
+  JsonRequests(
+      Exchange exchange,
+      Route route,
+      ParserThread parser,
+      UnfinishedRequests unfinished,
+      Receiver receiver) {
+    this.exchange = exchange;
+    this.route = route;
+    this.parser = parser;
+    this.receiver = receiver;
+    this.memory =
+        unfinished.ofThisCall((code, text) -> receiver.onFailure(Statuses.of(code, text)));
+  }
+
+  void onContent(ByteBuf content) {
+    if (!hasAll) {
+      splitter.add(content);
+      advance();
+    }
+  }
+
+  void onIncompleteFrame(int bytes) {
+    if (isClosed && bytes > READ_AHEAD) {
+      exchange.abort(); // nothing counts its memory any more
+    }
+    frameBytes = bytes;
+    account();
+  }
+
+  void onEnd() {
+    hasBodyEnded = true;
+    advance();
+    receiver.onProgress();
+  }
+
+  /// A single request waits for the end of the body, so that a cut body has no effect.
+  boolean hasNext() {
+    return parsed != null
+        && !memory.isRefused()
+        && (hasBodyEnded || route.streamsRequests() || exchange.isWebSocket());
+  }
+
+  Bytes next() {
+    var request = Objects.requireNonNull(parsed);
+    parsed = null;
+    nextBytes = 0;
+    advance();
+    return request;
+  }
+
+  /// Whether all requests have been taken.
+  boolean isExhausted() {
+    return hasAll && !isBusy();
+  }
+
+  private boolean isBusy() {
+    return parsing != null || parsed != null;
+  }
+
+  private void advance() {
+    try {
+      if (!hasAll && !isBusy()) {
+        findNext();
+      }
+    } catch (MalformedException e) {
+      receiver.onFailure(Status.INVALID_ARGUMENT.withDescription("quorate: " + e.getMessage()));
+    }
+    account();
+  }
+
+  private void findNext() throws MalformedException {
+    var json = splitter.next();
+    if ((json == null ? splitter.length() : json.length()) > parser.maxJsonBytes()) {
+      receiver.onFailure(JsonErrors.tooLarge(parser.maxJsonBytes()));
+    } else if (json != null) {
+      parse(json);
+    } else if (hasBodyEnded && splitter.length() > 0) {
+      throw new MalformedException("the body ends within a JSON object");
+    } else if (hasBodyEnded && route.streamsRequests()) {
+      hasAll = true;
+    } else if (hasBodyEnded) {
+      parse(EMPTY_OBJECT);
+    }
+  }
+
+  private void parse(Bytes json) {
+    if (!route.streamsRequests()) {
+      hasAll = true; // etcd also ignores what follows
+      splitter.clear();
+    }
+    nextBytes = json.length();
+    parsing = parser.parse(route, json, exchange.channel().eventLoop(), this::onParsed);
+  }
+
+  private void onParsed(StatusOr<Bytes> result) {
+    parsing = null;
+    if (isClosed) {
+      return;
+    }
+    if (result.hasValue()) {
+      parsed = result.getValue();
+      receiver.onProgress();
+    } else {
+      receiver.onFailure(result.getStatus());
+    }
+  }
+
+  private void account() {
+    if (!isClosed) {
+      memory.hold((long) splitter.capacity() + nextBytes + frameBytes);
+      exchange.setReading(!isBusy() || splitter.length() <= READ_AHEAD);
+    }
+  }
+
+  /// Frees all memory. The rest of the body is discarded.
+  void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    hasAll = true;
+    if (parsing != null) {
+      parser.cancel(parsing);
+    }
+    parsing = null;
+    parsed = null;
+    splitter.clear();
+    memory.hold(0);
+    exchange.setReading(true);
+  }
+}

@@ -1,0 +1,211 @@
+package io.quorate.server.gateway;
+
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.server.http.Exchange;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes the responses of a call (etcd-J4). The next part is printed when the socket has taken the
+/// last one. Used only on the node's loop.
+///
+/// As in etcd, the HTTP status waits for the first response or the error.
+final class JsonResponses {
+  private static final Logger LOG = LoggerFactory.getLogger(JsonResponses.class);
+
+  /// Bounds the time of one task on the loop. Smaller messages are never split, because some
+  /// clients take each chunk for a message.
+  private static final int PART_BYTES = 256 << 10;
+
+  /// The call.
+  interface Sender {
+    /// [#unwrittenBytes] has fallen.
+    void onWritten();
+
+    /// The end has been written, or the client has gone.
+    void onDone();
+  }
+
+  private final Exchange exchange;
+  private final Route route;
+  private final Sender sender;
+  private final ArrayDeque<Bytes> waiting = new ArrayDeque<>();
+
+  /// Prints the first of the waiting responses.
+  private @Nullable JsonPrinter printer;
+
+  private @Nullable Status status;
+  private long unwrittenBytes;
+
+  /// The encoded size of the responses that the socket is taking.
+  private long bytesInFlight;
+
+  private boolean isWriting;
+  private boolean hasBegun;
+  private boolean isOver;
+
+  JsonResponses(Exchange exchange, Route route, Sender sender) {
+    this.exchange = exchange;
+    this.route = route;
+    this.sender = sender;
+  }
+
+  /// A single response waits for [#finish], because its metadata come with the status.
+  void add(Bytes response) {
+    if (!isOver) {
+      waiting.add(response);
+      unwrittenBytes += response.length();
+      if (route.streamsResponses()) {
+        writeSoon();
+      }
+    }
+  }
+
+  void finish(Status status) {
+    this.status = status;
+    writeSoon();
+  }
+
+  /// The encoded size of the responses that the client has not taken.
+  long unwrittenBytes() {
+    return unwrittenBytes;
+  }
+
+  /// Writes nothing more.
+  void drop() {
+    isOver = true;
+    waiting.clear();
+    printer = null;
+  }
+
+  private void writeSoon() {
+    if (!isWriting && !isOver) {
+      isWriting = true;
+      exchange.channel().eventLoop().execute(this::write);
+    }
+  }
+
+  private void write() {
+    try {
+      int room = PART_BYTES;
+      while (room > 0 && !waiting.isEmpty()) {
+        room -= writePart();
+      }
+    } catch (MalformedException | IOException | RuntimeException e) {
+      LOG.warn("cannot print a response of {}", route.method().getFullMethodName(), e);
+      drop();
+      exchange.abort();
+    }
+    if (isOver) {
+      return;
+    }
+    if (waiting.isEmpty() && status != null) {
+      writeEnd(status);
+    } else {
+      // A scheduled task, unlike a submitted one, lets the loop read its sockets first.
+      var loop = exchange.channel().eventLoop();
+      exchange.flush().addListener(done -> loop.schedule(this::onFlushed, 0, TimeUnit.SECONDS));
+    }
+  }
+
+  private void onFlushed() {
+    isWriting = false;
+    unwrittenBytes -= bytesInFlight;
+    bytesInFlight = 0;
+    if (!waiting.isEmpty() || status != null) {
+      writeSoon();
+    }
+    sender.onWritten();
+  }
+
+  /// @return its length
+  private int writePart() throws MalformedException, IOException {
+    var part = exchange.channel().alloc().buffer();
+    boolean isLast;
+    try {
+      isLast = print(part);
+    } catch (MalformedException | IOException | RuntimeException e) {
+      part.release();
+      throw e;
+    }
+    int length = part.readableBytes();
+    if (!hasBegun) {
+      setHeadersOfSuccess();
+      if (isLast && !route.streamsResponses()) {
+        endWith(exchange.respond(HttpResponseStatus.OK, part));
+        return length;
+      }
+      begin(HttpResponseStatus.OK);
+    }
+    exchange.write(part, isLast);
+    return length;
+  }
+
+  /// @return whether a response is complete
+  private boolean print(ByteBuf part) throws MalformedException, IOException {
+    if (printer == null) {
+      printer = new JsonPrinter(route.schema().getOutputType(), waiting.element());
+      if (route.streamsResponses()) {
+        JsonPrinter.ascii("{\"result\":", part);
+      }
+    }
+    if (!printer.print(part, PART_BYTES)) {
+      return false;
+    }
+    printer = null;
+    bytesInFlight += waiting.remove().length();
+    if (route.streamsResponses()) {
+      endLine(part);
+    }
+    return true;
+  }
+
+  private void endLine(ByteBuf line) {
+    JsonPrinter.ascii(exchange.isWebSocket() ? "}" : "}\n", line);
+  }
+
+  private void setHeadersOfSuccess() {
+    exchange
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
+        .set("Grpc-Metadata-Content-Type", "application/grpc");
+  }
+
+  private void begin(HttpResponseStatus first) {
+    hasBegun = true;
+    exchange.begin(first);
+  }
+
+  private void writeEnd(Status last) {
+    if (!hasBegun) {
+      if (!route.streamsResponses()) {
+        endWith(JsonErrors.respond(exchange, last));
+        return;
+      }
+      begin(JsonErrors.prepare(exchange, last));
+    }
+    if (!last.isOk()) {
+      var line = exchange.channel().alloc().buffer();
+      JsonPrinter.ascii("{\"error\":", line);
+      JsonErrors.print(last, line);
+      endLine(line);
+      exchange.write(line, true);
+    }
+    endWith(exchange.end());
+  }
+
+  private void endWith(ChannelFuture lastWrite) {
+    drop();
+    lastWrite.addListener(done -> sender.onDone());
+  }
+}

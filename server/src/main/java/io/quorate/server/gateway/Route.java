@@ -1,0 +1,27 @@
+package io.quorate.server.gateway;
+
+import com.google.protobuf.Descriptors;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.base.Bytes;
+import java.io.InputStream;
+import java.util.Objects;
+
+/// A method that the gateway serves.
+record Route(MethodDescriptor<?, ?> method, ServerMethodDefinition<InputStream, Bytes> served) {
+  boolean streamsRequests() {
+    return !method.getType().clientSendsOneMessage();
+  }
+
+  boolean streamsResponses() {
+    return !method.getType().serverSendsOneMessage();
+  }
+
+  /// The first call loads protobuf's descriptors, which is too slow for the loop. The parser's
+  /// thread makes it, because a request precedes every response.
+  Descriptors.MethodDescriptor schema() {
+    var supplier = Objects.requireNonNull(method.getSchemaDescriptor());
+    return ((ProtoMethodDescriptorSupplier) supplier).getMethodDescriptor();
+  }
+}

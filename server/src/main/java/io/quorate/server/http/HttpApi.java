@@ -1,0 +1,12 @@
+package io.quorate.server.http;
+
+/// Serves requests that have a body or a long response. Called on the node's loop.
+public interface HttpApi {
+  boolean serves(String path);
+
+  /// The largest WebSocket frame that a client may send.
+  int maxFrameBytes();
+
+  /// Starts to serve a request whose head has arrived.
+  Exchange.Listener start(Exchange exchange);
+}
