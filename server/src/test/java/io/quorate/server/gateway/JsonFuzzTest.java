@@ -8,7 +8,6 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import io.netty.buffer.Unpooled;
-import io.quorate.api.AuthGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.etcd.EtcdServices;
@@ -52,7 +51,7 @@ class JsonFuzzTest {
           "\n");
 
   private static final List<Descriptor> TYPES =
-      Stream.concat(EtcdServices.SERVICES.stream(), Stream.of(AuthGrpc.getServiceDescriptor()))
+      EtcdServices.SERVICES.stream()
           .map(service -> Objects.requireNonNull(service.getSchemaDescriptor()))
           .map(schema -> ((ProtoServiceDescriptorSupplier) schema).getServiceDescriptor())
           .flatMap(service -> service.getMethods().stream())

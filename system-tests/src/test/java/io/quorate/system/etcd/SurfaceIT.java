@@ -2,8 +2,10 @@ package io.quorate.system.etcd;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Descriptors;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -12,10 +14,15 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1alpha.ServerReflectionGrpc;
 import io.grpc.reflection.v1alpha.ServerReflectionRequest;
 import io.grpc.reflection.v1alpha.ServerReflectionResponse;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.quorate.api.AuthGrpc;
-import io.quorate.api.AuthStatusRequest;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.election.LeaderRequest;
+import io.quorate.api.lock.LockRequest;
+import io.quorate.base.Bytes;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.server.gateway.Routes;
+import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.system.Node;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,6 +31,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Tests the other services of the client port: health, reflection, pages and unsupported methods.
+/// Tests the other services of the client port: health, reflection and pages. Checks that no method
+/// is missing.
 @Tag("parallel")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SurfaceIT {
@@ -88,14 +97,63 @@ class SurfaceIT {
     requests.onCompleted();
   }
 
+  /// The methods of etcd 3.7, as its protobuf files declare them.
+  static Stream<Descriptors.MethodDescriptor> methodsOfEtcd() {
+    return Stream.of(
+            RangeRequest.getDescriptor(),
+            LockRequest.getDescriptor(),
+            LeaderRequest.getDescriptor())
+        .flatMap(type -> type.getFile().getServices().stream())
+        .flatMap(service -> service.getMethods().stream());
+  }
+
+  /// Each method gets an empty request, on a node of its own because some change the node.
   @Test
-  void unsupportedMethodsAreUnimplemented() {
-    assertThatThrownBy(() ->
-            AuthGrpc.newBlockingStub(requireNonNull(node).channel())
-                .authStatus(AuthStatusRequest.getDefaultInstance()))
-        .isInstanceOfSatisfying(
-            StatusRuntimeException.class,
-            e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED));
+  void noMethodOfEtcdIsUnimplemented() throws Exception {
+    assertThat(methodsOfEtcd()).hasSize(49);
+    try (var own = EmbeddedCluster.start();
+        var client = Node.at(own.addresses().getFirst());
+        var http = HttpClient.newHttpClient()) {
+      for (var method : methodsOfEtcd().toList()) {
+        var name = method.getService().getFullName() + "/" + method.getName();
+        assertThat(codeOf(client, name)).as(name).isNotEqualTo(Status.Code.UNIMPLEMENTED);
+        var paths = Routes.of(name);
+        assertThat(paths.isEmpty()).as(name).isEqualTo(method.getName().equals("RangeStream"));
+        for (var path : paths) {
+          var request =
+              HttpRequest.newBuilder(URI.create("http://" + own.addresses().getFirst() + path))
+                  .header("Grpc-Timeout", "200m")
+                  .POST(HttpRequest.BodyPublishers.ofString("{}"));
+          var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+          assertThat(response.statusCode()).as(path).isNotEqualTo(501);
+          assertThat(response.body()).as(path).startsWith("{").doesNotContain("Not Found");
+        }
+      }
+      assertThat(codeOf(client, "etcdserverpb.KV/Other")).isEqualTo(Status.Code.UNIMPLEMENTED);
+    }
+  }
+
+  private static Status.Code codeOf(Node client, String name) {
+    var method =
+        MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
+            .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+            .setFullMethodName(name)
+            .build();
+    var options = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS);
+    try {
+      ClientCalls.blockingServerStreamingCall(client.channel(), method, options, Bytes.EMPTY)
+          .forEachRemaining(response -> {});
+      return Status.Code.OK;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode();
+    }
+  }
+
+  @Test
+  void ownServicesAreServedAsJson() throws Exception {
+    assertThat(http("POST", "/quorate/v1/Groups/List").body()).contains("\"name\":\"default\"");
+    assertThat(http("GET", "/metrics").body())
+        .containsPattern("grpc_server_started_total\\{[^}]*\"List\"[^}]*Groups[^}]*\\} 1");
   }
 
   private HttpResponse<String> http(String method, String path) throws Exception {
