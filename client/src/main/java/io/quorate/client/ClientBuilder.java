@@ -3,8 +3,11 @@ package io.quorate.client;
 import io.quorate.client.core.Namespace;
 import io.quorate.client.core.View;
 import io.quorate.client.shell.Addresses;
+import io.quorate.client.shell.TlsSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a [QuorateClient]. Only the endpoints are required.
@@ -19,11 +22,20 @@ public final class ClientBuilder {
   private @Nullable Consistency consistency;
   private boolean isWritingOnce;
   private @Nullable Duration followInterval;
+  private @Nullable Path authorities;
+  private @Nullable Path certificate;
+  private @Nullable Path key;
+  private boolean skipsVerification;
+  private String user = "";
+  private String password = "";
 
   ClientBuilder() {}
 
   /// The addresses of nodes, such as `127.0.0.1:2379`. If one fails, the client continues with the
   /// next one. An address may also be a list with commas.
+  ///
+  /// An address with `https://` uses TLS, and one with `http://` does not. One without a scheme
+  /// uses TLS if a CA, a client certificate or [#insecureSkipTlsVerify()] is set.
   public ClientBuilder endpoints(String... addresses) {
     return endpoints(List.of(addresses));
   }
@@ -31,6 +43,42 @@ public final class ClientBuilder {
   /// The same as a list.
   public ClientBuilder endpoints(List<String> addresses) {
     endpoints = List.copyOf(addresses);
+    return this;
+  }
+
+  /// The CAs that sign the certificates of the nodes, in PEM. By default, the client trusts the CAs
+  /// of the JDK. It reads the file again for each new connection.
+  public ClientBuilder caCertificate(Path file) {
+    authorities = file;
+    return this;
+  }
+
+  /// The certificate that the client shows to nodes, and its key, in PEM. The key may be in PKCS#1,
+  /// SEC1 or PKCS#8, and both may be in one file. The client reads them again for each new
+  /// connection.
+  ///
+  /// Without a [#user], a node takes the certificate's common name as the user.
+  public ClientBuilder clientCertificate(Path certificateFile, Path keyFile) {
+    certificate = Objects.requireNonNull(certificateFile);
+    key = Objects.requireNonNull(keyFile);
+    return this;
+  }
+
+  /// Accepts any certificate of a node. Anybody on the network can then pose as a node, and read
+  /// the password.
+  public ClientBuilder insecureSkipTlsVerify() {
+    skipsVerification = true;
+    return this;
+  }
+
+  /// The user as whom the client logs in. It logs in again when its token has ended; locks, leases
+  /// and watches continue. While authentication is off, it works without a login.
+  public ClientBuilder user(String name, String secret) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("the name of the user is empty");
+    }
+    user = name;
+    password = Objects.requireNonNull(secret);
     return this;
   }
 
@@ -100,6 +148,8 @@ public final class ClientBuilder {
   }
 
   /// Creates the client. It connects on first use, or at once if it follows the members.
+  ///
+  /// @throws IllegalArgumentException if an endpoint or a file for TLS is not usable
   public QuorateClient build() {
     var view =
         View.DEFAULT
@@ -111,9 +161,14 @@ public final class ClientBuilder {
             .within(Shell.nanos(timeout))
             .retryingFor(Shell.nanos(retries))
             .reading(consistency == null ? null : consistency.level());
-    var shell = new Shell(Addresses.parse(endpoints));
+    var tls = new TlsSettings(authorities, certificate, key, skipsVerification);
+    var addresses = Addresses.parse(endpoints, tls.areGiven());
+    var shell = new Shell(addresses, tls.load(addresses));
+    if (!user.isEmpty()) {
+      shell.useCredentials(user, password);
+    }
     if (followInterval != null) {
-      shell.followMembers(followInterval);
+      shell.followMembers(followInterval, tls.areGiven());
     }
     return new QuorateClient(new Calls(shell, isWritingOnce ? view.writingOnce() : view), false);
   }

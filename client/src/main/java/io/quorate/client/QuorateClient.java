@@ -313,6 +313,11 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return new Transactions(calls);
   }
 
+  /// Returns the operations that manage users, roles and permissions.
+  public Auth auth() {
+    return new Auth(calls);
+  }
+
   public Maintenance maintenance() {
     return new Maintenance(calls);
   }

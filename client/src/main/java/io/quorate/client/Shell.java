@@ -12,6 +12,7 @@ import io.quorate.client.shell.Addresses;
 import io.quorate.client.shell.CallbackThreads;
 import io.quorate.client.shell.GrpcTransport;
 import io.quorate.client.shell.NettyLoop;
+import io.quorate.client.shell.Tls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -55,7 +56,7 @@ final class Shell {
   private final List<String> addresses;
   private final CallbackThreads threads = new CallbackThreads();
   private final NettyLoop loop = new NettyLoop(this::onCrash);
-  private final GrpcTransport transport = new GrpcTransport(loop, threads);
+  private final GrpcTransport transport;
   private final ClientCore core;
   private final Thread hook = new Thread(this::exit, "quorate-client-exit");
   private final Set<Dependent> dependents = ConcurrentHashMap.newKeySet();
@@ -69,8 +70,10 @@ final class Shell {
 
   private volatile @Nullable CallError crash;
 
-  Shell(List<String> addresses) {
+  /// @param tls null if no endpoint can use TLS
+  Shell(List<String> addresses, @Nullable Tls tls) {
     this.addresses = addresses;
+    this.transport = new GrpcTransport(loop, threads, tls);
     this.core = new ClientCore(loop, transport, addresses);
     try {
       Runtime.getRuntime().addShutdownHook(hook);
@@ -92,8 +95,14 @@ final class Shell {
     return addresses;
   }
 
-  void followMembers(Duration interval) {
-    post(() -> core.followMembers(nanos(interval), Addresses::ofUrl));
+  void useCredentials(String user, String password) {
+    post(() -> core.useCredentials(user, password));
+  }
+
+  void followMembers(Duration interval, boolean hasTlsSettings) {
+    post(() ->
+        core.followMembers(
+            nanos(interval), url -> Addresses.ofUrl(url, addresses, hasTlsSettings)));
   }
 
   Executor threads() {

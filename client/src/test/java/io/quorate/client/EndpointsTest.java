@@ -120,23 +120,27 @@ class EndpointsTest {
 
   @Test
   void nonGrpcPortIsRecognized() throws Exception {
-    try (var web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      var answering =
-          new Thread(() -> {
-            try (var connection = web.accept()) {
-              connection
-                  .getOutputStream()
-                  .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-              connection.getInputStream().readAllBytes();
-            } catch (java.io.IOException e) {
-              // The client has closed the connection.
-            }
-          });
-      answering.start();
-      failsWith(
-          "127.0.0.1:" + web.getLocalPort(),
-          "%s does not answer like a node. Is it the client port of a node?");
-      answering.join();
+    try (var web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var client = QuorateClient.connect("127.0.0.1:" + web.getLocalPort())) {
+      new Thread(() -> refuseRequests(web)).start();
+      assertThatThrownBy(() -> client.get(QUERY))
+          .isInstanceOf(QuorateException.class)
+          .hasMessage(
+              "127.0.0.1:%s does not answer like a node. Is it the client port of a node?",
+              web.getLocalPort());
+    }
+  }
+
+  private static void refuseRequests(ServerSocket web) {
+    while (!web.isClosed()) {
+      try (var connection = web.accept()) {
+        connection
+            .getOutputStream()
+            .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        connection.getInputStream().readAllBytes();
+      } catch (java.io.IOException e) {
+        // The client has closed the connection, or the test has ended.
+      }
     }
   }
 }

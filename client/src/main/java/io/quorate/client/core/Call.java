@@ -9,7 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// A request is only sent on a connection that is ready. After a transient failure, the next
 /// endpoint is tried at once, and the same one after a growing pause. If a node is silent, the next
 /// one is tried in addition. The first attempt continues, because the request may only be slow.
+///
+/// An attempt waits for the client's [Login], and is repeated if a node refuses its token.
 public final class Call<Q, A> {
 
   /// How a request may be repeated.
@@ -44,6 +48,9 @@ public final class Call<Q, A> {
   private static final long MAX_PATIENCE = Loop.SECOND;
   private static final long MIN_ATTEMPT = 10 * Loop.SECOND;
 
+  /// Each change of a user or role can outdate a JWT, so one new login may not be enough.
+  private static final int MAX_LOGINS = 5;
+
   private static final CallError OUTDATED =
       CallError.unavailable(
           Status.UNAVAILABLE.withDescription(
@@ -61,7 +68,7 @@ public final class Call<Q, A> {
   /// One for each endpoint that was tried.
   private final List<Target> targets = new ArrayList<>(1);
 
-  private final int first;
+  private int first;
 
   /// The longest wait for a silent node before the next one is tried, and the longest pause.
   private long patience;
@@ -70,6 +77,9 @@ public final class Call<Q, A> {
   private boolean keepsSending;
   private boolean acceptsOutdated;
   private Consumer<CallError> onRetry = why -> {};
+  private Function<A, Optional<CallError>> refusalIn = response -> Optional.empty();
+  private boolean isLogin;
+  private int logins;
 
   private Loop.Timer timer = Loop.Timer.NONE;
   private long nextStart;
@@ -143,6 +153,19 @@ public final class Call<Q, A> {
   /// @param listener receives each failure after which the call continues
   Call<Q, A> onRetry(Consumer<CallError> listener) {
     onRetry = listener;
+    return this;
+  }
+
+  /// @param reader finds the failure in a first response that stands for one
+  Call<Q, A> refusedBy(Function<A, Optional<CallError>> reader) {
+    refusalIn = reader;
+    return this;
+  }
+
+  /// This call is the login, and so needs none. It tries this endpoint first.
+  Call<Q, A> loggingInAt(int endpoint) {
+    isLogin = true;
+    first = endpoint;
     return this;
   }
 
@@ -283,7 +306,10 @@ public final class Call<Q, A> {
   /// The attempts at one endpoint, one at a time.
   private final class Target {
     private final int index;
-    private @Nullable Promise<Transport.Connection> connecting;
+
+    /// The wait for a connection, or for the login.
+    private @Nullable Promise<?> connecting;
+
     private @Nullable Exchange<Q, A> exchange;
     private int failures;
     private boolean hasTimeToRetry = true;
@@ -318,10 +344,27 @@ public final class Call<Q, A> {
       nextStart = now + patience;
       // With a timeout below the latency, a call without a deadline would be repeated for ever.
       due = now + Math.max(task.view().timeout(), kind.mayOverlap ? MIN_ATTEMPT : 0);
-      var connection = endpoints.get(index).connect();
-      connecting = connection;
-      connection.handle(
-          this::send,
+      connect();
+    }
+
+    private void connect() {
+      await(
+          endpoints.get(index).connect(),
+          connection -> {
+            var login = task.core().login();
+            if (isLogin || !login.isDue()) {
+              send(connection);
+            } else {
+              // The connection may break during the login.
+              await(login.renew(index, task.view().timeout()), done -> connect());
+            }
+          });
+    }
+
+    private <T> void await(Promise<T> step, Consumer<T> next) {
+      connecting = step;
+      step.handle(
+          next,
           why -> {
             if (connecting != null) {
               onFailure(why);
@@ -338,7 +381,14 @@ public final class Call<Q, A> {
       due += waitAtNode;
       newest = this;
       nextStart = loop.nanos() + patience + waitAtNode;
-      var opened = new Exchange<>(task, index, connection, method, metadata);
+      var opened =
+          new Exchange<>(
+              task,
+              index,
+              connection,
+              method,
+              metadata,
+              isLogin ? Login.Pass.NONE : task.core().login().pass());
       exchange = opened;
       opened
           .next()
@@ -354,6 +404,11 @@ public final class Call<Q, A> {
     }
 
     private void onResponse(Exchange<Q, A> from, A response) {
+      var refusal = refusalIn.apply(response);
+      if (refusal.isPresent()) {
+        onFailure(refusal.get());
+        return;
+      }
       if (from.isOutdated() && !kind.isWrite && !acceptsOutdated) {
         task.group().verifyHistory(task.core().begin(task.view().inBackground()));
         onFailure(OUTDATED);
@@ -369,8 +424,14 @@ public final class Call<Q, A> {
     }
 
     void onFailure(CallError why) {
+      if (exchange != null && !isLogin && exchange.recoversByLogin(why) && logins++ < MAX_LOGINS) {
+        repeatAfterLogin();
+        return;
+      }
+      boolean isMisconfigured = exchange == null && why.is(Status.Code.UNAUTHENTICATED);
       if (exchange == null) {
-        unreachable = why;
+        boolean saysLess = unreachable != null && unreachable.is(Status.Code.UNAUTHENTICATED);
+        unreachable = saysLess ? unreachable : why;
       } else {
         reported = reported != null && why.isOutOfService() ? reported : why;
         isSettled = exchange.has("quorate-settled");
@@ -387,7 +448,8 @@ public final class Call<Q, A> {
       long pause = Math.min(MIN_PAUSE << Math.min(++failures, 10), patience);
       long now = loop.nanos();
       due = now + pause - loop.random(pause / 2);
-      hasTimeToRetry = now < task.retryUntil();
+      // Once a node has answered, the settings are right, and a node's certificate may be renewed.
+      hasTimeToRetry = now < task.retryUntil() && (!isMisconfigured || task.core().wasAnswered());
       if (equals(newest)) {
         nextStart = now;
       }
@@ -395,6 +457,15 @@ public final class Call<Q, A> {
       if (!result.hasEnded()) {
         onRetry.accept(why.with(Effect.NONE));
       }
+    }
+
+    private void repeatAfterLogin() {
+      if (waitAtNode == 0) {
+        sent--; // it was refused on arrival, but a call that waits can be refused after its effect
+      }
+      abandon();
+      begin(loop.nanos());
+      advance();
     }
 
     void abandon() {

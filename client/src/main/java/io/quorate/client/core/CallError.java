@@ -95,9 +95,13 @@ public record CallError(Status status, Effect effect, boolean isTransient) {
     return status.getCode() == code;
   }
 
+  boolean beginsWith(String text) {
+    return String.valueOf(status.getDescription()).startsWith(text);
+  }
+
   /// Such a node knows nothing about the request or the cluster.
   boolean isOutOfService() {
-    return String.valueOf(status.getDescription()).startsWith(OUT_OF_SERVICE);
+    return beginsWith(OUT_OF_SERVICE);
   }
 
   boolean isOverload() {

@@ -27,6 +27,7 @@ public final class ClientCore {
 
   private final Loop loop;
   private final Endpoints endpoints;
+  private final Login login = new Login(this);
   private final Scope all = new Scope(null);
 
   /// The work that holds keys on leases, or waits for that.
@@ -48,6 +49,15 @@ public final class ClientCore {
   public ClientCore(Loop loop, Transport transport, List<String> addresses) {
     this.loop = loop;
     this.endpoints = new Endpoints(loop, transport, addresses);
+  }
+
+  /// Makes calls as this user from now on, as [Login] describes.
+  public void useCredentials(String user, String password) {
+    login.use(user, password);
+  }
+
+  Login login() {
+    return login;
   }
 
   /// Keeps the endpoints in step with the members from now on, as [MemberFollower] describes.

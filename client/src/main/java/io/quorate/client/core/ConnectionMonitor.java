@@ -1,6 +1,9 @@
 package io.quorate.client.core;
 
+import io.grpc.Status;
+import io.quorate.api.ClusterGrpc;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.MemberListRequest;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,6 +18,7 @@ public final class ConnectionMonitor {
   private final Task task;
   private final Consumer<Optional<CallError>> listener;
   private @Nullable Boolean isConnected;
+  private boolean isKeyDenied;
 
   private ConnectionMonitor(Task task, Consumer<Optional<CallError>> listener) {
     this.task = task;
@@ -27,9 +31,24 @@ public final class ConnectionMonitor {
   }
 
   private void probe() {
-    task.restarted()
+    read(task.restarted())
+        .handle(done -> report(Optional.empty()), why -> report(Optional.of(why)));
+  }
+
+  /// A user who may not read the probe's key lists the members, which needs a quorum as well.
+  private Promise<Done> read(Task attempt) {
+    if (isKeyDenied) {
+      var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+      return attempt.read(ClusterGrpc.getMemberListMethod(), request).map(response -> Done.DONE);
+    }
+    return attempt
         .read(KVGrpc.getRangeMethod(), GroupState.PROBE)
-        .handle(response -> report(Optional.empty()), why -> report(Optional.of(why)));
+        .then(
+            response -> Promise.done(),
+            why -> {
+              isKeyDenied = why.is(Status.Code.PERMISSION_DENIED);
+              return isKeyDenied ? read(attempt) : Promise.failed(why);
+            });
   }
 
   private void report(Optional<CallError> failure) {

@@ -2,6 +2,7 @@ package io.quorate.client.core;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -15,6 +16,8 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
 
   private final GroupState group;
   private final @Nullable Namespace namespace;
+  private final Login login;
+  private final Login.Pass pass;
   private final int endpoint;
   private final boolean isUnary;
   private final Instants sent;
@@ -31,13 +34,30 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
       int endpoint,
       Transport.Connection connection,
       MethodDescriptor<Q, A> method,
-      Map<String, String> requestMetadata) {
+      Map<String, String> requestMetadata,
+      Login.Pass pass) {
+    this.login = task.core().login();
+    this.pass = pass;
     this.group = task.group();
     this.namespace = task.view().namespace();
     this.endpoint = endpoint;
     this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
     this.sent = Instants.now(task.core().loop());
-    this.sender = connection.open(method, requestMetadata, this);
+    this.sender = connection.open(method, withToken(requestMetadata, pass.token()), this);
+  }
+
+  private static Map<String, String> withToken(Map<String, String> metadata, String token) {
+    if (token.isEmpty()) {
+      return metadata;
+    }
+    var all = new LinkedHashMap<>(metadata);
+    all.put("token", token);
+    return all;
+  }
+
+  /// Whether this failure of the call may be over after a login. The next attempt then logs in.
+  boolean recoversByLogin(CallError why) {
+    return login.recovers(pass, why);
   }
 
   int endpoint() {

@@ -93,11 +93,18 @@ public final class GroupState {
   /// cluster that starts again with empty directories keeps its id, so only a linearizable read
   /// shows this.
   void verifyHistory(Task task) {
+    verifyHistory(task, ByteString.EMPTY);
+  }
+
+  /// @param readable the key to read if the user may not read that of the probe; empty for none
+  void verifyHistory(Task task, ByteString readable) {
     var checked = history;
     long seen = checked.seenRevision();
-    task.call(Call.Kind.READ, KVGrpc.getRangeMethod(), PROBE)
-        .acceptingOutdated()
-        .start()
+    probe(task, PROBE)
+        .recover(why ->
+            why.is(Status.Code.PERMISSION_DENIED) && !readable.isEmpty()
+                ? probe(task, PROBE.toBuilder().setKey(readable).build())
+                : Promise.failed(why))
         .handle(
             response -> {
               long revision = response.getHeader().getRevision();
@@ -110,6 +117,10 @@ public final class GroupState {
               }
             },
             unanswered -> {});
+  }
+
+  private static Promise<RangeResponse> probe(Task task, RangeRequest request) {
+    return task.call(Call.Kind.READ, KVGrpc.getRangeMethod(), request).acceptingOutdated().start();
   }
 
   void endHistory(String why) {

@@ -8,6 +8,8 @@ import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A watch that continues at another node when its node fails, until its task is cancelled. The
@@ -40,6 +42,10 @@ public final class ResumingWatch {
       WatchRequest.newBuilder()
           .setProgressRequest(WatchProgressRequest.getDefaultInstance())
           .build();
+
+  private static final Pattern DENIAL =
+      Pattern.compile(
+          "rpc error: code = (PermissionDenied|Unauthenticated|InvalidArgument) desc = (.*)");
 
   private final Task task;
   private final WatchCreateRequest create;
@@ -95,6 +101,7 @@ public final class ResumingWatch {
             .call(Call.Kind.READ, WatchGrpc.getWatchMethod(), request)
             .requiringLeader()
             .keepingOpen()
+            .refusedBy(ResumingWatch::denialIn)
             .onRetry(listener::onInterruption);
     call.start()
         .handle(
@@ -104,6 +111,21 @@ public final class ResumingWatch {
               opened.onResponse(response);
             },
             why -> onFailure(why, why.isOverload()));
+  }
+
+  /// The failure in a response that ends the watch for lack of a right (etcd-A14).
+  private static Optional<CallError> denialIn(WatchResponse response) {
+    var reason = DENIAL.matcher(response.getCancelReason());
+    if (!response.getCanceled() || !reason.matches()) {
+      return Optional.empty();
+    }
+    var code =
+        switch (reason.group(1)) {
+          case "PermissionDenied" -> Status.PERMISSION_DENIED;
+          case "Unauthenticated" -> Status.UNAUTHENTICATED;
+          default -> Status.INVALID_ARGUMENT;
+        };
+    return Optional.of(CallError.refused(code, reason.group(2)));
   }
 
   private void onFailure(CallError why, boolean resumes) {
@@ -154,7 +176,10 @@ public final class ResumingWatch {
     void onResponse(WatchResponse response) {
       hasResponded = true;
       var taken = Promise.done();
-      if (response.getCanceled()) {
+      if (response.getCanceled() && denialIn(response).isPresent()) {
+        var why = denialIn(response).orElseThrow();
+        onFailure(why, exchange.recoversByLogin(why));
+      } else if (response.getCanceled()) {
         var text = response.getCancelReason();
         end(
             CallError.refused(
@@ -188,14 +213,14 @@ public final class ResumingWatch {
 
     private void onBreak(CallError why) {
       task.core().endpoints().avoid(exchange.endpoint());
-      onFailure(why, why.isTransient());
+      onFailure(why, why.isTransient() || exchange.recoversByLogin(why));
     }
 
     private void onCreated(long revision) {
       if (!begun.hasEnded()) {
         task.group().history().onEnd(task.cancellation(), why -> end(why, 0));
       } else if (revision < next - 1) {
-        task.group().verifyHistory(timers); // the node lags, or its data were replaced
+        task.group().verifyHistory(timers, create.getKey()); // it lags, or has other data
       }
       if (next == 0) {
         next = revision + 1;

@@ -11,7 +11,8 @@ public interface Transport {
 
   /// Makes one attempt to connect.
   ///
-  /// @param address host and port
+  /// @param address host and port, after `https://` for TLS
+  /// @param onFailure receives `UNAUTHENTICATED` if the two sides disagree about TLS
   Connection connect(String address, Runnable onReady, Consumer<Status> onFailure);
 
   /// A connection to one node. It never reconnects.

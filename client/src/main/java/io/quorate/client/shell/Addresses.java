@@ -7,20 +7,23 @@ import java.util.regex.Pattern;
 
 /// Parses the endpoints that a program names.
 public final class Addresses {
+  private static final String HTTP = "http://";
+  private static final String HTTPS = "https://";
   private static final int MAX_PORT = 65_535;
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("([A-Za-z0-9._-]+|\\[[0-9a-fA-F:.]+(?:%[A-Za-z0-9._-]+)?]):[0-9]{1,5}");
 
   private Addresses() {}
 
-  /// Returns each endpoint as `HOST:PORT`.
+  /// Returns each endpoint as `HOST:PORT`, or as `https://HOST:PORT` if it uses TLS.
   ///
   /// @param endpoints each may be a list with commas
-  public static List<String> parse(List<String> endpoints) {
+  /// @param tlsByDefault whether an endpoint without a scheme uses TLS
+  public static List<String> parse(List<String> endpoints, boolean tlsByDefault) {
     var all =
         endpoints.stream()
             .flatMap(each -> Arrays.stream(each.strip().split("\\s*,[\\s,]*")))
-            .map(Addresses::hostAndPort)
+            .map(each -> address(each, tlsByDefault))
             .toList();
     if (all.isEmpty()) {
       throw new IllegalArgumentException("a client needs at least one endpoint");
@@ -28,20 +31,36 @@ public final class Addresses {
     return all;
   }
 
-  /// Returns a member's client URL as `HOST:PORT`; empty if the client cannot use it.
-  public static Optional<String> ofUrl(String url) {
+  /// Returns the address for a member's client URL; empty if the client cannot use it.
+  ///
+  /// @param given the client's own addresses. It never changes from TLS to plaintext by itself
+  /// @param hasTlsSettings whether it can use TLS even if none of them does
+  public static Optional<String> ofUrl(String url, List<String> given, boolean hasTlsSettings) {
     try {
-      return Optional.of(hostAndPort(url));
+      return Optional.of(address(url, false))
+          .filter(address ->
+              (usesTls(address) && hasTlsSettings)
+                  || given.stream().anyMatch(each -> usesTls(each) == usesTls(address)));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
+  static boolean usesTls(String address) {
+    return address.startsWith(HTTPS);
+  }
+
+  static String withoutScheme(String address) {
+    return address.replaceFirst("^https?://", "");
+  }
+
+  private static String address(String endpoint, boolean tlsByDefault) {
+    boolean isSecure = usesTls(endpoint) || (tlsByDefault && !endpoint.startsWith(HTTP));
+    return (isSecure ? HTTPS : "") + hostAndPort(endpoint);
+  }
+
   private static String hostAndPort(String endpoint) {
-    if (endpoint.startsWith("https://")) {
-      throw new IllegalArgumentException(endpoint + ": TLS is not supported yet, use http://");
-    }
-    var text = endpoint.replaceFirst("^http://", "").replaceFirst("/$", "");
+    var text = withoutScheme(endpoint).replaceFirst("/$", "");
     var named = text.contains(":") && !text.endsWith("]") ? text : text + ":2379";
     if (!HOST_AND_PORT.matcher(named).matches()) {
       throw new IllegalArgumentException(

@@ -19,11 +19,13 @@ final class Failures {
 
   /// @param address the endpoint that was called
   static Status describe(Status status, String address) {
-    var root = status.getCause();
-    while (root != null && root.getCause() != null) {
-      root = root.getCause();
-    }
+    var root = status.getCause() == null ? null : rootOf(status.getCause());
     return status.withDescription(sentence(status, root, address));
+  }
+
+  static Throwable rootOf(Throwable failure) {
+    var cause = failure.getCause();
+    return cause == null ? failure : rootOf(cause);
   }
 
   private static String sentence(Status status, @Nullable Throwable root, String address) {

@@ -40,8 +40,15 @@ public final class GrpcTransport implements Transport {
   private final Map<String, Metadata.Key<String>> keys = new HashMap<>();
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
 
-  /// @param lookups resolves host names
-  public GrpcTransport(NettyLoop loop, Executor lookups) {
+  /// Null if no endpoint can use TLS.
+  private final @Nullable Tls tls;
+
+  private final TlsFailures tlsFailures = new TlsFailures();
+
+  /// @param lookups resolves host names, and reads files
+  /// @param tls null if no endpoint can use TLS
+  public GrpcTransport(NettyLoop loop, Executor lookups, @Nullable Tls tls) {
+    this.tls = tls;
     this.loop = loop;
     this.lookups = lookups;
     // Loads gRPC's classes before the deadline of a call runs. The channel never connects.
@@ -79,10 +86,10 @@ public final class GrpcTransport implements Transport {
   public Connection connect(String address, Runnable onReady, Consumer<Status> onFailure) {
     channels.removeIf(ManagedChannel::isTerminated);
     var connection = new GrpcConnection(address, onReady, onFailure);
-    try {
-      connection.dial(channel(address));
-    } catch (IllegalArgumentException e) {
-      lookups.execute(connection::resolve); // gRPC refuses some names, such as those with "_"
+    if (Addresses.usesTls(address)) {
+      lookups.execute(connection::prepareTls);
+    } else {
+      connection.begin();
     }
     return connection;
   }
@@ -108,6 +115,7 @@ public final class GrpcTransport implements Transport {
     private final Runnable onReady;
     private final Consumer<Status> onFailure;
     private @Nullable ManagedChannel channel;
+    private Tls.@Nullable Context context;
     private boolean isClosed;
 
     GrpcConnection(String address, Runnable onReady, Consumer<Status> onFailure) {
@@ -116,12 +124,29 @@ public final class GrpcTransport implements Transport {
       this.onFailure = onFailure;
     }
 
-    void resolve() {
-      int colon = address.lastIndexOf(':');
+    void prepareTls() {
+      var current = Objects.requireNonNull(tls).current();
+      loop.execute(() -> {
+        context = current;
+        begin();
+      });
+    }
+
+    void begin() {
       try {
-        var all = InetAddress.getAllByName(address.substring(0, colon));
+        dial(channel(Addresses.withoutScheme(address)));
+      } catch (IllegalArgumentException e) {
+        lookups.execute(this::resolve); // gRPC refuses some names, such as those with "_"
+      }
+    }
+
+    void resolve() {
+      var name = Addresses.withoutScheme(address);
+      int colon = name.lastIndexOf(':');
+      try {
+        var all = InetAddress.getAllByName(name.substring(0, colon));
         var host = all[0].getHostAddress();
-        var literal = (host.contains(":") ? "[" + host + "]" : host) + address.substring(colon);
+        var literal = (host.contains(":") ? "[" + host + "]" : host) + name.substring(colon);
         loop.execute(() -> dial(channel(literal)));
       } catch (UnknownHostException e) {
         loop.execute(
@@ -131,6 +156,9 @@ public final class GrpcTransport implements Transport {
 
     void dial(NettyChannelBuilder builder) {
       if (!isClosed) {
+        if (context != null) {
+          builder.useTransportSecurity().sslContext(context.ssl());
+        }
         var built = builder.build();
         channel = built;
         channels.add(built);
@@ -147,9 +175,7 @@ public final class GrpcTransport implements Transport {
       switch (state) {
         case CONNECTING -> awaitChange(dialled, state);
         case READY -> onReady.run();
-        case IDLE ->
-            onFailure.accept(
-                Status.UNAVAILABLE.withDescription(address + " closed the connection"));
+        case IDLE -> fail(Status.UNAVAILABLE.withDescription(address + " closed the connection"));
         case TRANSIENT_FAILURE -> reportFailure();
         case SHUTDOWN -> {}
       }
@@ -166,10 +192,28 @@ public final class GrpcTransport implements Transport {
 
                 @Override
                 public void onClose(Status status, Predicate<String> metadata) {
-                  onFailure.accept(status);
+                  fail(status);
                 }
               })
           .halfClose();
+    }
+
+    private void fail(Status status) {
+      var used = context;
+      if (isClosed || !TlsFailures.mayExplain(status)) {
+        onFailure.accept(status);
+      } else if (used != null && used.isNative() && TlsFailures.isMismatch(status)) {
+        Objects.requireNonNull(channel).shutdown();
+        lookups.execute(() -> {
+          Objects.requireNonNull(tls).switchToJdk();
+          prepareTls();
+        });
+      } else {
+        lookups.execute(() -> {
+          var explained = tlsFailures.explain(status, address, used);
+          loop.execute(() -> onFailure.accept(explained));
+        });
+      }
     }
 
     @Override

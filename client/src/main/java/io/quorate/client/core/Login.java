@@ -1,0 +1,103 @@
+package io.quorate.client.core;
+
+import io.grpc.Status;
+import io.quorate.api.AuthGrpc;
+import io.quorate.api.AuthenticateRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The user of a client, and its token. All calls share one login.
+///
+/// The first call logs in before it is sent. If authentication is off, calls go without a token.
+/// When a node refuses the token or its absence (etcd-X1), the next attempt logs in again.
+final class Login {
+  private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
+
+  private static final List<String> REFUSALS =
+      List.of(
+          "etcdserver: invalid auth token",
+          "etcdserver: revision of auth store is old",
+          "etcdserver: user name is empty");
+
+  /// The result of a login.
+  ///
+  /// @param number tells results without a token apart
+  /// @param token empty if authentication is off
+  record Pass(long number, String token) {
+    static final Pass NONE = new Pass(0, "");
+  }
+
+  private final ClientCore core;
+
+  /// Null if the client has no user.
+  private @Nullable AuthenticateRequest credentials;
+
+  private Pass pass = Pass.NONE;
+  private boolean isDue;
+  private Promise<Done> attempt = Promise.done();
+
+  Login(ClientCore core) {
+    this.core = core;
+  }
+
+  void use(String user, String password) {
+    credentials = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    isDue = true;
+  }
+
+  Pass pass() {
+    return pass;
+  }
+
+  /// Whether a call has to [#renew] the pass before it is sent.
+  boolean isDue() {
+    return isDue;
+  }
+
+  /// Whether a failure may be over after a login. If so, the pass is not used again.
+  ///
+  /// @param sent the pass of the call that failed
+  boolean recovers(Pass sent, CallError why) {
+    // Without a token, a node takes the name in the client's certificate as the user.
+    boolean isRefused =
+        REFUSALS.stream().anyMatch(why::beginsWith)
+            || (sent.token.isEmpty() && why.is(Status.Code.PERMISSION_DENIED));
+    if (credentials == null || !isRefused) {
+      return false;
+    }
+    isDue |= sent.equals(pass);
+    return true;
+  }
+
+  /// Logs in, or joins the login that is under way. A caller that stops waiting fails the promise,
+  /// and the login continues for the others.
+  ///
+  /// @param endpoint the index of a node that is known to be up
+  Promise<Done> renew(int endpoint, long timeout) {
+    var request = credentials;
+    if (attempt.hasEnded() && request != null) {
+      attempt =
+          core.begin(View.DEFAULT.within(Math.max(timeout, View.DEFAULT.timeout())))
+              .call(Call.Kind.READ, AuthGrpc.getAuthenticateMethod(), request)
+              .loggingInAt(endpoint)
+              .start()
+              .then(
+                  response -> adopt(response.getToken()),
+                  why -> isWithoutUsers(why) ? adopt("") : Promise.failed(why));
+    }
+    var result = new Promise<Done>();
+    attempt.forwardTo(result);
+    return result;
+  }
+
+  /// Nodes before version 0.3.0 lack the call.
+  private static boolean isWithoutUsers(CallError why) {
+    return why.beginsWith(NOT_ENABLED) || why.is(Status.Code.UNIMPLEMENTED);
+  }
+
+  private Promise<Done> adopt(String token) {
+    pass = new Pass(pass.number + 1, token);
+    isDue = false;
+    return Promise.done();
+  }
+}

@@ -1,0 +1,95 @@
+package io.quorate.client.shell;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.quorate.api.tls.KeyAndChain;
+import io.quorate.api.tls.TlsFile;
+import io.quorate.api.tls.TlsFileException;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The TLS context of a client. It reads its files for each new connection, so that a program gets
+/// renewed certificates without a restart.
+///
+/// It uses BoringSSL if that is on the class path, as for the commands. The client's jar lacks it,
+/// and so uses the JDK's engine.
+public final class Tls {
+  private record Files(
+      @Nullable TlsFile authorities, @Nullable TlsFile certificate, @Nullable TlsFile key) {}
+
+  /// @param own the client's certificate; null if it has none
+  record Context(SslContext ssl, boolean isNative, @Nullable X509Certificate own) {}
+
+  private final TlsSettings settings;
+  private Files files;
+  private Context context;
+  private boolean needsJdk;
+
+  Tls(TlsSettings settings) {
+    this.settings = settings;
+    this.files = read(settings);
+    this.context = build(files);
+  }
+
+  private static Files read(TlsSettings settings) {
+    return new Files(
+        Optional.ofNullable(settings.authorities()).map(TlsFile::read).orElse(null),
+        Optional.ofNullable(settings.certificate()).map(TlsFile::read).orElse(null),
+        Optional.ofNullable(settings.key()).map(TlsFile::read).orElse(null));
+  }
+
+  /// The context for a new connection. Not for the loop.
+  synchronized Context current() {
+    try {
+      var now = read(settings);
+      if (!now.equals(files) || (needsJdk && context.isNative)) {
+        context = build(now);
+        files = now;
+      }
+    } catch (TlsFileException e) {
+      // The files may be halfway through their renewal, so the last valid ones stay in use.
+      context = needsJdk && context.isNative ? build(files) : context;
+    }
+    return context;
+  }
+
+  /// BoringSSL cannot verify some keys, such as Ed25519. A node shows its key only in a handshake.
+  synchronized void switchToJdk() {
+    needsJdk = true;
+  }
+
+  private Context build(Files from) {
+    var own =
+        from.certificate == null || from.key == null
+            ? null
+            : KeyAndChain.of(from.certificate, from.key);
+    List<X509Certificate> authorities =
+        from.authorities == null ? List.of() : from.authorities.certificates();
+    needsJdk |= own != null && KeyAndChain.needsJdk(own.certificate());
+    boolean isNative = !needsJdk && OpenSsl.isAvailable();
+    var builder =
+        GrpcSslContexts.configure(
+            SslContextBuilder.forClient(), isNative ? SslProvider.OPENSSL : SslProvider.JDK);
+    try {
+      if (settings.skipsVerification()) {
+        builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+      } else {
+        builder.trustManager(new ServerTrust(authorities, settings.authorities()));
+      }
+      if (own != null) {
+        builder.keyManager(own.key(), own.chain());
+      }
+      return new Context(builder.build(), isNative, own == null ? null : own.certificate());
+    } catch (IOException | GeneralSecurityException e) {
+      throw new TlsFileException("cannot set up TLS: " + e.getMessage());
+    }
+  }
+}

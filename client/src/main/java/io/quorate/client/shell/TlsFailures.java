@@ -1,0 +1,122 @@
+package io.quorate.client.shell;
+
+import io.grpc.Status;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
+import java.util.Locale;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// Names the cause if TLS, or its absence, has made an attempt to connect fail.
+final class TlsFailures {
+  private static final String NO_TLS =
+      "it does not answer with TLS. For a plaintext port, use http://";
+
+  /// @param isCertain false if a node that starts or stops would look the same
+  private record Cause(String text, boolean isCertain) {}
+
+  private final TlsProbe probe = new TlsProbe();
+
+  /// Whether the node was reached, so that TLS may be the cause.
+  static boolean mayExplain(Status failure) {
+    var root = failure.getCause() == null ? null : Failures.rootOf(failure.getCause());
+    return !(root instanceof ConnectException
+        || root instanceof NoRouteToHostException
+        || root instanceof UnknownHostException);
+  }
+
+  /// Whether the two sides found no algorithm that both support.
+  static boolean isMismatch(Status failure) {
+    var text = alertOf(failure);
+    return text.contains("handshake_failure")
+        || text.contains("signature")
+        || text.contains("curve");
+  }
+
+  /// Not for the loop.
+  ///
+  /// @param context null for a connection in plaintext
+  /// @return the failure itself if TLS is not its cause
+  Status explain(Status failure, String address, Tls.@Nullable Context context) {
+    var cause = context == null ? ofPlaintext(address) : ofTls(failure, address, context.own());
+    return cause
+        .map(each ->
+            (each.isCertain ? Status.UNAUTHENTICATED : Status.UNAVAILABLE)
+                .withDescription("no secure connection to %s: %s".formatted(address, each.text))
+                .withCause(failure.getCause()))
+        .orElse(failure);
+  }
+
+  private Optional<Cause> ofPlaintext(String address) {
+    return probe.of(address) == TlsProbe.Result.TLS
+        ? certain("it expects TLS, but the client sent plaintext. Use https://" + address)
+        : Optional.empty();
+  }
+
+  private Optional<Cause> ofTls(Status failure, String address, @Nullable X509Certificate own) {
+    var refusal = find(failure, ServerTrust.Refusal.class);
+    var alert = alertOf(failure);
+    if (refusal.isPresent()) {
+      return certain(String.valueOf(refusal.get().getMessage()));
+    } else if (find(failure, NotSslRecordException.class).isPresent()) {
+      return certain(NO_TLS);
+    } else if (alert.contains("certificate") || alert.contains("unknown_ca")) {
+      return certain(ofOwnCertificate(own, alert));
+    }
+    return switch (probe.of(address)) {
+      case NO_TLS -> certain(NO_TLS);
+      case CLOSED -> likely(NO_TLS);
+      case UNKNOWN -> Optional.empty();
+      // In TLS 1.3, a node refuses a client after the handshake. A reset can overtake its alert.
+      case TLS ->
+          likely(
+              "%s. Probably %s"
+                  .formatted(
+                      alert.contains("alert")
+                          ? "the handshake failed with " + alert
+                          : "it closed the connection",
+                      ofOwnCertificate(own, "")));
+    };
+  }
+
+  private static Optional<Cause> certain(String text) {
+    return Optional.of(new Cause(text, true));
+  }
+
+  private static Optional<Cause> likely(String text) {
+    return Optional.of(new Cause(text, false));
+  }
+
+  private static String ofOwnCertificate(@Nullable X509Certificate own, String alert) {
+    if (own == null) {
+      return "it requires a client certificate, and none is set";
+    }
+    var why =
+        alert.contains("revoked")
+            ? "is revoked"
+            : "must be for clients and from a CA that the node trusts; its issuer is "
+                + own.getIssuerX500Principal();
+    return "it refuses the client certificate %s, which %s"
+        .formatted(own.getSubjectX500Principal(), ServerTrust.outOfDate(own).orElse(why));
+  }
+
+  /// The engine's own words; empty if it has not failed.
+  private static String alertOf(Status failure) {
+    return find(failure, SSLException.class)
+        .map(each -> String.valueOf(each.getMessage()).toLowerCase(Locale.ROOT))
+        .orElse("");
+  }
+
+  private static <T> Optional<T> find(Status failure, Class<T> type) {
+    for (var each = failure.getCause(); each != null; each = each.getCause()) {
+      if (type.isInstance(each)) {
+        return Optional.of(type.cast(each));
+      }
+    }
+    return Optional.empty();
+  }
+}
