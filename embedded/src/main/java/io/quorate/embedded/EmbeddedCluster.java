@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.client.Changes;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.Server;
@@ -34,11 +35,17 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private static final Path MEMORY = Path.of("/dev/shm");
 
+  private static final String ROOT = "root";
+
+  private record TlsFiles(Path authorities, Path certificate, Path key) {}
+
   /// How to start a cluster.
   public static final class Builder {
     private int nodes = 1;
     private String protocol = "raft";
     private @Nullable Path directory;
+    private @Nullable TlsFiles tls;
+    private @Nullable String rootPassword;
 
     private Builder() {}
 
@@ -62,6 +69,21 @@ public final class EmbeddedCluster implements AutoCloseable {
     /// the nodes that were added or removed. It may name the first or the present number of nodes.
     public Builder directory(Path kept) {
       directory = kept;
+      return this;
+    }
+
+    /// Uses TLS for clients and between the nodes, and requires client certificates. All nodes and
+    /// [EmbeddedCluster#connect()] show the same certificate. It must be valid for `127.0.0.1`, for
+    /// servers and for clients.
+    public Builder tls(Path caCertificate, Path certificate, Path key) {
+      tls = new TlsFiles(caCertificate, certificate, key);
+      return this;
+    }
+
+    /// Turns authentication on, with this password for the user `root`. [EmbeddedCluster#connect()]
+    /// logs in as that user, and can add others.
+    public Builder rootPassword(String password) {
+      rootPassword = password;
       return this;
     }
 
@@ -90,13 +112,16 @@ public final class EmbeddedCluster implements AutoCloseable {
   private EmbeddedCluster(Builder settings) throws IOException {
     this.settings = settings;
     directory = settings.directory == null ? temporary() : settings.directory;
-    roster = new Roster(directory, settings.nodes);
+    roster = new Roster(directory, settings.nodes, settings.tls != null);
     hasShortTimeouts = roster.numbers().size() == 1;
     try {
       for (int node : roster.numbers()) {
         servers.put(node, launch(node));
       }
       awaitReady();
+      if (settings.rootPassword != null) {
+        enableAuth(settings.rootPassword);
+      }
     } catch (RuntimeException | IOException e) {
       close();
       throw e;
@@ -121,6 +146,15 @@ public final class EmbeddedCluster implements AutoCloseable {
   private Server launch(int node) throws IOException {
     var flags = roster.flags(node);
     flags.add("--protocol=" + settings.protocol);
+    var tls = settings.tls;
+    if (tls != null) {
+      for (var prefix : List.of("--", "--peer-")) {
+        flags.add(prefix + "trusted-ca-file=" + tls.authorities);
+        flags.add(prefix + "cert-file=" + tls.certificate);
+        flags.add(prefix + "key-file=" + tls.key);
+        flags.add(prefix + "client-cert-auth=true");
+      }
+    }
     if (hasShortTimeouts) {
       flags.addAll(List.of("--heartbeat-interval=10", "--election-timeout=100"));
     }
@@ -130,6 +164,22 @@ public final class EmbeddedCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while a node started", e);
+    }
+  }
+
+  /// A kept cluster may have done some or all of this before.
+  private void enableAuth(String password) {
+    try (var client = operator()) {
+      var auth = client.auth();
+      if (auth.status().enabled()) {
+        return;
+      } else if (auth.users().contains(ROOT)) {
+        auth.changePassword(ROOT, password);
+      } else {
+        auth.addUser(ROOT, password);
+      }
+      auth.grantRole(ROOT, ROOT);
+      auth.enable();
     }
   }
 
@@ -153,16 +203,29 @@ public final class EmbeddedCluster implements AutoCloseable {
     return roster.numbers();
   }
 
-  /// The addresses for clients, such as `127.0.0.1:17042`.
+  /// The addresses for clients, such as `127.0.0.1:17042`. With TLS, they begin with `https://`.
   public List<String> addresses() {
     var addresses = new ArrayList<String>();
-    roster.members().forEach(member -> addresses.add(member.endpoint()));
+    roster
+        .members()
+        .forEach(
+            member -> addresses.add(member.usesTls() ? member.clientUrl() : member.endpoint()));
     return addresses;
   }
 
   /// Returns a new client for this cluster. The caller closes it.
   public QuorateClient connect() {
-    return QuorateClient.connect(addresses());
+    return client().build();
+  }
+
+  /// Returns the settings of [#connect()], for a client with another user or other settings.
+  public ClientBuilder client() {
+    var client = QuorateClient.builder().endpoints(addresses());
+    var tls = settings.tls;
+    if (tls != null) {
+      client.caCertificate(tls.authorities).clientCertificate(tls.certificate, tls.key);
+    }
+    return settings.rootPassword == null ? client : client.user(ROOT, settings.rootPassword);
   }
 
   /// Stops a node, as a test of failures needs it.
@@ -272,7 +335,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /// Repeats calls, because a cluster refuses changes until all its nodes have met.
   private QuorateClient operator() {
-    return QuorateClient.builder().endpoints(addresses()).retryFor(OPERATOR_RETRIES).build();
+    return client().retryFor(OPERATOR_RETRIES).build();
   }
 
   /// All at once: a leader that stops first would wait for a successor among stopping nodes.

@@ -17,21 +17,27 @@ import java.util.TreeMap;
 ///
 /// The other nodes know a node by its ports, so the directory keeps them. The file `ports` has two
 /// lines for each founder. The file `changes` has a line `add NUMBER CLIENT_PORT PEER_PORT` or
-/// `remove NUMBER` for each later change.
+/// `remove NUMBER` for each later change. The empty file `tls` marks a cluster with TLS.
 final class Roster {
   private static final String TOKEN = "quorate-embedded";
 
   private final Path directory;
   private final List<LocalMember> founders;
   private final Map<Integer, LocalMember> members = new TreeMap<>();
+  private final boolean usesTls;
   private int lastNumber;
 
   /// Reads the nodes of a directory, or chooses those of a new cluster.
   ///
   /// @param size for a kept cluster, its first or its present number of nodes
-  Roster(Path directory, int size) throws IOException {
+  Roster(Path directory, int size, boolean usesTls) throws IOException {
     this.directory = directory;
-    founders = readOrChooseFounders(directory.resolve("ports"), size);
+    this.usesTls = usesTls;
+    keepScheme(directory.resolve("ports"), directory.resolve("tls"));
+    founders =
+        readOrChooseFounders(directory.resolve("ports"), size).stream()
+            .map(each -> each.usingTls(usesTls))
+            .toList();
     founders.forEach(each -> members.put(++lastNumber, each));
     if (Files.exists(changes())) {
       Files.readAllLines(changes()).forEach(this::apply);
@@ -39,6 +45,18 @@ final class Roster {
     if (size != founders.size() && size != members.size()) {
       throw new IllegalArgumentException(
           "%s holds a cluster of %s nodes, not %s".formatted(directory, members.size(), size));
+    }
+  }
+
+  /// The nodes know each other by their URLs, so a kept cluster cannot change its scheme.
+  private void keepScheme(Path ports, Path marker) throws IOException {
+    if (Files.exists(ports) && Files.exists(marker) != usesTls) {
+      throw new IllegalArgumentException(
+          "%s holds a cluster %s TLS: start it the same way, or use another directory"
+              .formatted(directory, usesTls ? "without" : "with"));
+    } else if (usesTls) {
+      Files.createDirectories(directory);
+      Files.write(marker, List.of());
     }
   }
 
@@ -70,7 +88,8 @@ final class Roster {
       lastNumber = number;
       members.put(
           number,
-          LocalMember.onLoopback(number, Integer.parseInt(words[2]), Integer.parseInt(words[3])));
+          LocalMember.onLoopback(number, Integer.parseInt(words[2]), Integer.parseInt(words[3]))
+              .usingTls(usesTls));
     } else {
       members.remove(number);
     }
@@ -112,7 +131,7 @@ final class Roster {
 
   /// Chooses the name and the ports for [#add].
   LocalMember next() throws IOException {
-    return LocalMember.onLoopback(lastNumber + 1, unusedPort(), unusedPort());
+    return LocalMember.onLoopback(lastNumber + 1, unusedPort(), unusedPort()).usingTls(usesTls);
   }
 
   /// The ports of a stopped node are free, too.

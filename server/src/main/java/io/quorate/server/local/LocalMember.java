@@ -7,7 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The name and the addresses of a node.
-public record LocalMember(String name, String host, int clientPort, int peerPort) {
+///
+/// @param usesTls whether its URLs begin with `https`
+public record LocalMember(String name, String host, int clientPort, int peerPort, boolean usesTls) {
+  public LocalMember(String name, String host, int clientPort, int peerPort) {
+    this(name, host, clientPort, peerPort, false);
+  }
+
   /// @param number from 1 on
   public static LocalMember onLoopback(int number, int clientPort, int peerPort) {
     return new LocalMember("n" + number, "127.0.0.1", clientPort, peerPort);
@@ -27,8 +33,21 @@ public record LocalMember(String name, String host, int clientPort, int peerPort
     return host + ":" + clientPort;
   }
 
+  /// The same member with `https` URLs, or with `http` URLs.
+  public LocalMember usingTls(boolean isSecure) {
+    return new LocalMember(name, host, clientPort, peerPort, isSecure);
+  }
+
+  public String clientUrl() {
+    return url(clientPort);
+  }
+
   public String peerUrl() {
-    return "http://" + host + ":" + peerPort;
+    return url(peerPort);
+  }
+
+  private String url(int port) {
+    return (usesTls ? "https://" : "http://") + host + ":" + port;
   }
 
   /// The flags that start this member, for Quorate and for etcd. The caller may add to the list.
@@ -41,8 +60,8 @@ public record LocalMember(String name, String host, int clientPort, int peerPort
             List.of(
                 "--name=" + name,
                 "--data-dir=" + data,
-                "--listen-client-urls=http://" + endpoint(),
-                "--advertise-client-urls=http://" + endpoint(),
+                "--listen-client-urls=" + clientUrl(),
+                "--advertise-client-urls=" + clientUrl(),
                 "--listen-peer-urls=" + peerUrl(),
                 "--initial-advertise-peer-urls=" + peerUrl(),
                 "--initial-cluster-token=" + token));
