@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
           + " save --all-groups has written.",
       "Run it for each member, with the same snapshot. Only --name, --data-dir and"
           + " --initial-advertise-peer-urls differ. Then start quorate server with the same flags.",
-      "Keys, their history and leases are restored. Members, alarms and the log are not."
+      "Keys, their history, leases, users and roles are restored. Members, alarms and tokens are"
+          + " not."
     },
     exitCodeList = {"0:the directory was created", "2:it was not; stderr says why"},
     exitCodeListHeading = "Exit codes:%n",

@@ -24,7 +24,8 @@ import java.util.HashMap;
 /// | `meta` | `storageVersion` | text; since 3.6 |
 /// | `lease` | id (8 bytes) | a message with the id and the TTL |
 ///
-/// Numbers are big-endian. The other buckets describe the old cluster.
+/// Numbers are big-endian. [EtcdUsers] reads three more buckets. The others describe the old
+/// cluster.
 final class EtcdSnapshot {
   private static final int CHUNK = 1 << 18;
   private static final int REVISION = 17;
@@ -33,7 +34,7 @@ final class EtcdSnapshot {
   /// What a snapshot contains.
   ///
   /// @param purged the compaction that etcd had finished; -1 if there was none
-  record Content(Meta.Revisions revisions, long purged, long changes) {}
+  record Content(Meta.Revisions revisions, long purged, long changes, StoreImport.Users users) {}
 
   private final SeekableByteChannel file;
   private final long length;
@@ -94,7 +95,8 @@ final class EtcdSnapshot {
           progress.onProgress(step, buckets.walked(), BoltFile.WHOLE);
         });
     long newest = Math.max(1, Math.max(history.last, compacted));
-    return new Content(new Meta.Revisions(newest, compacted), purged, history.changes);
+    return new Content(
+        new Meta.Revisions(newest, compacted), purged, history.changes, EtcdUsers.of(buckets));
   }
 
   private void require(String bucket, BoltFile.Visitor visitor)

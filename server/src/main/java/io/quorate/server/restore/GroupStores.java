@@ -79,7 +79,8 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
       var revisions =
           new Meta.Revisions(newest, markCompacted ? newest : content.revisions().compacted());
       var checksum = Bytes.of(HexFormat.of().parseHex(checked.sha256()));
-      return Map.of(GroupEntry.DEFAULT, store.finish(checksum, revisions, content.purged()));
+      return Map.of(
+          GroupEntry.DEFAULT, store.finish(checksum, revisions, content.purged(), content.users()));
     }
   }
 

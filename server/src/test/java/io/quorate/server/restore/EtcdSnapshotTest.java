@@ -107,7 +107,7 @@ class EtcdSnapshotTest {
     try (var engine = new HeapEngines().open("1")) {
       var store = new StoreImport(engine);
       var content = file.importInto(store.sink(), status);
-      store.finish(Bytes.EMPTY, content.revisions(), content.purged());
+      store.finish(Bytes.EMPTY, content.revisions(), content.purged(), content.users());
       try (var image = new StoreImage(engine.snapshot())) {
         for (var piece = image.next(PAGE); piece != null; piece = image.next(PAGE)) {
           assertThat(piece.length()).isPositive();

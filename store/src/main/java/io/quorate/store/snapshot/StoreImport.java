@@ -1,6 +1,10 @@
 package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Era;
+import io.quorate.store.auth.RestoredPolicy;
+import io.quorate.store.auth.Role;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
@@ -11,6 +15,7 @@ import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
+import java.util.List;
 
 /// Fills an empty engine with the data of etcd, as the initial state of a new cluster. It writes
 /// small batches, so memory does not grow with the data.
@@ -33,6 +38,12 @@ public final class StoreImport {
     /// Receives the changes in order.
     void change(Version version, Bytes key, Bytes value);
   }
+
+  /// The users and roles.
+  ///
+  /// @param isEnabled whether authentication is on
+  /// @param revision etcd's count of their changes
+  public record Users(boolean isEnabled, long revision, List<User> users, List<Role> roles) {}
 
   private final Engine engine;
   private Memtable changes = new Memtable();
@@ -80,11 +91,13 @@ public final class StoreImport {
   /// @param revisions those of the new store
   /// @param purged the last compaction whose discarded versions were not imported. The node deletes
   ///   those of a later one
-  public Restored finish(Bytes checksum, Meta.Revisions revisions, long purged) {
+  public Restored finish(Bytes checksum, Meta.Revisions revisions, long purged, Users users) {
+    boolean hasPolicy =
+        RestoredPolicy.imported(engine, users.isEnabled, users.revision, users.users, users.roles);
     long origin = SnapshotReader.origin(checksum, revisions, GroupDirectory.EMPTY);
     var batch = new Batch();
     Meta.putOrigin(batch, origin);
-    Meta.putFeatureLevel(batch, 0);
+    Meta.putFeatureLevel(batch, hasPolicy ? Era.LEVEL_OF_USERS : 0);
     Meta.putRevisions(batch, revisions);
     Meta.putPurgeProgress(batch, Meta.PurgeProgress.upTo(purged));
     write(batch);

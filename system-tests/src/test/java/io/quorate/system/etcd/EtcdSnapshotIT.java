@@ -18,6 +18,10 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.mvcc.Event;
 import io.quorate.api.mvcc.KeyValue;
+import io.quorate.client.KeyRange;
+import io.quorate.client.Permission;
+import io.quorate.client.Query;
+import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
@@ -37,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdSnapshotIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final List<Long> LEASES = List.of(7L, -9L, Long.MAX_VALUE);
+  private static final Permission READ_KEYS =
+      new Permission(Permission.Access.READ, KeyRange.prefix("key/"));
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -50,12 +56,15 @@ class EtcdSnapshotIT {
         leases(original)
             .leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
       }
-      write(original, random, 100);
+      write(original, random, 60);
       long compacted = revision(original) - 20;
       compact(original, compacted);
-      write(original, random, 100);
+      write(original, random, 40);
       long newest = revision(original);
-      var file = save(etcd, cluster);
+      addUsers(etcd);
+      var file = save(etcd, cluster, "--user=root:secret");
+      Cluster.run(EtcdTools.etcdctl(etcd.endpoint(), "--user=root:secret", "auth", "disable"))
+          .success();
 
       var status =
           JsonParser.parseString(
@@ -65,6 +74,7 @@ class EtcdSnapshotIT {
       assertThat(status.get("compactRevision").getAsLong()).isEqualTo(compacted);
       restore(cluster, file).success();
       cluster.startAll();
+      checkUsersAndDisableAuth(cluster.endpoint(1));
 
       try (var restored = Node.at(cluster.endpoint(1))) {
         // Patroni compares terms only within one cluster id.
@@ -109,6 +119,36 @@ class EtcdSnapshotIT {
         assertThat(restored.put("key", "next")).isEqualTo(revision + 101);
         assertThatThrownBy(() -> at(restored, revision)).hasMessageContaining("compacted");
       }
+    }
+  }
+
+  private static void addUsers(Etcd etcd) {
+    try (var client = QuorateClient.connect(etcd.endpoint())) {
+      var auth = client.auth();
+      auth.addUser("root", "secret");
+      auth.grantRole("root", "root");
+      auth.addRole("reader");
+      auth.grantPermission("reader", READ_KEYS.access(), READ_KEYS.range());
+      auth.addUser("änn", "pässword");
+      auth.grantRole("änn", "reader");
+      auth.addUserWithoutPassword("certified");
+      auth.enable();
+    }
+  }
+
+  private static void checkUsersAndDisableAuth(String endpoint) {
+    var builder = QuorateClient.builder().endpoints(endpoint);
+    try (var nobody = builder.build();
+        var reader = builder.user("änn", "pässword").build();
+        var certified = builder.user("certified", "").build();
+        var root = builder.user("root", "secret").build()) {
+      assertThatThrownBy(() -> nobody.get("key/1")).hasMessageContaining("user name is empty");
+      assertThatThrownBy(() -> certified.get("key/1")).hasMessageContaining("no password user");
+      assertThat(reader.get(Query.of(READ_KEYS.range())).count()).isPositive();
+      assertThatThrownBy(() -> reader.put("key/1", "")).hasMessageContaining("permission denied");
+      assertThat(root.auth().users()).containsExactly("certified", "root", "änn");
+      assertThat(root.auth().permissionsOf("reader")).containsExactly(READ_KEYS);
+      root.auth().disable();
     }
   }
 
@@ -197,9 +237,11 @@ class EtcdSnapshotIT {
     return LeaseGrpc.newBlockingStub(node.channel());
   }
 
-  private static Path save(Etcd etcd, Cluster cluster) throws Exception {
+  private static Path save(Etcd etcd, Cluster cluster, String... more) throws Exception {
     var file = cluster.data(1).resolveSibling("etcd.db");
-    Cluster.run(EtcdTools.etcdctl(etcd.endpoint(), "snapshot", "save", file.toString())).success();
+    var save = EtcdTools.etcdctl(etcd.endpoint(), "snapshot", "save", file.toString());
+    save.command().addAll(List.of(more));
+    Cluster.run(save).success();
     return file;
   }
 
