@@ -6,13 +6,17 @@ import io.quorate.server.config.UsageException;
 import io.quorate.store.command.GroupEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options shared by all commands that connect to a cluster.
 final class ClusterOptions {
   private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
+  private static final String HTTPS = "https://";
   private static final double MIN_TIMEOUT_SECONDS = 0.001;
 
   private static final List<String> VARIABLES = List.of("QUORATE_ENDPOINTS", "ETCDCTL_ENDPOINTS");
@@ -42,6 +46,8 @@ final class ClusterOptions {
           "The group whose data to use (default: QUORATE_GROUP, else default). See quorate group"
               + " --help.")
   String group = "";
+
+  @Mixin SecurityOptions security = new SecurityOptions();
 
   /// The group whose data to use.
   String groupName() {
@@ -103,9 +109,20 @@ final class ClusterOptions {
 
   /// Empty until a new cluster has a quorum.
   private List<String> memberAddresses() {
-    try (var one = QuorateClient.connect(DEFAULT_ENDPOINT).within(timeout())) {
-      return one.memberAddresses();
+    try (var one = connect(List.of(), GroupEntry.DEFAULT)) {
+      boolean isSecure = one.addresses().getFirst().startsWith(HTTPS);
+      return one.maintenance().members().stream()
+          .flatMap(member -> address(member.clientUrls(), isSecure).stream())
+          .toList();
     }
+  }
+
+  /// Prefers a member's URL with the scheme of the command. A command with TLS never changes to
+  /// plaintext, where its password could be read.
+  static Optional<String> address(List<String> urls, boolean isSecure) {
+    return urls.stream()
+        .min(Comparator.comparing(url -> url.startsWith(HTTPS) != isSecure))
+        .map(url -> isSecure ? url.replaceFirst("^http://", HTTPS) : url);
   }
 
   private List<String> givenEndpoints() {
@@ -145,6 +162,7 @@ final class ClusterOptions {
         QuorateClient.builder()
             .endpoints(addresses.isEmpty() ? List.of(DEFAULT_ENDPOINT) : addresses)
             .timeout(timeout());
+    security.applyTo(client, System.getenv());
     return name.equals(GroupEntry.DEFAULT) ? client.build() : client.group(name).build();
   }
 

@@ -3,6 +3,8 @@ package io.quorate.cli;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyRange;
 import io.quorate.client.Query;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +32,18 @@ final class EndpointCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      return EachNode.run(cluster, output, "healthy", node -> node.get(ANY));
+      return EachNode.run(cluster, output, "healthy", Health::read);
+    }
+
+    /// A denial counts as healthy, as in etcdctl. A node asks the leader before it denies.
+    private static void read(QuorateClient node) {
+      try {
+        node.get(ANY);
+      } catch (QuorateException e) {
+        if (!e.code().equals("PERMISSION_DENIED")) {
+          throw e;
+        }
+      }
     }
   }
 }

@@ -1,9 +1,8 @@
 package io.quorate.cli;
 
 import io.quorate.client.KeyRange;
-import io.quorate.server.config.UsageException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The keys that a command applies to.
@@ -11,38 +10,17 @@ final class KeyRangeOptions {
   @Parameters(index = "0", paramLabel = "KEY")
   String key = "";
 
-  @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "RANGE_END",
-      description = "End of the range, exclusive: the keys from KEY up to this one.")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "RANGE_END", description = RangeFlags.END)
   @Nullable String end;
 
-  @Option(
-      names = "--prefix",
-      description = "All keys that begin with KEY; all keys if KEY is empty.")
-  boolean prefix;
-
-  @Option(names = "--from-key", description = "KEY and all keys after it.")
-  boolean fromKey;
+  @Mixin RangeFlags flags = new RangeFlags();
 
   /// Whether this is a single key, not a range.
   boolean isSingle() {
-    return end == null && !prefix && !fromKey;
+    return flags.isSingle(end);
   }
 
   KeyRange range() {
-    if ((end == null ? 0 : 1) + (prefix ? 1 : 0) + (fromKey ? 1 : 0) > 1) {
-      throw new UsageException(
-          "RANGE_END, --prefix and --from-key exclude each other: use one of them");
-    }
-    var first = TypedText.bytes(key);
-    if (prefix) {
-      return KeyRange.prefix(first);
-    }
-    if (fromKey) {
-      return KeyRange.from(first);
-    }
-    return end == null ? KeyRange.single(first) : KeyRange.between(first, TypedText.bytes(end));
+    return flags.range(key, end);
   }
 }

@@ -53,6 +53,9 @@ public final class Main extends CommandGroup {
     COMMANDS.put("move-leader", MoveLeaderCommand.class);
     COMMANDS.put("group", GroupCommand.class);
     COMMANDS.put("protocol", ProtocolCommand.class);
+    COMMANDS.put("user", UserCommand.class);
+    COMMANDS.put("role", RoleCommand.class);
+    COMMANDS.put("auth", AuthCommand.class);
     COMMANDS.put("demo", DemoCommand.class);
     COMMANDS.put("alarm", AlarmCommand.class);
     COMMANDS.put("defrag", DefragCommand.class);
@@ -66,7 +69,9 @@ public final class Main extends CommandGroup {
   }
 
   private static final Pattern CLUSTER_OPTION =
-      Pattern.compile("(--endpoints|--timeout|--group|--output|-o)(=.*)?", Pattern.DOTALL);
+      Pattern.compile(
+          "(--(endpoints|timeout|group|output|cacert|cert|key|user|password|insecure-skip-tls-verify)|-o)(=.*)?",
+          Pattern.DOTALL);
 
   private static final int FAILURE = 1;
   private static final int USAGE = 2;
@@ -185,7 +190,7 @@ public final class Main extends CommandGroup {
   private static int afterOptions(int from, String... arguments) {
     int at = from;
     while (at < arguments.length && CLUSTER_OPTION.matcher(arguments[at]).matches()) {
-      at += arguments[at].contains("=") ? 1 : 2;
+      at += arguments[at].contains("=") || arguments[at].equals(SecurityOptions.INSECURE) ? 1 : 2;
     }
     return at;
   }
@@ -245,6 +250,14 @@ public final class Main extends CommandGroup {
       return ". Is a node running there? See --endpoints.";
     } else if (message.endsWith(" did not answer in time")) {
       return ". Does the cluster have a leader? See quorate status.";
+    } else if (message.startsWith("no secure connection to ")) {
+      return message.contains("unknown CA")
+          ? ". See --cacert."
+          : message.contains("client certificate") ? ". See --cert and --key." : "";
+    } else if (message.equals("etcdserver: user name is empty")) {
+      return ". Authentication is on: log in with --user.";
+    } else if (message.equals("etcdserver: permission denied")) {
+      return ". See the user's roles with quorate user get NAME --detail.";
     } else if (message.startsWith("Method not found")) {
       return ". The node may run an older version: see quorate status.";
     } else if (message.endsWith("request is too large")

@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import java.io.Console;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The terminal, if the command runs on one.
@@ -15,6 +16,13 @@ final class Terminal {
 
   static boolean isInteractive() {
     return console() != null;
+  }
+
+  /// Asks for a password without showing it; empty without a terminal, or at the end of the input.
+  static Optional<String> password(String question) {
+    return Optional.ofNullable(console())
+        .map(console -> console.readPassword("%s: ", question))
+        .map(String::new);
   }
 
   /// Asks a yes-or-no question; the default is no.

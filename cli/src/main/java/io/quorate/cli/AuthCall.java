@@ -1,0 +1,63 @@
+package io.quorate.cli;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.quorate.client.Auth;
+import io.quorate.client.QuorateClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// A subcommand of `user`, `role` or `auth`.
+@Command(
+    exitCodeList = {"0:done", "1:failed, or not permitted", "2:wrong usage"},
+    exitCodeListHeading = "Exit codes:%n",
+    mixinStandardHelpOptions = true)
+abstract class AuthCall implements Callable<Integer> {
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+  @Mixin Output output = new Output();
+
+  abstract void run(Auth auth) throws IOException;
+
+  /// Users and roles belong to all groups. The commands for permissions override this.
+  QuorateClient connect() {
+    return cluster.connectToAllGroups();
+  }
+
+  @Override
+  public final Integer call() throws IOException {
+    try (var client = connect()) {
+      run(client.auth());
+      return 0;
+    }
+  }
+
+  /// An object with text fields: a name, its value, the next name, and so on.
+  static JsonObject object(String... fields) {
+    var object = new JsonObject();
+    for (int i = 0; i < fields.length; i += 2) {
+      object.addProperty(fields[i], fields[i + 1]);
+    }
+    return object;
+  }
+
+  final void print(String line, JsonObject object) {
+    if (output.isJson()) {
+      output.json(object);
+    } else {
+      output.line(Text.lines(line));
+    }
+  }
+
+  final void printNames(String field, List<String> names) {
+    if (output.isJson()) {
+      var object = new JsonObject();
+      object.add(field, Json.array(names, JsonPrimitive::new));
+      output.json(object);
+    } else {
+      names.forEach(name -> output.line(Text.lines(name)));
+    }
+  }
+}
