@@ -10,6 +10,8 @@ FROM eclipse-temurin:25-jdk
 
 ADD quorate-0.3.0.tar.gz /opt
 RUN useradd --system --no-create-home quorate && install -d -o quorate -m 0700 /data
+# kubeadm's pod runs the command etcd.
+RUN ln -s /opt/quorate-0.3.0/bin/quorate /usr/local/bin/etcd
 USER quorate
 
 # Flags, variables such as QUORATE_DATA_DIR, and a configuration file override these defaults.

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.cli.process.ServiceManager;
 import io.quorate.journal.DiskException;
 import io.quorate.server.Claim;
 import io.quorate.server.Server;
@@ -79,8 +80,8 @@ final class ServerCommand implements Callable<Integer> {
     config.warnings().forEach(LOG::warn);
     if (config.isOpenToOthers()) {
       LOG.warn(
-          "clients on other machines are served without TLS or authentication: anyone who can reach"
-              + " the port can read and write everything");
+          "clients on other machines are served without TLS: their traffic is readable, and unless"
+              + " auth is enabled, anyone who can reach the port can read and write everything");
     }
     var end = new CountDownLatch(1);
     var failure = new FirstFailure(end);
@@ -102,9 +103,12 @@ final class ServerCommand implements Callable<Integer> {
         ShutdownHook.install(
             () -> {
               LOG.info("stopping");
+              ServiceManager.report("STOPPING=1");
               server.stop();
             },
             server::isSafe);
+    // Not on the loop, which completes the future: the first call of the C library is slow.
+    var _ = server.ready().thenRunAsync(() -> ServiceManager.report("READY=1"));
     var removed = server.removed();
     var _ = removed.thenRun(end::countDown);
     var heap = new HeapTrimmer();

@@ -16,12 +16,12 @@ final class Subreaper {
   private static final int WNOHANG = 1;
 
   private final MethodHandle waitpid =
-      function("waitpid", FunctionDescriptor.ofVoid(JAVA_INT, ADDRESS, JAVA_INT));
+      CLibrary.function("waitpid", FunctionDescriptor.ofVoid(JAVA_INT, ADDRESS, JAVA_INT));
 
   Subreaper() {
     if (System.getProperty("os.name").equals("Linux")) {
       var prctl =
-          function(
+          CLibrary.function(
               "prctl",
               FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG),
               Linker.Option.firstVariadicArg(1));
@@ -31,13 +31,6 @@ final class Subreaper {
         throw new IllegalStateException("cannot call prctl", e);
       }
     }
-  }
-
-  @SuppressWarnings("restricted") // the jar's manifest enables native access
-  private static MethodHandle function(
-      String name, FunctionDescriptor signature, Linker.Option... options) {
-    var linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature, options);
   }
 
   /// Removes an adopted process from the process table if it has ended.

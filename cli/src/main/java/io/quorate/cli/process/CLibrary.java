@@ -1,0 +1,17 @@
+package io.quorate.cli.process;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
+
+/// The functions of the C library.
+final class CLibrary {
+  private CLibrary() {}
+
+  @SuppressWarnings("restricted") // the jar's manifest enables native access
+  static MethodHandle function(
+      String name, FunctionDescriptor signature, Linker.Option... options) {
+    var linker = Linker.nativeLinker();
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature, options);
+  }
+}
