@@ -29,6 +29,8 @@ import java.util.regex.Pattern;
 ///   AOT cache.
 /// - Quorate's classes get [GeneratedMethods].
 /// - Manifests lose their attributes for OSGi. The JVM parses all manifests when it starts.
+/// - Bouncy Castle's jars lose their signatures, which cover their manifests. Only a JCE provider
+///   needs one, and Quorate installs none.
 ///
 /// Usage: `java PrepareJars.java LIB`. A jar that was changed before stays as it is.
 final class PrepareJars {
@@ -42,7 +44,11 @@ final class PrepareJars {
           "META-INF/native/libnetty_transport_native_epoll_x86_64.so",
           "x86_64/libnetty_transport_native_epoll_x86_64.so",
           "META-INF/native/libnetty_transport_native_epoll_aarch_64.so",
-          "aarch64/libnetty_transport_native_epoll_aarch_64.so");
+          "aarch64/libnetty_transport_native_epoll_aarch_64.so",
+          "META-INF/native/libnetty_tcnative_linux_x86_64.so",
+          "x86_64/libnetty_tcnative_linux_x86_64.so",
+          "META-INF/native/libnetty_tcnative_linux_aarch_64.so",
+          "aarch64/libnetty_tcnative_linux_aarch_64.so");
 
   private static final Pattern OSGI =
       Pattern.compile("(Bundle|Export|Import|Include|Private|Provide|Require)-.*|Originally-.*");
@@ -65,13 +71,19 @@ final class PrepareJars {
           change(jar, "Class files have the version of Java 8.", upgrade(classes));
         } else if (name.startsWith("quorate")) {
           change(jar, "Methods were generated.", addMethods(classes));
-        } else if (name.startsWith("rocksdbjni") || name.startsWith("netty-transport-native")) {
+        } else if (name.matches("(rocksdbjni|netty-transport-native|netty-tcnative-boringssl).*")) {
           change(jar, "The libraries of other systems were removed.", copyLibraries(lib));
+        } else if (name.matches("bc(prov|pkix|util)-.*")) {
+          change(jar, "Attributes for OSGi and the signature were removed.", PrepareJars::unsigned);
         } else {
           change(jar, "Attributes for OSGi were removed.", (entry, content) -> content);
         }
       }
     }
+  }
+
+  private static byte[] unsigned(String name, byte[] content) {
+    return name.matches("META-INF/[^/]*\\.(SF|RSA|DSA)") ? null : content;
   }
 
   private static Change copyLibraries(Path lib) {
@@ -153,6 +165,8 @@ final class PrepareJars {
         .getMainAttributes()
         .keySet()
         .removeIf(name -> OSGI.matcher(name.toString()).matches());
+    // A signed jar has a digest for each of its files here.
+    manifest.getEntries().values().removeIf(each -> each.getValue("SHA-256-Digest") != null);
     var out = new ByteArrayOutputStream();
     manifest.write(out);
     return out.toByteArray();
