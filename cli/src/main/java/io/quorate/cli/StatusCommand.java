@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     description = {
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
+      "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
     },
     exitCodeList = {
@@ -49,7 +50,12 @@ final class StatusCommand implements Callable<Integer> {
   boolean watch;
 
   /// What all nodes said at one time.
-  private record View(List<Row> rows, GroupHealth groups, List<String> problems, Changes changes) {}
+  private record View(
+      List<Row> rows,
+      GroupHealth groups,
+      List<String> problems,
+      List<String> warnings,
+      Changes changes) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -65,6 +71,7 @@ final class StatusCommand implements Callable<Integer> {
           output.table(table(view.rows));
         }
         changeLines(view).forEach(output::line);
+        warningLines(view).forEach(output::note);
         view.problems.forEach(output::note);
       }
       return view.problems.isEmpty() ? 0 : 1;
@@ -83,6 +90,7 @@ final class StatusCommand implements Callable<Integer> {
       } else {
         output.table(table(view.rows));
         changeLines(view).forEach(output::line);
+        warningLines(view).forEach(output::line);
         view.problems.forEach(output::line);
       }
       if (output.isClosed()) {
@@ -102,17 +110,21 @@ final class StatusCommand implements Callable<Integer> {
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));
     }
     lines.addAll(changeLines(view));
+    lines.addAll(warningLines(view));
     view.problems.forEach(each -> lines.add(hasColor ? RED + each + PLAIN : each));
     return lines;
   }
 
   private View ask(QuorateClient client) {
-    var view = new View(new ArrayList<>(), new GroupHealth(), new ArrayList<>(), NO_CHANGES);
+    var view =
+        new View(
+            new ArrayList<>(), new GroupHealth(), new ArrayList<>(), new ArrayList<>(), NO_CHANGES);
     for (int i = 0; i < client.addresses().size(); i++) {
       ask(client.only(i), view);
     }
     view.problems.addAll(view.groups.describeAlarms(id -> nameOf(id, view.rows)));
-    return new View(view.rows, view.groups, view.problems, changes(client, view.rows));
+    return new View(
+        view.rows, view.groups, view.problems, view.warnings, changes(client, view.rows));
   }
 
   /// Asks the node that has applied the most entries, because the others may miss changes.
@@ -134,11 +146,16 @@ final class StatusCommand implements Callable<Integer> {
         .toList();
   }
 
+  private static List<String> warningLines(View view) {
+    return view.warnings.stream().map(line -> "warning: " + line).toList();
+  }
+
   private void ask(QuorateClient client, View view) {
     var endpoint = client.addresses().getFirst();
     try {
       var node = client.status();
       node.replicas().forEach(replica -> view.rows.add(new Row(endpoint, node, replica)));
+      node.warnings().forEach(warning -> view.warnings.add(endpoint + ": " + warning));
       view.problems.addAll(view.groups.add(endpoint, groups(client, node)));
       node.refusals().stream()
           .distinct()
@@ -226,6 +243,7 @@ final class StatusCommand implements Callable<Integer> {
     object.add("members", Json.array(view.changes.nodes(), ChangeReport::json));
     object.add("changes", Json.array(changing.toList(), ChangeReport::json));
     object.add("problems", Json.array(view.problems, JsonPrimitive::new));
+    object.add("warnings", Json.array(view.warnings, JsonPrimitive::new));
     return object;
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 /// @param version the version of Quorate
 /// @param incarnation the number of times the node has started
 /// @param refusals why other nodes reject this one
+/// @param warnings what the operator should attend to, such as certificates that expire soon
 public record NodeStatus(
     String version,
     String name,
@@ -15,7 +16,20 @@ public record NodeStatus(
     long nodeId,
     long incarnation,
     List<Replica> replicas,
-    List<String> refusals) {
+    List<String> refusals,
+    List<String> warnings) {
+
+  /// A status without warnings.
+  public NodeStatus(
+      String version,
+      String name,
+      long clusterId,
+      long nodeId,
+      long incarnation,
+      List<Replica> replicas,
+      List<String> refusals) {
+    this(version, name, clusterId, nodeId, incarnation, replicas, refusals, List.of());
+  }
 
   /// The node's replica of one group.
   ///
@@ -58,6 +72,7 @@ public record NodeStatus(
         response.getNodeId(),
         response.getIncarnation(),
         replicas,
-        List.copyOf(response.getRefusalsList()));
+        List.copyOf(response.getRefusalsList()),
+        List.copyOf(response.getWarningsList()));
   }
 }

@@ -11,10 +11,12 @@ import io.quorate.server.metrics.ServerMetrics;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.engine.EngineException;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,7 +136,14 @@ final class Life {
           started.outOfService(),
           Server.afterDamage(config.name()));
     }
-    parts.listeners.open(started.rpcs(), new NodeHealth(parts.node, started), metrics()::text);
+    var unverified = new PeerWarning(config, started.groups());
+    unverified.logOn(parts.loops.next());
+    Supplier<List<String>> warnings =
+        () -> Stream.concat(parts.tls.warnings().stream(), unverified.text().stream()).toList();
+    parts.listeners.open(
+        StatusWarnings.addTo(started.rpcs(), warnings),
+        new NodeHealth(parts.node, started),
+        metrics()::text);
     if (started.isInService()) {
       openPeerPort();
       parts.loop.submit(this::awaitService);

@@ -161,7 +161,8 @@ public final class ServerMetrics {
             sources
                 .tls
                 .expiries()
-                .forEach(each -> values.add(each.end().getEpochSecond(), each.file().flag())));
+                .forEach(
+                    each -> values.add((double) each.end().getEpochSecond(), each.file().flag())));
   }
 
   private void process() {

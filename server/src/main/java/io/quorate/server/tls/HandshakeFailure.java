@@ -45,12 +45,16 @@ final class HandshakeFailure {
               : " (Ed25519 and P-521 keys need --tls-engine jdk)");
     } else if (has(words, "protocol version", "unsupported protocol")) {
       return "there is no common version of TLS: check --tls-min-version and --tls-max-version";
-    } else if (has(words, "no shared cipher", "no cipher suites in common")) {
+    } else if (has(words, "no shared cipher", "no cipher suites in common", "wrong curve")) {
       return "there is no common cipher suite: check --cipher-suites";
     } else if (has(words, "wrong version number")) {
       return "it does not speak TLS";
     } else if (isFromOtherEnd && has(words, "certificate", "unknown ca", "decrypt error")) {
       return "it refused this node's certificate: " + suspicion(contexts);
+    } else if ((isFromOtherEnd && has(words, "internal error"))
+        || has(words, "bad packet length")) {
+      // BoringSSL has no better alert for most refusals, and OpenSSL sends its own unencrypted.
+      return "it probably refused this node's certificate: " + suspicion(contexts);
     }
     return isFromOtherEnd ? "it ended the handshake, and its log may say why: " + message : message;
   }

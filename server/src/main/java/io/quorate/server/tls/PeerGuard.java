@@ -55,16 +55,21 @@ public final class PeerGuard implements LinkGuard {
     // The node refuses a hello that has no claim.
     return PeerClaim.of(hello)
         .flatMap(claim ->
-            objection(claim, certificate, from.getAddress().isLoopbackAddress())
+            objection(
+                    claim,
+                    claim.isJoin() ? List.of() : urlsOf.apply(claim.node()),
+                    certificate,
+                    from.getAddress().isLoopbackAddress())
                 .map(why -> {
                   tls.warn("refused a peer at %s: %s".formatted(from.getHostString(), why));
                   return claim.refusal(why);
                 }));
   }
 
-  private Optional<String> objection(
-      PeerClaim claim, X509Certificate certificate, boolean isLocal) {
-    var listed = claim.isJoin() ? List.<String>of() : urlsOf.apply(claim.node());
+  /// @param listed the URLs that this node has for the sender's id
+  /// @param isLocal whether the connection comes from loopback
+  static Optional<String> objection(
+      PeerClaim claim, List<String> listed, X509Certificate certificate, boolean isLocal) {
     var urls = listed.isEmpty() ? claim.peerUrls() : listed;
     var lacking = urls.stream().filter(url -> !covers(certificate, url, isLocal)).toList();
     boolean isProven = lacking.size() < urls.size() && (lacking.isEmpty() || !listed.isEmpty());
