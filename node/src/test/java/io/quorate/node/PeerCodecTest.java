@@ -139,10 +139,12 @@ class PeerCodecTest {
         .isFalse();
   }
 
-  /// Every value that can be decoded is equal after encoding it again.
+  /// Every value that can be decoded is equal after encoding it again. `-Dfuzz.seconds=60`
+  /// continues for that time with each codec.
   private static <T> void refuseOthers(Codec<T> codec, List<? extends T> values) {
     var random = new Random(1);
-    for (int i = 0; i < 50_000; i++) {
+    long end = System.nanoTime() + Long.getLong("fuzz.seconds", 0) * 1_000_000_000;
+    for (int i = 0; i < 50_000 || System.nanoTime() < end; i++) {
       var bytes = codec.encode(values.get(random.nextInt(values.size()))).toArray();
       for (int j = random.nextInt(4); j > 0; j--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();

@@ -3,7 +3,9 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
@@ -14,9 +16,12 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.raft.RaftMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class PeerTransportTest {
@@ -24,12 +29,16 @@ class PeerTransportTest {
   private static final ReplicaId THERE = new ReplicaId(2, 1);
 
   private final List<Integer> frames = new ArrayList<>();
+  private final List<Object> received = new ArrayList<>();
+  private byte[] last = {};
+  private int drops;
   private final PeerDisks disks = new PeerDisks();
   private final Network network =
       new Network() {
         @Override
         public void send(long node, Bytes frame) {
           frames.add(frame.length());
+          last = frame.toArray();
         }
 
         @Override
@@ -38,7 +47,9 @@ class PeerTransportTest {
         }
 
         @Override
-        public void drop(long node) {}
+        public void drop(long node) {
+          drops++;
+        }
 
         @Override
         public void connect(long node, List<String> urls) {}
@@ -72,7 +83,10 @@ class PeerTransportTest {
           new PeerTransport.Owner() {
             @Override
             public void onMessage(
-                int group, int layer, ReplicaId from, ReplicaId to, WireReader content) {}
+                int group, int layer, ReplicaId from, ReplicaId to, WireReader content)
+                throws MalformedException {
+              received.add(RaftMessage.CODEC.read(content));
+            }
 
             @Override
             public void onSuspicion(long node, Input.Suspicion suspicion) {}
@@ -89,6 +103,44 @@ class PeerTransportTest {
     RaftMessage.CODEC.write(
         new RaftMessage.Append(1, 1, new Point(0, 0), List.of(entries), 0), out);
     peers.end();
+  }
+
+  /// Half of the frames get a matching checksum, so that their content is read. `-Dfuzz.seconds=60`
+  /// continues with further seeds for that time.
+  @Test
+  void damagedFrameIsReadOrDropsTheLink() {
+    append(entry(1, 5), entry(2, 0));
+    append();
+    peers.flush();
+    var intact = last;
+    long end = System.nanoTime() + Long.getLong("fuzz.seconds", 0) * 1_000_000_000;
+    int read = 0;
+    for (int seed = 0; seed < 20_000 || System.nanoTime() < end; seed++) {
+      var random = new Random(seed);
+      var frame =
+          Arrays.copyOf(
+              intact, random.nextBoolean() ? intact.length : 5 + random.nextInt(intact.length));
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        frame[random.nextInt(frame.length)] ^= (byte) (1 + random.nextInt(255));
+      }
+      boolean isRepaired = random.nextBoolean();
+      if (isRepaired) {
+        var checksum = new CRC32C();
+        checksum.update(frame, 4, frame.length - 4);
+        var header = new WireWriter();
+        header.u32((int) checksum.getValue());
+        System.arraycopy(header.toBytes().toArray(), 0, frame, 0, 4);
+      }
+      received.clear();
+      drops = 0;
+      peers.onFrame(THERE.node(), Bytes.of(frame));
+      if (!isRepaired && !Arrays.equals(frame, intact)) {
+        assertThat(received).as("seed %s", seed).isEmpty();
+        assertThat(drops).as("seed %s", seed).isEqualTo(1);
+      }
+      read += received.size();
+    }
+    assertThat(read).isPositive();
   }
 
   /// The worst case: a frame that is almost full, then a message that is almost full before its

@@ -135,6 +135,11 @@ public final class Cluster implements AutoCloseable {
             "server");
   }
 
+  /// Chooses the command line, without flags, that runs a node from its next start.
+  public void useProgram(int node, List<String> program) {
+    machine(node).program = program;
+  }
+
   /// Kills a node, and deletes its data.
   public void wipe(int node) throws IOException {
     kill(node);
