@@ -75,11 +75,16 @@ final class HandshakeFailure {
     return Stream.of(phrases).anyMatch(words::contains);
   }
 
-  static String rootMessage(Throwable failure) {
+  static Throwable root(Throwable failure) {
     var root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
     }
+    return root;
+  }
+
+  static String rootMessage(Throwable failure) {
+    var root = root(failure);
     var message = root.getMessage();
     return Certificates.printable(message == null ? root : message);
   }

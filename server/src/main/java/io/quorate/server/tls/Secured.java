@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +108,10 @@ final class Secured extends ChannelInboundHandlerAdapter {
 
   /// Probes connect and leave, so a listener does not report a connection that just ends.
   private void onFailure(Throwable cause) {
-    boolean hasLeft = cause instanceof IOException && !(cause instanceof SSLException);
+    var root = HandshakeFailure.root(cause);
+    boolean hasLeft =
+        root instanceof ClosedChannelException
+            || (cause instanceof IOException && !(cause instanceof SSLException));
     if (!wasConnected) {
       close();
     } else if (!hasLeft) {
