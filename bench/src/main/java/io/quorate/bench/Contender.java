@@ -1,7 +1,8 @@
 package io.quorate.bench;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.StatusRequest;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// One of the compared systems: three processes on loopback.
 final class Contender implements AutoCloseable {
@@ -42,17 +44,26 @@ final class Contender implements AutoCloseable {
   final Product system;
   private final List<String> program;
   private final Path directory;
+  private final @Nullable Security security;
   private final List<LocalMember> members = new ArrayList<>();
   private final List<NodeProcess> processes = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   /// Starts three nodes on an empty directory.
   Contender(Product system, List<String> program, Path parent) throws IOException {
+    this(system, program, parent, false);
+  }
+
+  /// @param hasTls whether clients and peers use mutual TLS
+  Contender(Product system, List<String> program, Path parent, boolean hasTls) throws IOException {
     this.system = system;
     this.program = program;
     this.directory = parent.resolve(system.label);
     Trees.delete(directory);
     Files.createDirectories(directory);
+    security = hasTls ? new Security(directory.resolve("certificates")) : null;
+    var credentials =
+        security == null ? InsecureChannelCredentials.create() : security.credentials();
     for (int node = 0; node < NODES; node++) {
       var member = LocalMember.onLoopback(node + 1, port(node), port(node) + 1);
       members.add(member);
@@ -60,8 +71,7 @@ final class Contender implements AutoCloseable {
     }
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     for (int node = 0; node < NODES; node++) {
-      channels.add(
-          ManagedChannelBuilder.forAddress("127.0.0.1", port(node)).usePlaintext().build());
+      channels.add(Grpc.newChannelBuilderForAddress("127.0.0.1", port(node), credentials).build());
       start(node);
     }
   }
@@ -80,9 +90,8 @@ final class Contender implements AutoCloseable {
 
   void start(int node) throws IOException {
     var member = members.get(node);
-    processes
-        .get(node)
-        .start(program, member.flags(members, "bench", directory.resolve(member.name())));
+    var flags = member.flags(members, "bench", directory.resolve(member.name()));
+    processes.get(node).start(program, security == null ? flags : security.flags(flags));
   }
 
   String peerUrl(int node) {

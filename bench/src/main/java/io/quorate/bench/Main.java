@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -45,6 +46,8 @@ public final class Main implements Callable<Integer> {
     KILL,
     /// Writes during a switch of protocol, and during the replacement of a node.
     MEMBERS,
+    /// Puts and gets with mutual TLS and a user, beside the same without.
+    SECURITY,
     /// The first minute of a new cluster.
     START,
     /// The memory of a new cluster with a million keys.
@@ -193,6 +196,9 @@ public final class Main implements Callable<Integer> {
     if (scenes.contains(Scene.MEMBERS)) {
       members(system, data, table);
     }
+    if (scenes.contains(Scene.SECURITY) && system != Product.BASELINE) {
+      security(system, data, load, table);
+    }
     if (scenes.contains(Scene.START)) {
       ClientWarmUp.run();
       long start = System.nanoTime();
@@ -205,6 +211,24 @@ public final class Main implements Callable<Integer> {
       try (var contender = new Contender(system, program(system), data)) {
         new Scenes(contender, load, table, rows, sizes()).memory();
       }
+    }
+  }
+
+  private void security(Product system, Path data, Load load, Table table) throws Exception {
+    Map<String, Double> plain;
+    try (var contender = new Contender(system, program(system), data)) {
+      var leader = contender.channel(contender.awaitLeader());
+      plain = new Scenes(contender, load, table, rows, sizes()).putsAndGets(leader, "plain");
+    }
+    try (var contender = new Contender(system, program(system), data, true)) {
+      var leader = Security.logIn(contender.channel(contender.awaitLeader()));
+      var how = "mutual TLS and a user";
+      var secure = new Scenes(contender, load, table, rows, sizes()).putsAndGets(leader, how);
+      plain.forEach((name, rate) ->
+          table.add(
+              "%s, %s: rate relative to plain".formatted(name, how),
+              system,
+              requireNonNull(secure.get(name)) / rate));
     }
   }
 

@@ -4,11 +4,12 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
-import io.quorate.api.PutResponse;
+import io.quorate.api.RangeRequest;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;
@@ -17,9 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
-/// Puts to a million keys. h2load cannot do that, so this is a generator based on grpc-java, which
-/// all systems get. Its CPU time is not counted, but it shares the machine.
+/// Puts and gets of a million keys. h2load cannot do that, so this is a generator based on
+/// grpc-java, which all systems get. Its CPU time is not counted, but it shares the machine.
 final class ManyKeys {
   static final int KEYS = 1_000_000;
   private static final int VALUE = 256;
@@ -42,6 +44,19 @@ final class ManyKeys {
     return put(channel, inFlight, () -> System.nanoTime() < end, () -> random.nextInt(KEYS));
   }
 
+  /// Gets random keys for some seconds, linearizably.
+  static Load.Result getRandom(Channel channel, int inFlight, int seconds)
+      throws InterruptedException {
+    var random = new Random(42);
+    long end = System.nanoTime() + (long) (seconds * 1e9);
+    return call(
+        channel,
+        inFlight,
+        () -> System.nanoTime() < end,
+        KVGrpc.getRangeMethod(),
+        () -> RangeRequest.newBuilder().setKey(key(random.nextInt(KEYS))).build());
+  }
+
   /// Puts each key once.
   static Load.Result putAll(Channel channel, int inFlight) throws InterruptedException {
     var next = new AtomicInteger();
@@ -56,6 +71,21 @@ final class ManyKeys {
       Channel channel, int inFlight, BooleanSupplier goesOn, IntSupplier keys)
       throws InterruptedException {
     var value = ByteString.copyFrom(new byte[VALUE]);
+    return call(
+        channel,
+        inFlight,
+        goesOn,
+        KVGrpc.getPutMethod(),
+        () -> PutRequest.newBuilder().setKey(key(keys.getAsInt())).setValue(value).build());
+  }
+
+  private static <Q, R> Load.Result call(
+      Channel channel,
+      int inFlight,
+      BooleanSupplier goesOn,
+      MethodDescriptor<Q, R> method,
+      Supplier<Q> requests)
+      throws InterruptedException {
     var permits = new Semaphore(inFlight);
     var micros = new long[4_000_000];
     var count = new AtomicInteger();
@@ -64,14 +94,14 @@ final class ManyKeys {
     var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
     while (goesOn.getAsBoolean() && failure.get() == null) {
       permits.acquire();
-      var key = key(keys.getAsInt());
+      var request = requests.get();
       long asked = System.nanoTime();
       ClientCalls.asyncUnaryCall(
-          channel.newCall(KVGrpc.getPutMethod(), options),
-          PutRequest.newBuilder().setKey(key).setValue(value).build(),
-          new StreamObserver<PutResponse>() {
+          channel.newCall(method, options),
+          request,
+          new StreamObserver<R>() {
             @Override
-            public void onNext(PutResponse response) {
+            public void onNext(R response) {
               micros[count.getAndIncrement()] = (System.nanoTime() - asked) / 1_000;
             }
 
@@ -89,7 +119,7 @@ final class ManyKeys {
     }
     permits.acquire(inFlight);
     if (failure.get() != null) {
-      throw new IllegalStateException("a put failed", failure.get());
+      throw new IllegalStateException("a call failed", failure.get());
     }
     double took = (System.nanoTime() - start) / 1e9;
     return Load.of(Arrays.copyOf(micros, count.get()), took);

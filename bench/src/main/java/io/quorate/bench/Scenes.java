@@ -1,8 +1,11 @@
 package io.quorate.bench;
 
+import io.grpc.Channel;
 import io.quorate.bench.Load.Kind;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Measures one system, and adds the results to the table.
@@ -196,6 +199,28 @@ final class Scenes {
 
   private void ofRateAlone(String loads, double part) {
     table.add("%s, %s: rate relative to alone".formatted(loads, CROWD), contender.system, part);
+  }
+
+  /// Measures puts and gets of random keys at the leader, after a warm-up.
+  ///
+  /// @param how names the rows
+  /// @return answers per second, by the name of the load
+  Map<String, Double> putsAndGets(Channel leader, String how) throws Exception {
+    ManyKeys.putRandom(leader, 256, sizes.manyKeysWarmUp);
+    ManyKeys.getRandom(leader, 256, sizes.manyKeysWarmUp / 4);
+    var rates = new LinkedHashMap<String, Double>();
+    for (var kind : List.of(Kind.PUT, Kind.GET)) {
+      for (int inFlight : List.of(1, 64, 256)) {
+        var name = "%s, random keys, %s in flight".formatted(kind.label, inFlight);
+        Run run =
+            () ->
+                kind == Kind.PUT
+                    ? ManyKeys.putRandom(leader, inFlight, sizes.seconds)
+                    : ManyKeys.getRandom(leader, inFlight, sizes.seconds);
+        rates.put(name, measured(name + ", " + how, kind, run));
+      }
+    }
+    return rates;
   }
 
   /// Kills the leader repeatedly.
