@@ -12,8 +12,8 @@ import java.util.List;
 
 /// Installs programs for the tests with the tag [#TAG]. Each set of packages is installed once.
 ///
-/// The cache is in the temporary directory, because some programs refuse to run as root and another
-/// user may not be able to read the checkout. `-Dconsumers.cache=PATH` moves it.
+/// The cache is in the temporary directory, so it survives `mvn clean`. `-Dconsumers.cache=PATH`
+/// moves it.
 public final class Programs {
   /// The tag of tests that run only with `mvn verify -Pconsumers`.
   public static final String TAG = "consumers";
