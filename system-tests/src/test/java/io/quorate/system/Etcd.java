@@ -14,16 +14,19 @@ import org.awaitility.Awaitility;
 public final class Etcd implements AutoCloseable {
   private final LocalMember member =
       new LocalMember("etcd", "127.0.0.1", FreePorts.next(), FreePorts.next());
+  private final List<String> more;
   private final Path directory;
   private final Path program;
   private final NodeProcess process;
 
   /// @param name the name of its directory below `target/`
-  public Etcd(String name) throws IOException {
-    this(name, EtcdTools.etcd());
+  /// @param more additional flags
+  public Etcd(String name, String... more) throws IOException {
+    this(name, EtcdTools.etcd(), more);
   }
 
-  public Etcd(String name, Path program) throws IOException {
+  public Etcd(String name, Path program, String... more) throws IOException {
+    this.more = List.of(more);
     this.program = program;
     directory = Path.of("target", "it", name).toAbsolutePath();
     Trees.delete(directory);
@@ -34,6 +37,7 @@ public final class Etcd implements AutoCloseable {
 
   private void start() throws IOException {
     var flags = member.flags(List.of(member), "etcd-cluster", directory.resolve("data"));
+    flags.addAll(more);
     process.start(List.of(program.toString()), flags);
     Awaitility.await().atMost(Cluster.PATIENCE).ignoreExceptions().until(this::answers);
   }

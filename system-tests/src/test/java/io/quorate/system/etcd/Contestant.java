@@ -1,125 +1,119 @@
 package io.quorate.system.etcd;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
-import io.quorate.api.CompactionRequest;
-import io.quorate.api.DeleteRangeRequest;
-import io.quorate.api.KVGrpc;
-import io.quorate.api.LeaseGrantRequest;
-import io.quorate.api.LeaseGrpc;
-import io.quorate.api.LeaseKeepAliveRequest;
-import io.quorate.api.LeaseKeepAliveResponse;
-import io.quorate.api.LeaseLeasesRequest;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.quorate.api.AuthStatusResponse;
+import io.quorate.api.AuthenticateRequest;
+import io.quorate.api.AuthenticateResponse;
 import io.quorate.api.LeaseLeasesResponse;
-import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseStatus;
-import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
-import io.quorate.api.PutRequest;
-import io.quorate.api.RangeRequest;
 import io.quorate.api.ResponseHeader;
-import io.quorate.api.TxnRequest;
-import io.quorate.api.election.CampaignRequest;
-import io.quorate.api.election.ElectionGrpc;
-import io.quorate.api.election.LeaderRequest;
-import io.quorate.api.election.ProclaimRequest;
-import io.quorate.api.election.ResignRequest;
-import io.quorate.api.lock.LockGrpc;
-import io.quorate.api.lock.LockRequest;
-import io.quorate.api.lock.UnlockRequest;
+import io.quorate.node.etcd.EtcdServices;
 import io.quorate.system.Node;
 import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// One of the compared servers. Its responses are converted to text without the details that may
 /// differ.
 final class Contestant implements AutoCloseable {
+  /// Callers that are no user: one sends no token, and one a token that no server has issued.
+  static final String NOBODY = "nobody";
+
+  static final String FORGER = "forger";
+
   private static final int SECONDS = 10;
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Node node;
+  private final JsonClient json;
+  private final Map<String, String> tokens = new HashMap<>();
 
   Contestant(String endpoint) {
     node = Node.at(endpoint);
+    json = new JsonClient(endpoint);
   }
 
   Node node() {
     return node;
   }
 
-  /// The response without member id, term and remaining time, which may differ.
-  String ask(Message request) throws Exception {
+  JsonClient json() {
+    return json;
+  }
+
+  /// Whether a user has logged in, and its token has not been refused since.
+  boolean hasToken(String user) {
+    return tokens.containsKey(user);
+  }
+
+  /// The response without member id, term, remaining time and token, which may differ.
+  String ask(Message request, String caller, boolean asJson) throws Exception {
+    var method = methodOf(request);
+    var token = caller.equals(FORGER) ? "forged.1" : tokens.get(caller);
     try {
-      return words(answer(request));
+      var answer = asJson ? overJson(method, request, token) : overGrpc(method, request, token);
+      if (request instanceof AuthenticateRequest login) {
+        tokens.put(login.getName(), ((AuthenticateResponse) answer).getToken());
+      }
+      return words(answer);
     } catch (StatusRuntimeException e) {
       var status = e.getStatus();
+      if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+        tokens.remove(caller);
+      }
       return status.getCode() + ": " + status.getDescription();
     }
   }
 
-  private KVGrpc.KVBlockingStub kv() {
-    return KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  /// The method that takes this request. If there are two, it is the unary one.
+  private static MethodDescriptor<?, ?> methodOf(Message request) {
+    return EtcdServices.SERVICES.stream()
+        .flatMap(service -> service.getMethods().stream())
+        .filter(method ->
+            method.getRequestMarshaller() instanceof MethodDescriptor.ReflectableMarshaller<?> type
+                && type.getMessageClass().isInstance(request))
+        .min(Comparator.comparing(method -> method.getType() != MethodDescriptor.MethodType.UNARY))
+        .orElseThrow();
   }
 
-  private LeaseGrpc.LeaseBlockingStub lease() {
-    return LeaseGrpc.newBlockingStub(node.channel()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  private Message overJson(MethodDescriptor<?, ?> method, Message request, @Nullable String token)
+      throws Exception {
+    var answer = json.call(method, request, token, SECONDS);
+    if (!answer.status().isOk()) {
+      throw answer.status().asRuntimeException();
+    }
+    assertThat(answer.messages()).hasSize(1);
+    return answer.messages().getFirst();
   }
 
-  private LockGrpc.LockBlockingStub lock() {
-    return LockGrpc.newBlockingStub(node.channel()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
-  }
-
-  private ElectionGrpc.ElectionBlockingStub election() {
-    return ElectionGrpc.newBlockingStub(node.channel())
-        .withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
-  }
-
-  private Message answer(Message request) throws Exception {
-    return switch (request) {
-      case RangeRequest range -> kv().range(range);
-      case PutRequest put -> kv().put(put);
-      case DeleteRangeRequest delete -> kv().deleteRange(delete);
-      case TxnRequest txn -> kv().txn(txn);
-      case CompactionRequest compaction -> kv().compact(compaction);
-      case LeaseGrantRequest grant -> lease().leaseGrant(grant);
-      case LeaseRevokeRequest revoke -> lease().leaseRevoke(revoke);
-      case LeaseTimeToLiveRequest time -> lease().leaseTimeToLive(time);
-      case LeaseLeasesRequest all -> lease().leaseLeases(all);
-      case LeaseKeepAliveRequest keep -> keepAlive(keep);
-      case LockRequest lock -> lock().lock(lock);
-      case UnlockRequest unlock -> lock().unlock(unlock);
-      case CampaignRequest campaign -> election().campaign(campaign);
-      case ProclaimRequest proclaim -> election().proclaim(proclaim);
-      case LeaderRequest leader -> election().leader(leader);
-      case ResignRequest resign -> election().resign(resign);
-      default -> throw new IllegalArgumentException(request.toString());
-    };
-  }
-
-  private LeaseKeepAliveResponse keepAlive(LeaseKeepAliveRequest request) throws Exception {
-    var answer = new CompletableFuture<LeaseKeepAliveResponse>();
-    var requests =
-        LeaseGrpc.newStub(node.channel())
-            .leaseKeepAlive(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(LeaseKeepAliveResponse response) {
-                    answer.complete(response);
-                  }
-
-                  @Override
-                  public void onError(Throwable e) {
-                    answer.completeExceptionally(e);
-                  }
-
-                  @Override
-                  public void onCompleted() {}
-                });
-    requests.onNext(request);
-    requests.onCompleted();
-    return answer.get(SECONDS, TimeUnit.SECONDS);
+  private <Q> Message overGrpc(
+      MethodDescriptor<Q, ?> method, Message request, @Nullable String token) {
+    var headers = new Metadata();
+    if (token != null) {
+      headers.put(TOKEN, token);
+    }
+    return (Message)
+        ClientCalls.blockingUnaryCall(
+            ClientInterceptors.intercept(
+                node.channel(), MetadataUtils.newAttachHeadersInterceptor(headers)),
+            method,
+            CallOptions.DEFAULT.withDeadlineAfter(SECONDS, TimeUnit.SECONDS),
+            method.parseRequest(request.toByteString().newInput()));
   }
 
   private static String words(Message answer) {
@@ -133,6 +127,8 @@ final class Contestant implements AutoCloseable {
     return switch (plain) {
       case LeaseTimeToLiveResponse time -> time(time).toString();
       case LeaseLeasesResponse leases -> inOrder(leases).toString();
+      case AuthenticateResponse login -> login.toBuilder().clearToken().toString();
+      case AuthStatusResponse status -> status.toBuilder().clearAuthRevision().toString();
       default -> plain.toString();
     };
   }
@@ -157,5 +153,6 @@ final class Contestant implements AutoCloseable {
   @Override
   public void close() {
     node.close();
+    json.close();
   }
 }

@@ -9,6 +9,8 @@ import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.WatchCreateRequest;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
 import io.quorate.embedded.EmbeddedCluster;
@@ -18,12 +20,11 @@ import io.quorate.system.WatchCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Sends the same requests to the real etcd and to Quorate, and compares responses, revisions and
-/// watch events exactly.
+/// watch events exactly. Every third request goes through the JSON gateway.
 ///
 /// `-Ddifferential.requests=100000` sends more requests, and `-Ddifferential.seed=N` repeats a run.
 ///
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// | fact | what |
 /// | --- | --- |
+/// | etcd-J5 | JSON |
 /// | etcd-31 | sort options that do not exist |
 /// | etcd-37 | leases in answers without values |
 /// | etcd-83 | which fault of a transaction with two is reported |
@@ -51,7 +53,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DifferentialIT {
   private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
   private static final int WATCHES = 12;
-  private static final Pattern REVISION = Pattern.compile("revision: (\\d+)");
 
   /// Lets etcd's watchers catch up before a compaction. etcd synchronizes them every 100 ms.
   private static final long CATCH_UP_MILLIS = 250;
@@ -62,6 +63,7 @@ class DifferentialIT {
   private final DrawnCalls calls = new DrawnCalls(random, asToday);
   private final List<Pair> watches = new ArrayList<>();
   private boolean someCatchUp;
+  private int asked;
 
   /// The same watch at both servers.
   private record Pair(WatchCreateRequest request, WatchCall theirs, WatchCall ours) {}
@@ -81,6 +83,9 @@ class DifferentialIT {
         }
       }
       compareEvents(theirs, ours);
+      if (asToday) {
+        assertThat(historyAsJson(ours)).isNotEmpty().isEqualTo(historyAsJson(theirs));
+      }
     }
   }
 
@@ -95,21 +100,16 @@ class DifferentialIT {
 
   private void askSame(String what, Message request, Contestant theirs, Contestant ours)
       throws Exception {
-    var expected = theirs.ask(request);
-    var answer = ours.ask(request);
+    boolean asJson = asToday && ++asked % 3 == 0;
+    var expected = theirs.ask(request, Contestant.NOBODY, asJson);
+    var answer = ours.ask(request, Contestant.NOBODY, asJson);
     if (!asToday && request instanceof TxnRequest && !isDone(expected) && !isDone(answer)) {
       return;
     }
     assertThat(answer)
         .as("%s: %s %s", what, request.getDescriptorForType().getName(), request)
         .isEqualTo(expected);
-    var revision = REVISION.matcher(expected);
-    if (isDone(expected) && revision.find()) {
-      calls.reached(Long.parseLong(revision.group(1)));
-      if (request instanceof CompactionRequest compaction) {
-        calls.compacted(compaction.getRevision());
-      }
-    }
+    calls.onAnswer(request, expected);
   }
 
   private static boolean isDone(String answer) {
@@ -155,6 +155,21 @@ class DifferentialIT {
     System.out.printf(
         "differential test: %d requests, %d watches, %d events%n",
         REQUESTS, watches.size(), events);
+  }
+
+  /// The events since the compaction, from a watch of the JSON gateway.
+  private List<Event> historyAsJson(Contestant server) throws Exception {
+    var all = ByteString.copyFrom(new byte[1]);
+    var create =
+        WatchCreateRequest.newBuilder()
+            .setKey(all)
+            .setRangeEnd(all)
+            .setStartRevision(calls.oldest());
+    var request = WatchRequest.newBuilder().setCreateRequest(create).build();
+    var answer = server.json().call(WatchGrpc.getWatchMethod(), request, null, 2);
+    return answer.messages().stream()
+        .flatMap(response -> ((WatchResponse) response).getEventsList().stream())
+        .toList();
   }
 
   private static boolean isCreation(Event event) {

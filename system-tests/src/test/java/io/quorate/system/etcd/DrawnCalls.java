@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Draws requests that cover the whole API, with few and unusual keys, compacted and future
 /// revisions, and existing and missing leases.
@@ -48,6 +49,7 @@ final class DrawnCalls {
           bytes("\u00ff"),
           bytes("\u00ff\u00ff"));
 
+  private static final Pattern REVISION = Pattern.compile("revision: (\\d+)");
   private static final ByteString ZERO = bytes("\0");
   private static final long[] LEASES = {1, 2, 3, -5, 1L << 40};
 
@@ -79,14 +81,20 @@ final class DrawnCalls {
     return ByteString.copyFrom(latin, StandardCharsets.ISO_8859_1);
   }
 
-  /// Sets the current revision of the store.
-  void reached(long revision) {
-    newest = Math.max(newest, revision);
+  /// Learns the current and the compacted revision from an answer of a [Contestant].
+  void onAnswer(Message request, String answer) {
+    var revision = REVISION.matcher(answer);
+    if (answer.startsWith("header") && revision.find()) {
+      newest = Math.max(newest, Long.parseLong(revision.group(1)));
+      if (request instanceof CompactionRequest compaction) {
+        compacted = Math.max(compacted, compaction.getRevision());
+      }
+    }
   }
 
-  /// Sets the compacted revision.
-  void compacted(long revision) {
-    compacted = Math.max(compacted, revision);
+  /// The first revision from which a watch can start.
+  long oldest() {
+    return Math.max(compacted, 1);
   }
 
   private boolean chance(double probability) {

@@ -205,6 +205,6 @@ class EtcdctlIT {
       script.append("put large").append(i).append(' ').append(large).append('\n');
     }
     assertThat(txn(script.append("\n\n").toString())).contains("etcdserver: request is too large");
-    assertThat(run("user", "list").err()).contains("Unimplemented");
+    assertThat(run("user", "get", "nobody").err()).contains("etcdserver: user name not found");
   }
 }

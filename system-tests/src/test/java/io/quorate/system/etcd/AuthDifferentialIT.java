@@ -1,0 +1,129 @@
+package io.quorate.system.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.quorate.api.AuthStatusRequest;
+import io.quorate.api.AuthenticateRequest;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.election.ProclaimRequest;
+import io.quorate.api.election.ResignRequest;
+import io.quorate.system.Cluster;
+import io.quorate.system.Etcd;
+import io.quorate.system.EtcdTools;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Like [DifferentialIT], while users, roles and permissions change. Each request comes from one of
+/// the users, from nobody, or with a false token. Users keep their tokens until these are refused.
+///
+/// The version of the policy is not compared, because Quorate's also rises with `auth enable`.
+/// `docs/clients.md` lists the other differences, which are not requested.
+@Tag("parallel")
+class AuthDifferentialIT {
+  private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
+  private static final String QUICK_HASHES = "--bcrypt-cost=4";
+
+  private final long seed = Long.getLong("differential.seed", 1);
+  private final Random random = new Random(seed);
+  private final DrawnCalls calls = new DrawnCalls(random, true);
+  private final DrawnAuthCalls authCalls = new DrawnAuthCalls(random);
+
+  /// The answers to the users other than root, while they had a token.
+  private final List<String> answersToUsers = new ArrayList<>();
+
+  @Test
+  void rightsMatchEtcds() throws Exception {
+    assumeTrue(EtcdTools.isAtLeast(7), "earlier versions of etcd have other rules");
+    try (var etcd = new Etcd("differential-auth-etcd", QUICK_HASHES);
+        var cluster = Cluster.of(1, "differential-auth", QUICK_HASHES).startAll();
+        var theirs = new Contestant(etcd.endpoint());
+        var ours = new Contestant(cluster.endpoint(1))) {
+      for (int number = 1; number <= REQUESTS; number++) {
+        ask(number, theirs, ours);
+      }
+    }
+    assertThat(answersToUsers)
+        .anyMatch(answer -> answer.contains("kvs {"))
+        .anyMatch(answer -> answer.startsWith("PERMISSION_DENIED"))
+        .anyMatch(answer -> answer.startsWith("UNAUTHENTICATED"));
+  }
+
+  private String caller(boolean changesRights) {
+    if (random.nextInt(20) == 0) {
+      return random.nextBoolean() ? Contestant.NOBODY : Contestant.FORGER;
+    }
+    return changesRights && random.nextInt(5) > 0
+        ? DrawnAuthCalls.ROOT
+        : DrawnAuthCalls.USERS.get(random.nextInt(DrawnAuthCalls.USERS.size()));
+  }
+
+  private void ask(int number, Contestant theirs, Contestant ours) throws Exception {
+    boolean changesRights = random.nextInt(3) == 0;
+    var caller = caller(changesRights);
+    boolean isUser = DrawnAuthCalls.USERS.contains(caller);
+    if (isUser && !theirs.hasToken(caller)) {
+      askSame(number, authCalls.login(caller), caller, theirs, ours);
+    }
+    boolean hasToken = theirs.hasToken(caller);
+    var request = changesRights ? authCalls.next() : calls.next();
+    if (!changesRights && isKnownToDiffer(request)) {
+      return;
+    }
+    var answer = askSame(number, request, caller, theirs, ours);
+    calls.onAnswer(request, answer);
+    if (isUser && hasToken && !caller.equals(DrawnAuthCalls.ROOT)) {
+      answersToUsers.add(answer);
+    }
+  }
+
+  /// Requests that can have no effect, and for which the servers check rights differently.
+  private static boolean isKnownToDiffer(Message request) {
+    return switch (request) {
+      case ProclaimRequest proclaim -> proclaim.getLeader().getKey().isEmpty();
+      case ResignRequest resign -> resign.getLeader().getKey().isEmpty();
+      case TxnRequest txn when !txn.toString().contains("key:") -> true;
+      default -> hasInvertedRange(request);
+    };
+  }
+
+  private static boolean hasInvertedRange(Object part) {
+    if (part instanceof List<?> parts) {
+      return parts.stream().anyMatch(AuthDifferentialIT::hasInvertedRange);
+    }
+    if (!(part instanceof Message message)) {
+      return false;
+    }
+    var type = message.getDescriptorForType();
+    var endField = type.findFieldByName("range_end");
+    if (endField == null) {
+      return hasInvertedRange(List.copyOf(message.getAllFields().values()));
+    }
+    var key = (ByteString) message.getField(type.findFieldByName("key"));
+    var end = (ByteString) message.getField(endField);
+    boolean isBounded = !end.isEmpty() && !end.equals(ByteString.copyFrom(new byte[1]));
+    return isBounded && ByteString.unsignedLexicographicalComparator().compare(key, end) >= 0;
+  }
+
+  private String askSame(
+      int number, Message request, String caller, Contestant theirs, Contestant ours)
+      throws Exception {
+    boolean asJson = number % 3 == 0;
+    var sender =
+        request instanceof AuthenticateRequest || request instanceof AuthStatusRequest
+            ? Contestant.NOBODY
+            : caller;
+    var expected = theirs.ask(request, sender, asJson);
+    assertThat(ours.ask(request, sender, asJson))
+        .as(
+            "request %s of seed %s, from %s: %s %s",
+            number, seed, sender, request.getDescriptorForType().getName(), request)
+        .isEqualTo(expected);
+    return expected;
+  }
+}
