@@ -19,6 +19,11 @@ import org.rocksdb.WriteBufferManager;
 /// There are two background threads, one for flushes and one for compactions.
 final class RocksSettings implements AutoCloseable {
   private static final long CACHE = 48L << 20;
+
+  /// A block must fit into one shard of the cache. With the default of 64 shards, the filter of a
+  /// million keys does not, and each lookup reads it again.
+  private static final int CACHE_SHARD_BITS = 1;
+
   private static final long MEMTABLE = 16L << 20;
   private static final int MEMTABLES = 2;
   private static final int BLOCK = 16 << 10;
@@ -32,7 +37,7 @@ final class RocksSettings implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
   private static final long SYNC_STEP = 1 << 20;
 
-  private final LRUCache cache = new LRUCache(CACHE);
+  private final LRUCache cache = new LRUCache(CACHE, CACHE_SHARD_BITS);
   private final WriteBufferManager memtables = new WriteBufferManager(MEMTABLES * MEMTABLE, cache);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final DBOptions database;
