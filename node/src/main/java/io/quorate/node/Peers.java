@@ -158,7 +158,7 @@ final class Peers {
       var member = source.nodes().get(node);
       urls.addAll(member == null ? List.of() : member.peerUrls());
     }
-    if (roster != null) {
+    if (roster != null && !hasJoinedSince(roster, node)) {
       for (var other : roster.nodes()) {
         if (rank(roster, other.id()) > rank(roster, node)) {
           other.peerUrls().forEach(urls::remove);
@@ -167,6 +167,12 @@ final class Peers {
     }
     ownUrls.forEach(urls::remove);
     return isRemoved(node) ? List.of() : List.copyOf(urls);
+  }
+
+  /// Whether a node has sent a hello, although the roster does not know that it has joined. It may
+  /// be the only one from which this node can learn that the node at its address was replaced.
+  private boolean hasJoinedSince(Roster known, long node) {
+    return rank(known, node) == 0 && fromHellos.containsKey(node);
   }
 
   /// Decides who has a URL that a leaving node shares with its successor. The leaving node may

@@ -220,6 +220,30 @@ class JoiningTest {
     scenario.verify();
   }
 
+  /// The learner's directory gives the addresses of all voters to nodes that no longer exist.
+  @Test
+  void learnerReturnsAfterAllVotersWereReplacedAtTheirAddresses() {
+    var scenario = ChangeScenario.of(3, RAFT);
+    var learner = scenario.site(4);
+    scenario.calls.await(scenario.calls.add(scenario.site(1), learner, true));
+    scenario.join(learner);
+    scenario.settle();
+    learner.host.crash(Loss.NOTHING);
+    for (int number = 1; number <= 3; number++) {
+      var lost = scenario.site(number);
+      long old = scenario.id(number);
+      scenario.cluster.watch.allowRemoval(old);
+      scenario.cluster.loseDisk(lost);
+      scenario.world.run(5 * SECOND);
+      scenario.calls.await(scenario.calls.replace(scenario.site(number % 3 + 1), old));
+      scenario.join(lost);
+      scenario.world.run(10 * SECOND);
+    }
+    scenario.write(scenario.site(1));
+    learner.host.start();
+    scenario.verify();
+  }
+
   /// With etcd, a cluster of one node stops here until the second one has caught up.
   @ParameterizedTest
   @MethodSource("io.quorate.simulation.Scenario#protocols")
