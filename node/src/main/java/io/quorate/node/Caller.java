@@ -3,15 +3,14 @@ package io.quorate.node;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
 
 /// The client of one call, as the node has checked it.
 public interface Caller {
   /// A client whom nobody has checked. Its commands fail once the cluster has had users.
-  Caller UNCHECKED = new Fixed(Authority.ANONYMOUS);
+  Caller UNCHECKED = new FixedCaller(Authority.ANONYMOUS);
 
   /// The node itself.
-  Caller NODE = new Fixed(Authority.NODE);
+  Caller NODE = new FixedCaller(Authority.NODE);
 
   /// What the last check has allowed.
   Permit permit();
@@ -25,35 +24,10 @@ public interface Caller {
   void checkAgain(Runnable allowed, Refusal refused);
 
   /// The authority for a command in a group.
-  default Authority authority(int group, Command command) {
-    return permit().authority(group, command);
-  }
+  Authority authority(int group, Command command);
 
   /// Takes a gRPC status.
   interface Refusal {
     void fail(int code, String text);
-  }
-
-  /// A caller whose rights do not depend on the policy.
-  record Fixed(Authority authority) implements Caller {
-    @Override
-    public Permit permit() {
-      return Permit.ANONYMOUS;
-    }
-
-    @Override
-    public boolean isOutdated() {
-      return false;
-    }
-
-    @Override
-    public void checkAgain(Runnable allowed, Refusal refused) {
-      refused.fail(Failure.PERMISSION_DENIED.code().number(), Failure.PERMISSION_DENIED.text());
-    }
-
-    @Override
-    public Authority authority(int group, Command command) {
-      return authority;
-    }
   }
 }

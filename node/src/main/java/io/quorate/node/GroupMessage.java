@@ -15,7 +15,7 @@ import io.quorate.store.request.Failure;
 sealed interface GroupMessage {
   /// The highest kind of message that this version supports. A node gets no higher kind than it
   /// named in its [Hello]: it would drop the link.
-  int KINDS = 14;
+  int KINDS = 16;
 
   /// The highest kind that version 0.1.0 supports. Its [Hello] names none.
   int KINDS_OF_0_1_0 = 8;

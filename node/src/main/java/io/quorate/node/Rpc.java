@@ -48,8 +48,11 @@ public interface Rpc {
     /// @param address the client's IP address, without a port
     /// @param commonName the CN of its verified certificate; null if it is not to name a user
     public Metadata from(String address, @Nullable String commonName) {
-      var known = new Credentials(credentials.token(), commonName, address);
-      return new Metadata(requiresLeader, consistency, sequence, group, known, caller);
+      return with(new Credentials(credentials.token(), commonName, address));
+    }
+
+    public Metadata with(Credentials shown) {
+      return new Metadata(requiresLeader, consistency, sequence, group, shown, caller);
     }
 
     public Metadata by(Caller checked) {

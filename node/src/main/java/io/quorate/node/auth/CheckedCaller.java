@@ -6,10 +6,12 @@ import io.quorate.consensus.Refusal;
 import io.quorate.node.Caller;
 import io.quorate.node.Credentials;
 import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.Rights;
 import io.quorate.store.auth.User;
+import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,6 +51,11 @@ final class CheckedCaller implements Caller {
   @Override
   public Permit permit() {
     return permit;
+  }
+
+  @Override
+  public Authority authority(int group, Command command) {
+    return permit.authority(group, command);
   }
 
   String name() {

@@ -87,7 +87,7 @@ public final class Rules {
   /// What a stream needs before its first request. A watch stream in `default` needs nothing,
   /// because etcd's clients expect a refusal for each watcher (etcd-A14).
   static Demand demandToOpen(String method, Rpc.Metadata metadata) {
-    if (BY_METHOD.get(method) == ROOT_READS) {
+    if (ROOT_READS.equals(BY_METHOD.get(method))) {
       return Demand.ROOT;
     }
     boolean isOpen = method.equals(WATCH) && metadata.groupName().equals(GroupEntry.DEFAULT);

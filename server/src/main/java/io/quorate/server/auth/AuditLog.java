@@ -32,9 +32,10 @@ import org.slf4j.LoggerFactory;
 /// The file is opened for each batch, so a rotation only has to rename it.
 final class AuditLog implements Consumer<AuditRecord> {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
-  private static final int MAX_WAITING = 65_536;
+  static final int MAX_WAITING = 65_536;
   private static final int MAX_TEXT_LENGTH = 256;
   private static final long INTERVAL_MILLIS = 100;
+  private static final long CLOSE_MILLIS = 10_000;
 
   private final Path file;
   private final BlockingQueue<AuditRecord> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
@@ -85,7 +86,7 @@ final class AuditLog implements Consumer<AuditRecord> {
   void close() throws InterruptedException {
     closing.countDown();
     if (thread.isAlive()) {
-      thread.join(10 * INTERVAL_MILLIS);
+      thread.join(CLOSE_MILLIS);
     }
   }
 

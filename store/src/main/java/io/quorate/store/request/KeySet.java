@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// The union of key ranges. A query for a range takes logarithmic time.
@@ -25,7 +26,7 @@ public final class KeySet {
   public static KeySet joined(List<KeyRange> all) {
     var joined = new ArrayList<KeyRange>();
     for (var next : new KeySet(all).ranges.values()) {
-      if (!joined.isEmpty() && next.from().equals(joined.getLast().to())) {
+      if (!joined.isEmpty() && Objects.equals(next.from(), joined.getLast().to())) {
         joined.add(new KeyRange(joined.removeLast().from(), next.to(), false));
       } else {
         joined.add(next);
