@@ -64,6 +64,16 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
       MessageLite first,
       Supplier<StreamRpc.Responses> responses,
       Consumer<StreamRpc.Requests> then) {
+    open(host, method, Rpc.Metadata.NONE, first, responses, then);
+  }
+
+  void open(
+      SimulatedHost<Outcome> host,
+      String method,
+      Rpc.Metadata metadata,
+      MessageLite first,
+      Supplier<StreamRpc.Responses> responses,
+      Consumer<StreamRpc.Requests> then) {
     onServices(
         host,
         services -> {
@@ -71,7 +81,7 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
           if (rpc == null) {
             throw new IllegalStateException(method);
           }
-          var requests = rpc.open(Rpc.Metadata.NONE, responses.get());
+          var requests = rpc.open(metadata, responses.get());
           requests.onRequest(Bytes.of(first.toByteArray()));
           then.accept(requests);
         });

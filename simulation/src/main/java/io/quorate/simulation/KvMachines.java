@@ -6,7 +6,6 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.Node;
 import io.quorate.node.RpcMethods;
-import io.quorate.node.auth.AuthPorts;
 import io.quorate.node.commit.TransactionLatencies;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.ReadLatencies;
@@ -23,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The real key-value store of each host. Its storage survives restarts.
 final class KvMachines implements World.Machines<Outcome> {
@@ -57,7 +54,6 @@ final class KvMachines implements World.Machines<Outcome> {
 
   private boolean servesFromStart;
   private boolean autoJoin;
-  private @Nullable Consumer<AuthPorts.AuditRecord> audit;
 
   /// The name of the tested group.
   private String group = GroupEntry.DEFAULT;
@@ -107,11 +103,6 @@ final class KvMachines implements World.Machines<Outcome> {
   /// Sets a storage quota from the next restarts on.
   void quota(long bytes) {
     quotaBytes = bytes;
-  }
-
-  /// Sets the audit log of nodes that start from now on.
-  void audit(Consumer<AuthPorts.AuditRecord> log) {
-    audit = log;
   }
 
   /// Sets the interval of the corruption check for nodes that start from now on.
@@ -227,7 +218,7 @@ final class KvMachines implements World.Machines<Outcome> {
               requireNonNull(openers.get(host.id())),
               settings,
               reports,
-              SimulatedAuth.on(host, audit))
+              SimulatedAuth.on(host))
           .rpcs();
     } catch (DamageException e) {
       throw new DiskException("the data of a group are damaged: " + e.getMessage());

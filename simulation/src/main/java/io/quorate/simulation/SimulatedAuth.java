@@ -1,17 +1,15 @@
 package io.quorate.simulation;
 
 import io.quorate.node.auth.AuthPorts;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The ports for users in the simulator. Its hash of passwords is fast and protects nothing.
 final class SimulatedAuth implements AuthPorts.Passwords {
-  static final long TOKEN_TTL_MILLIS = 20_000;
+  static final long TOKEN_TTL_MILLIS = 300_000;
 
   private SimulatedAuth() {}
 
-  static AuthPorts on(SimulatedHost<?> host, @Nullable Consumer<AuthPorts.AuditRecord> audit) {
-    return new AuthPorts(host.reader(), new SimulatedAuth(), null, TOKEN_TTL_MILLIS, audit);
+  static AuthPorts on(SimulatedHost<?> host) {
+    return new AuthPorts(host.reader(), new SimulatedAuth(), null, TOKEN_TTL_MILLIS, null);
   }
 
   @Override

@@ -39,6 +39,7 @@ class DeterminismTest {
     for (long seed : SEEDS) {
       var report = TransactionSimulation.run(seed, Profile.SWARM, TRANSACTIONS, Trace.NONE);
       traces.add("transactions %s %s".formatted(seed, report));
+      traces.add("users " + AuthSimulation.run(seed, Profile.SWARM, TRANSACTIONS, Trace.NONE));
     }
     return traces;
   }

@@ -1,5 +1,6 @@
 package io.quorate.store.snapshot;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,9 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
+import io.quorate.store.auth.Permission;
+import io.quorate.store.auth.PolicyChange;
+import io.quorate.store.auth.Token;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.Lessorship;
@@ -24,6 +28,7 @@ import io.quorate.store.request.Failure;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
@@ -191,6 +196,37 @@ class SnapshotTest {
     var again = new StoreHarness();
     again.install(image, "2");
     assertThat(again.store.digest()).isEqualTo(restored.store.digest());
+  }
+
+  /// A later group of the new cluster may get the number of one that was not restored.
+  @Test
+  void restoredClusterKeepsUsersButNoTokensOrRightsInMissingGroups() throws Exception {
+    var own =
+        new Permission(
+            Permission.DEFAULT_GROUP, Permission.Type.READ, Bytes.utf8("a"), Bytes.EMPTY);
+    var foreign = new Permission(2, Permission.Type.READ, Bytes.utf8("b"), Bytes.EMPTY);
+    var policy = store.store.policy();
+    Stream.of(
+            new PolicyChange.AddUser("root", "hash"),
+            new PolicyChange.GrantRole("root", "root"),
+            new PolicyChange.Enable(),
+            new PolicyChange.AddRole("app"),
+            new PolicyChange.GrantPermission("app", own),
+            new PolicyChange.GrantPermission("app", foreign))
+        .forEach(change -> policy.change(change, _ -> true));
+    var token = new Token(Bytes.utf8("hash"), "root", 1);
+    assertThat(policy.issue(new Token.Issue(token, 1, 0))).isNull();
+    store.put("a", "1");
+    var engines = new HeapEngines();
+    var reader = new SnapshotReader(engines, "1");
+    reader.finish(read(file(parts()), reader), 0, false, GroupDirectory.EMPTY);
+
+    var restored = new StoreHarness(engines, KvStore.Limits.DEFAULT).store.policy();
+    assertThat(restored.isEnabled()).isTrue();
+    assertThat(restored.users()).isEqualTo(policy.users());
+    assertThat(requireNonNull(restored.roles().get("app")).permissions()).containsExactly(own);
+    assertThat(restored.tokens().find(token.hash())).isNull();
+    assertThat(restored.version()).isGreaterThan(policy.version());
   }
 
   /// The other groups are not restored to the same moment.
