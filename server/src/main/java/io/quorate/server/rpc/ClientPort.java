@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// The client listener: gRPC and HTTP/1 on one port and on the node's loop.
 public final class ClientPort {
   private static final int METADATA_BYTES = 64 << 10;
+
+  /// A fixed window. gRPC's tuning made large uploads four times as fast at a round trip of 100 ms.
+  /// But it adds pings to the traffic, and lets each connection have more data under way.
   private static final int WINDOW_BYTES = 1 << 20;
 
   /// Maximum number of bytes read from a connection before the next turn. It bounds the delay of a
