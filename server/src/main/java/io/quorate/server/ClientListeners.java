@@ -157,6 +157,7 @@ final class ClientListeners {
 
   /// See [ClientPort#shutDown].
   void shutDown() {
+    HttpHandler.stopAll(http1);
     if (grpc != null) {
       grpc.shutDown();
     }
@@ -178,11 +179,11 @@ final class ClientListeners {
 
   /// Waits briefly for the last responses and closes all listeners. Called outside the loop.
   void close() throws InterruptedException {
+    pages.forEach(HttpPort::close);
+    HttpHandler.closeAll(http1, CLOSE_MILLIS);
     if (grpc != null) {
       grpc.stop();
     }
-    pages.forEach(HttpPort::close);
-    HttpHandler.closeAll(http1, CLOSE_MILLIS);
     if (gateway != null) {
       gateway.close();
     }

@@ -71,7 +71,7 @@ final class JsonCall extends ServerCall<InputStream, Bytes>
       deadline = loop.schedule(() -> onFailure(TOO_LATE), nanos, TimeUnit.NANOSECONDS);
     }
     if (route.streamsResponses()) {
-      // Otherwise an idle watch of a client that has vanished would stay for ever.
+      // Otherwise an idle watch of a client that has vanished would never end.
       exchange.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
     }
     onProgress();

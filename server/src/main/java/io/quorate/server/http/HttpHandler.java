@@ -3,9 +3,10 @@ package io.quorate.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// Clients may pipeline requests. The next request is handled only when the last response has been
 /// written. So responses keep the order of the requests (RFC 9112, section 9.3.2), and a client
 /// that does not read costs at most one response.
-public final class HttpHandler extends ChannelInboundHandlerAdapter {
+public final class HttpHandler extends ChannelDuplexHandler {
   private static final int HEADER_BYTES = 64 << 10;
   private static final int IDLE_SECONDS = 60;
 
@@ -60,7 +61,8 @@ public final class HttpHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpHandler.class);
 
   private enum Event {
-    STOP
+    STOP,
+    CLOSE
   }
 
   private final HttpPages pages;
@@ -95,11 +97,16 @@ public final class HttpHandler extends ChannelInboundHandlerAdapter {
         new HttpHandler(pages, node, open));
   }
 
-  /// Closes each connection when its current response has been written, or after a time limit.
-  /// Called outside the loop.
-  public static void closeAll(ChannelGroup open, long millis) throws InterruptedException {
+  /// Lets each connection close when its current response has been written.
+  public static void stopAll(ChannelGroup open) {
     open.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.STOP));
+  }
+
+  /// Waits for the last responses, and closes all connections. Called outside the loop.
+  public static void closeAll(ChannelGroup open, long millis) throws InterruptedException {
+    stopAll(open);
     open.newCloseFuture().await(millis);
+    open.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.CLOSE));
     open.close().await(millis);
   }
 
@@ -312,10 +319,22 @@ public final class HttpHandler extends ChannelInboundHandlerAdapter {
         exchange.closeAfterResponse();
         advance(context);
       }
+    } else if (event == Event.CLOSE) {
+      context.close();
     } else if (!(event instanceof IdleStateEvent)) {
       context.fireUserEventTriggered(event);
     } else if (!listener.isWaiting()) {
       context.close();
+    }
+  }
+
+  /// When gRPC shuts down, it closes all connections of its port. This one first ends its response.
+  @Override
+  public void close(ChannelHandlerContext context, ChannelPromise promise) {
+    if (isStopping) {
+      context.channel().closeFuture().addListener(closed -> promise.trySuccess());
+    } else {
+      context.close(promise);
     }
   }
 

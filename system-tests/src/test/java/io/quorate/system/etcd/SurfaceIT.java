@@ -150,6 +150,20 @@ class SurfaceIT {
   }
 
   @Test
+  void stopEndsAJsonWatchWithAnError() throws Exception {
+    try (var own = EmbeddedCluster.start();
+        var http = HttpClient.newHttpClient()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("http://" + own.addresses().getFirst() + "/v3/watch"))
+              .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"YQ==\"}}"));
+      try (var lines = http.send(request.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
+        own.stop(1);
+        assertThat(lines.toList().getLast()).startsWith("{\"error\":{\"code\":14,");
+      }
+    }
+  }
+
+  @Test
   void ownServicesAreServedAsJson() throws Exception {
     assertThat(http("POST", "/quorate/v1/Groups/List").body()).contains("\"name\":\"default\"");
     assertThat(http("GET", "/metrics").body())
