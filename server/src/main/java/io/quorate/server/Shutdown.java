@@ -125,6 +125,8 @@ final class Shutdown {
             return true;
           },
           5);
+      // A read that is still running fails when the journal is closed.
+      parts.reader.abandon();
       // Ignored: the part did not start or has failed.
       if (parts.node.hasStarted() && !parts.loop.isBroken()) {
         closeNode();

@@ -39,6 +39,11 @@ public final class DiskThread {
     }
   }
 
+  /// Reports no more failures, because no result is needed from now on.
+  public void abandon() {
+    abandoned = true;
+  }
+
   /// Accepts no more tasks and waits briefly for the submitted ones. The callbacks of unfinished
   /// tasks are not called.
   ///
