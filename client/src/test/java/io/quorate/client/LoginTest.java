@@ -25,6 +25,7 @@ import io.quorate.api.WatchResponse;
 import io.quorate.client.core.Call;
 import io.quorate.client.core.View;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,7 @@ class LoginTest {
   private final List<String> tokens = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Opened> watches = new LinkedBlockingQueue<>();
   private volatile String revoked = "none";
+  private volatile boolean isLoginSilent;
 
   private final Server server;
   private final QuorateClient client;
@@ -134,6 +136,16 @@ class LoginTest {
     loginFailures.add(Status.UNAVAILABLE);
     assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(QuorateException.Refused.class);
     assertThat(tokens).isEmpty();
+  }
+
+  @Test
+  void silentLoginIsNamedAsTheCause() {
+    client.put("a", "1");
+    revoked = "t1";
+    isLoginSilent = true;
+    assertThatThrownBy(() -> client.within(Duration.ofSeconds(2)).put("a", "2"))
+        .isInstanceOf(QuorateException.Refused.class)
+        .hasMessageContaining("the login did not finish");
   }
 
   @Test
@@ -233,6 +245,9 @@ class LoginTest {
     @Override
     public void authenticate(
         AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
+      if (isLoginSilent) {
+        return;
+      }
       var failure = loginFailures.poll();
       if (failure != null) {
         out.onError(failure.asException());

@@ -285,6 +285,9 @@ public final class Call<Q, A> {
         return target.late();
       }
     }
+    if (!isLogin && task.core().login().isUnderWay()) {
+      return Login.LATE;
+    }
     return unreachable != null ? unreachable : CallError.late(endpoints.get(first).address());
   }
 

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The first call logs in before it is sent. If authentication is off, calls go without a token.
 /// When a node refuses the token or its absence (etcd-X1), the next attempt logs in again.
 final class Login {
+  static final CallError LATE =
+      CallError.unavailable(
+          Status.DEADLINE_EXCEEDED.withDescription(
+              "the login did not finish in time: it needs a leader and a quorum"));
+
   private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
 
   private static final List<String> REFUSALS =
@@ -52,6 +57,10 @@ final class Login {
   /// Whether a call has to [#renew] the pass before it is sent.
   boolean isDue() {
     return isDue;
+  }
+
+  boolean isUnderWay() {
+    return !attempt.hasEnded();
   }
 
   /// Whether a failure may be over after a login. If so, the pass is not used again.

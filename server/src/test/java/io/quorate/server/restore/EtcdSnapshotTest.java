@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.server.config.UsageException;
+import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.mvcc.Meta;
 import io.quorate.store.snapshot.StoreImage;
 import io.quorate.store.snapshot.StoreImport;
 import java.io.IOException;
@@ -83,6 +85,25 @@ class EtcdSnapshotTest {
         .hasMessageContaining("storage version 3.9.0");
   }
 
+  @Test
+  void unfinishedCompactionIsLeftToTheNode() throws IOException {
+    var text = new String(original, StandardCharsets.ISO_8859_1);
+    var scheduled = "scheduledCompactRev" + "\0".repeat(7);
+    var later = text.replace(scheduled + (char) 20, scheduled + (char) 50);
+    var file = file(later.getBytes(StandardCharsets.ISO_8859_1), true);
+    try (var engine = new HeapEngines().open("1")) {
+      importInto(engine, file, file.check());
+      assertThat(Meta.revisions(engine)).isEqualTo(new Meta.Revisions(65, 50));
+      assertThat(Meta.purgeProgress(engine).done()).isEqualTo(20);
+    }
+  }
+
+  private static void importInto(Engine engine, SnapshotFile file, SnapshotFile.Status status) {
+    var store = new StoreImport(engine);
+    var content = file.importInto(store.sink(), status);
+    store.finish(Bytes.EMPTY, content.revisions(), content.purged(), content.users());
+  }
+
   /// A damaged file without a checksum is refused, or gives a store from which an image can be
   /// read. `-Dfuzz.seeds` and `-Dfuzz.from` choose other seeds.
   @Test
@@ -105,9 +126,7 @@ class EtcdSnapshotTest {
 
   private static void importAndRead(SnapshotFile file, SnapshotFile.Status status) {
     try (var engine = new HeapEngines().open("1")) {
-      var store = new StoreImport(engine);
-      var content = file.importInto(store.sink(), status);
-      store.finish(Bytes.EMPTY, content.revisions(), content.purged(), content.users());
+      importInto(engine, file, status);
       try (var image = new StoreImage(engine.snapshot())) {
         for (var piece = image.next(PAGE); piece != null; piece = image.next(PAGE)) {
           assertThat(piece.length()).isPositive();
