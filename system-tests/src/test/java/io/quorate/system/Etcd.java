@@ -63,8 +63,12 @@ public final class Etcd implements AutoCloseable {
     start();
   }
 
+  public void kill() {
+    process.kill();
+  }
+
   @Override
   public void close() {
-    process.kill();
+    kill();
   }
 }

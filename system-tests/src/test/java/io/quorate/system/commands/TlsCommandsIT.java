@@ -15,6 +15,7 @@ import io.quorate.server.tls.PemFiles;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,23 +32,23 @@ import org.junit.jupiter.api.TestInstance;
 /// Connects the commands and the Java client to a node that requires client certificates.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TlsCommandsIT {
-  private static final Instant END = Instant.now().plus(Duration.ofDays(90));
+  private final Instant end = Instant.now().plus(Duration.ofDays(90));
 
   private final Path directory = Path.of("target", "it", "tls-commands").toAbsolutePath();
-  private final Issuer issuer = Issuer.create("test CA", END);
+  private final Issuer issuer = Issuer.create("test CA", end);
   private final EmbeddedCluster cluster;
   private final String endpoint;
 
   TlsCommandsIT() throws IOException {
     Trees.delete(directory);
     Files.createDirectories(directory);
-    var other = Issuer.create("other CA", END);
+    var other = Issuer.create("other CA", end);
     save("ca", issuer.ca());
     save("other-ca", other.ca());
-    save("node", issuer.node("node", List.of("127.0.0.1"), END));
-    save("app", issuer.client("app", END));
+    save("node", issuer.node("node", List.of("127.0.0.1"), end));
+    save("app", issuer.client("app", end));
     save("old", issuer.client("old", Instant.now().minusSeconds(60)));
-    save("stranger", other.client("stranger", END));
+    save("stranger", other.client("stranger", end));
     cluster = EmbeddedCluster.builder().tls(crt("ca"), crt("node"), key("node")).start();
     endpoint = cluster.addresses().getFirst().replace("https://", "");
   }
@@ -121,7 +122,7 @@ class TlsCommandsIT {
         GrpcSslContexts.configure(SslContextBuilder.forServer(expired.key(), expired.chain()))
             .build();
     var server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(ssl)
             .build()
             .start();

@@ -104,7 +104,7 @@ class EtcdSnapshotIT {
       refuses(cluster, Files.write(bad, Arrays.copyOf(bytes, bytes.length - 1)), "incomplete");
       bytes[bytes.length - 40] ^= 1;
       refuses(cluster, Files.write(bad, bytes), "SHA-256 checksum does not match");
-      etcd.close();
+      etcd.kill();
       refuses(cluster, etcd.database(), "--skip-hash-check");
 
       restore(
