@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The user of a client, and its token. All calls share one login.
 ///
 /// The first call logs in before it is sent. If authentication is off, calls go without a token.
-/// When a node refuses the token or its absence (etcd-X1), the next attempt logs in again.
+/// When a node refuses the token or its absence, the next attempt logs in again.
 final class Login {
   static final CallError LATE =
       CallError.unavailable(
