@@ -38,8 +38,8 @@ class CitationsTest {
   /// except after a fact about locks.
   private static final Pattern CITATION =
       Pattern.compile(
-          "\\betcd-(L\\d+(?:(?:, | to )L\\d+)*|[CFGHJMP]?\\d+(?:(?:, | to"
-              + " )[CFGHJMP]?\\d+)*)\\b(?![.]\\d)");
+          "\\betcd-(L\\d+(?:(?:, | to )L\\d+)*|[ACFGHJMP]?\\d+(?:(?:, | to"
+              + " )[ACFGHJMP]?\\d+)*)\\b(?![.]\\d)");
 
   /// The first cell of a row of invariants.
   private static final Pattern LISTED_INVARIANTS =

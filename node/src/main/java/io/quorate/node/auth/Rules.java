@@ -37,7 +37,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The right that each method needs (etcd-A8 to A14, L10). The gate denies a method without a rule.
+/// The right that each method needs (etcd-A8 to A14; etcd-L10). The gate denies a method without a
+/// rule.
 ///
 /// Rights to sessions and leases are not here. They depend on the state of the group, which checks
 /// them when it applies the command.
