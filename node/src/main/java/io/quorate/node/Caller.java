@@ -6,7 +6,7 @@ import io.quorate.store.command.Command;
 
 /// The client of one call, as the node has checked it.
 public interface Caller {
-  /// A client whom nobody has checked. Its commands fail once the cluster has had users.
+  /// A client that has not passed the gate. Its commands fail once the cluster has had users.
   Caller UNCHECKED = new FixedCaller(Authority.ANONYMOUS);
 
   /// The node itself.

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Adds the warnings of the process to the node's status. The node knows nothing of files and
+/// Adds the warnings of the process to the node's status. The node does not know files and
 /// certificates.
 final class StatusWarnings {
   private static final String STATUS = InspectGrpc.SERVICE_NAME + "/Status";

@@ -12,8 +12,6 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Floor;
-import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
@@ -155,15 +153,5 @@ class FloorTest extends AuthFixture {
         anonymous.in("new").at(LAGGING).begin("etcdserverpb.KV/Put", put("late"), Empty.parser());
     withhold(LAGGING, 0, false);
     assertThat(outcome(call)).isEqualTo("3 etcdserver: user name is empty");
-  }
-
-  /// A forced new cluster may have lost the newest entries of `default` only.
-  @Test
-  void floorAboveThePolicyDoesNotBlockItsGroup() {
-    enable();
-    long ahead = scenario.store(world.host(0)).policy().version() + 5;
-    decide(1, Command.Type.RAISE_FLOOR, Floor.CODEC.encode(new Floor(ahead, true)));
-    assertThat(root.in(OTHER).puts("key")).isEqualTo(ALLOWED);
-    assertThat(countOf("key")).isEqualTo(1);
   }
 }

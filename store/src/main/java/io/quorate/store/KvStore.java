@@ -349,7 +349,8 @@ public final class KvStore implements StateMachine<Outcome> {
     return state.guard();
   }
 
-  /// Registers who is told when the floor may have risen. In `default`, it rises with the policy.
+  /// Registers an action that runs when the floor may have risen. In `default`, it rises with the
+  /// policy.
   public void observeFloor(Runnable by) {
     floorObserver = by;
   }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /// What a request needs while authentication is on.
 ///
-/// @param suffices tells whether a user without the role `root` may make such a request at all;
+/// @param suffices returns whether a user without the role `root` may make such a request at all;
 ///   null if it needs no user
 /// @param uses the groups and keys that it touches
 /// @param answer what its answer needs
-/// @param invalid why the request fails whoever sends it; null if it is valid
+/// @param invalid why the request fails for every caller; null if it is valid
 record Demand(
     @Nullable Predicate<User> suffices, List<Use> uses, Answer answer, @Nullable Failure invalid) {
 

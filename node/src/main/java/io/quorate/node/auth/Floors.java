@@ -2,7 +2,6 @@ package io.quorate.node.auth;
 
 import io.quorate.consensus.Era;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.node.etcd.EtcdMember;
@@ -11,7 +10,6 @@ import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.groups.GroupKeeper;
 import io.quorate.store.auth.Floor;
 import io.quorate.store.auth.Policy;
-import io.quorate.store.auth.PolicyChange;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -23,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Raises the floors of the groups to the version of the policy, and tells whether this node's
+/// Raises the floors of the groups to the version of the policy, and reports whether this node's
 /// policy is behind a floor.
 public final class Floors {
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -58,7 +56,7 @@ public final class Floors {
     raiseIfLeader(group);
   }
 
-  /// Sets who is told, in a later turn, that the policy has changed.
+  /// Sets the action that runs in the turn after a change of the policy.
   void onPolicyChange(Runnable action) {
     listener = action;
   }
@@ -176,18 +174,7 @@ public final class Floors {
       failed.accept(RpcError.outOfService(outOfService));
       return;
     }
-    long floor = highest;
-    Runnable onCurrent =
-        () -> {
-          if (policy().version() >= floor) {
-            then.run();
-          } else {
-            // Only a forced new cluster can have lost a version that another group has seen.
-            var skip = new PolicyChange.SkipTo(floor).command();
-            ofDefault.propose(Caller.NODE, skip, step(then, failed));
-          }
-        };
-    ofDefault.afterBarrier(step(then, failed), () -> groups.whenCurrent(onCurrent));
+    ofDefault.afterBarrier(step(then, failed), () -> groups.whenCurrent(then));
   }
 
   /// The number of a group; empty if this node knows none with this name.

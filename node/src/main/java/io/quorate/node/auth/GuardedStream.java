@@ -28,7 +28,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   /// Null until the stream is allowed.
   private StreamRpc.@Nullable Requests service;
 
-  /// The request that tells what the stream needs; null before it has come, and for watchers.
+  /// The request that determines the stream's demand; null before it has come, and for watchers.
   private @Nullable Bytes first;
 
   /// The version of the policy under which the whole stream was last found allowed.

@@ -45,7 +45,7 @@ final class LoginService {
     if (!policy.isEnabled()) {
       EtcdMember.fail(Failure.AUTH_NOT_ENABLED, reply);
     } else if (user == null) {
-      // Takes as long as a wrong password, so that the time does not tell which users exist.
+      // Takes as long as a wrong password, so that the time does not reveal which users exist.
       queue.submit(
           metadata,
           reply,

@@ -107,7 +107,7 @@ final class Logins {
     return new Login(requireNonNull(policy().user(token.user())), false);
   }
 
-  /// Nobody waits for the outcome. After a failure, the next use tries again.
+  /// The call does not wait for the outcome. After a failure, the next use tries again.
   private void extend(Token token) {
     if (extending.add(token.hash())) {
       var later = new Token(token.hash(), token.user(), node.wallMillis() + ports.tokenTtlMillis());

@@ -43,7 +43,7 @@ import java.util.TreeMap;
 /// Rights to sessions and leases are not here. They depend on the state of the group, which checks
 /// them when it applies the command.
 public final class Rules {
-  /// Tells what a request needs.
+  /// Computes the demand of a request.
   interface Rule {
     Demand of(Rpc.Metadata metadata, Bytes request)
         throws MalformedException, InvalidProtocolBufferException;
@@ -132,7 +132,7 @@ public final class Rules {
     add("quorate.v1.Transactions", ROOT_READS, "List");
   }
 
-  /// As in etcd, an invalid request gets its own error, whoever sends it (etcd-8).
+  /// As in etcd, an invalid request gets its own error, even without a user (etcd-8).
   private static Demand op(Rpc.Metadata metadata, Request.Op op) {
     var invalid = Validation.check(op, Integer.MAX_VALUE);
     if (invalid != null) {

@@ -31,7 +31,7 @@ final class Planner {
 
   /// Takes the outcome of a change.
   interface Result {
-    /// Who asks for the change.
+    /// The client that requests the change, or the node itself.
     Caller caller();
 
     /// The change is part of the plan.

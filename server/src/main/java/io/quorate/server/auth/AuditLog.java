@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Appends one line of JSON per call to a file, on a thread of its own. A slow or full disk never
-/// holds up the node: lines are dropped then, and a later line says how many.
+/// holds up the node: lines are dropped then, and a later line has their number.
 ///
 /// The file is opened for each batch, so a rotation only has to rename it.
 final class AuditLog implements Consumer<AuditRecord> {
@@ -82,7 +82,7 @@ final class AuditLog implements Consumer<AuditRecord> {
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
   }
 
-  /// Writes what is left, unless the disk hangs.
+  /// Writes the remaining lines, unless the disk hangs.
   void close() throws InterruptedException {
     closing.countDown();
     if (thread.isAlive()) {

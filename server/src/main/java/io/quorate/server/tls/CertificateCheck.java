@@ -150,7 +150,7 @@ final class CertificateCheck extends X509ExtendedTrustManager {
                 : Optional.empty());
   }
 
-  /// Says which certificate of a chain is revoked, if any.
+  /// Names the revoked certificate of a chain, if any.
   Optional<String> revocation(List<X509Certificate> chain) {
     return chain.stream()
         .filter(each -> revoked.stream().anyMatch(list -> list.isRevoked(each)))

@@ -59,7 +59,7 @@ final class HandshakeFailure {
     return isFromOtherEnd ? "it ended the handshake, and its log may say why: " + message : message;
   }
 
-  /// The other end does not say what is wrong with the certificate.
+  /// The other end does not report what is wrong with the certificate.
   private static String suspicion(Contexts contexts) {
     return contexts
         .own()

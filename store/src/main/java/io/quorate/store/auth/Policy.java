@@ -14,7 +14,6 @@ import io.quorate.store.auth.PolicyChange.GrantPermission;
 import io.quorate.store.auth.PolicyChange.GrantRole;
 import io.quorate.store.auth.PolicyChange.RevokePermission;
 import io.quorate.store.auth.PolicyChange.RevokeRole;
-import io.quorate.store.auth.PolicyChange.SkipTo;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.request.Failure;
@@ -142,7 +141,7 @@ public final class Policy {
 
   // Commands
 
-  /// @param isGroup tells whether a group exists
+  /// @param isGroup returns whether a group exists
   /// @return the failure; null if the change has taken effect
   public @Nullable Failure change(PolicyChange change, IntPredicate isGroup) {
     return switch (change) {
@@ -158,10 +157,6 @@ public final class Policy {
       case GrantPermission(var role, var permission) ->
           isGroup.test(permission.group()) ? grant(role, permission) : Failure.GROUP_NOT_FOUND;
       case RevokePermission(var role, var permission) -> revoke(role, permission);
-      case SkipTo(long floor) -> {
-        set(Math.max(version, floor), isEnabled);
-        yield null;
-      }
     };
   }
 

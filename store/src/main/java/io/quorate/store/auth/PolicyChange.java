@@ -36,9 +36,6 @@ public sealed interface PolicyChange {
   /// @param permission its type does not matter
   record RevokePermission(String role, Permission permission) implements PolicyChange {}
 
-  /// Raises the version to a floor. A group can be ahead of `default` after a forced new cluster.
-  record SkipTo(long version) implements PolicyChange {}
-
   default Command command() {
     return Command.of(Command.Type.CHANGE_POLICY, CODEC.encode(this));
   }
@@ -92,10 +89,6 @@ public sealed interface PolicyChange {
               out.string(role);
               Permission.CODEC.write(permission, out);
             }
-            case SkipTo(var version) -> {
-              out.u8(12);
-              out.varint(version);
-            }
           }
         }
 
@@ -114,7 +107,6 @@ public sealed interface PolicyChange {
             case 9 -> new DeleteRole(in.string());
             case 10 -> new GrantPermission(in.string(), Permission.CODEC.read(in));
             case 11 -> new RevokePermission(in.string(), Permission.CODEC.read(in));
-            case 12 -> new SkipTo(in.count());
 
             default -> throw new MalformedException("unknown change of the policy " + kind);
           };
