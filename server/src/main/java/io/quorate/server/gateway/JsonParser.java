@@ -123,7 +123,8 @@ final class JsonParser {
     }
   }
 
-  /// As in etcd, an unknown name is ignored like an unknown field.
+  /// As in etcd, an unknown name is ignored like an unknown field. A permission is the exception,
+  /// because a misspelled WRITE would grant READ.
   private void enumValue(FieldDescriptor field, WireWriter out)
       throws IOException, MalformedException {
     if (in.peek() != JsonToken.STRING) {
@@ -133,6 +134,8 @@ final class JsonParser {
     var known = field.getEnumType().findValueByName(in.nextString());
     if (known != null) {
       write(field, known.getNumber(), out);
+    } else if (field.getEnumType().getFullName().equals("authpb.Permission.Type")) {
+      throw new MalformedException(in.getPreviousPath() + " must be READ, WRITE or READWRITE");
     }
   }
 

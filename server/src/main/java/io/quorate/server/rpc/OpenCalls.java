@@ -29,11 +29,15 @@ final class OpenCalls {
     return streams.size();
   }
 
-  /// Registers a unary call that may wait for long, until [#onAnswered].
+  /// Registers a unary call that may wait for long, until [#onAnswered]. A call may wait several
+  /// times.
   ///
   /// @return false if calls may no longer wait
   boolean addWaiting(UnaryCall call) {
-    return mayWait && waiting.add(call);
+    if (mayWait) {
+      waiting.add(call);
+    }
+    return mayWait;
   }
 
   void onAnswered(UnaryCall call) {
