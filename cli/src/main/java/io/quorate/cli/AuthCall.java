@@ -3,7 +3,10 @@ package io.quorate.cli;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.quorate.client.Auth;
+import io.quorate.client.ByteSequence;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,10 +19,18 @@ import picocli.CommandLine.Mixin;
     exitCodeListHeading = "Exit codes:%n",
     mixinStandardHelpOptions = true)
 abstract class AuthCall implements Callable<Integer> {
+  private static final String INVALID_MANAGEMENT = "etcdserver: invalid auth management";
+
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin Output output = new Output();
 
   abstract void run(Auth auth) throws IOException;
+
+  /// Explains an error that the cluster uses for several mistakes.
+  String whyInvalid() {
+    return "the user root and its role root must stay while authentication is on: run quorate auth"
+        + " disable first";
+  }
 
   /// Users and roles belong to all groups. The commands for permissions override this.
   QuorateClient connect() {
@@ -31,6 +42,11 @@ abstract class AuthCall implements Callable<Integer> {
     try (var client = connect()) {
       run(client.auth());
       return 0;
+    } catch (QuorateException e) {
+      if (String.valueOf(e.getMessage()).contains(INVALID_MANAGEMENT)) {
+        throw new UsageException("%s: %s".formatted(INVALID_MANAGEMENT, whyInvalid()));
+      }
+      throw e;
     }
   }
 
@@ -57,7 +73,7 @@ abstract class AuthCall implements Callable<Integer> {
       object.add(field, Json.array(names, JsonPrimitive::new));
       output.json(object);
     } else {
-      names.forEach(name -> output.line(Text.lines(name)));
+      names.forEach(name -> output.line(Text.cell(ByteSequence.of(name))));
     }
   }
 }

@@ -72,17 +72,22 @@ final class GroupHealth {
     var option = GroupEntry.option(raised.group());
     long node = raised.alarm().nodeId();
     var what =
-        raised.alarm().type().equals("NOSPACE")
-            ? ("storage has reached its quota, and writes are refused. Delete keys, then run"
-                    + " quorate compact REVISION%s, quorate defrag%s and quorate alarm disarm%s")
-                .formatted(option, option, option)
-            : ("%s, and writes are refused. Stop %s, and start it with an empty data directory."
-                    + " Then run quorate member replace %s and quorate alarm disarm%s")
-                .formatted(
-                    difference(node, option),
-                    node == 0 ? "each wrong node" : "it",
-                    node == 0 ? "NAME" : nodes.apply(node),
-                    option);
+        switch (raised.alarm().type()) {
+          case "NOSPACE" ->
+              ("storage has reached its quota, and writes are refused. Delete keys, then run"
+                      + " quorate compact REVISION%s, quorate defrag%s and quorate alarm disarm%s")
+                  .formatted(option, option, option);
+          case "CORRUPT" ->
+              ("%s, and writes are refused. Stop %s, and start it with an empty data directory."
+                      + " Then run quorate member replace %s and quorate alarm disarm%s")
+                  .formatted(
+                      difference(node, option),
+                      node == 0 ? "each wrong node" : "it",
+                      node == 0 ? "NAME" : nodes.apply(node),
+                      option);
+          default ->
+              "a client has raised it, and it has no effect. Run quorate alarm disarm" + option;
+        };
     return "alarm %s of %s%s: %s"
         .formatted(
             raised.alarm().type(),

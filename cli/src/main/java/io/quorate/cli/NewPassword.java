@@ -11,6 +11,8 @@ import picocli.CommandLine.Option;
 
 /// The sources of a user's new password.
 final class NewPassword {
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
   @Option(names = "--new-user-password", paramLabel = "PASSWORD", description = "The new password.")
   @Nullable String given;
 
@@ -30,7 +32,7 @@ final class NewPassword {
     }
     var typed = checked(Terminal.password("New password of " + user).orElse(null));
     if (!typed.equals(Terminal.password("The same again").orElse(null))) {
-      throw new UsageException("the two passwords differ: nothing was changed");
+      throw new UsageException("the two passwords differ: run the command again");
     }
     return typed;
   }
@@ -38,7 +40,8 @@ final class NewPassword {
   private static @Nullable String firstLine() throws IOException {
     var decoder = StandardCharsets.UTF_8.newDecoder();
     try {
-      return new BufferedReader(new InputStreamReader(System.in, decoder)).readLine();
+      var line = new BufferedReader(new InputStreamReader(System.in, decoder)).readLine();
+      return line != null && line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
     } catch (CharacterCodingException e) {
       throw new UsageException("the new password is not UTF-8");
     }

@@ -92,6 +92,12 @@ final class RoleCommand extends CommandGroup {
     @Mixin RangeFlags flags = new RangeFlags();
 
     @Override
+    String whyInvalid() {
+      return "KEY must not be empty, and RANGE_END must come after it; for all keys, use ''"
+          + " --prefix";
+    }
+
+    @Override
     void run(Auth auth) {
       var range = flags.range(key, end);
       auth.grantPermission(role, access, range);

@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.api.AlarmRequest;
-import io.quorate.api.AlarmType;
 import io.quorate.api.ClusterGrpc;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.DefragmentRequest;
@@ -51,7 +50,7 @@ public final class Maintenance {
         AlarmRequest.newBuilder()
             .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
             .setMemberID(alarm.nodeId())
-            .setAlarm(AlarmType.valueOf(alarm.type()))
+            .setAlarmValue(alarm.typeNumber())
             .build();
     calls.write(MaintenanceGrpc.getAlarmMethod(), request);
   }

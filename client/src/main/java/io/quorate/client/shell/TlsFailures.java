@@ -98,7 +98,7 @@ final class TlsFailures {
     var why =
         alert.contains("revoked")
             ? "is revoked"
-            : "must be for clients and from a CA that the node trusts; its issuer is "
+            : "must be for clients, not revoked, and from a CA that the node trusts; its issuer is "
                 + own.getIssuerX500Principal();
     return "it refuses the client certificate %s, which %s"
         .formatted(own.getSubjectX500Principal(), ServerTrust.outOfDate(own).orElse(why));

@@ -271,6 +271,9 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
     @Override
     public void fail(int code, String text) {
+      if (!isOver) {
+        gate.audit(method, metadata, Bytes.EMPTY, caller, code);
+      }
       close();
       client.fail(code, text);
     }

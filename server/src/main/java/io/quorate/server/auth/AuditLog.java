@@ -4,6 +4,7 @@ import com.google.gson.stream.JsonWriter;
 import io.grpc.Status;
 import io.quorate.node.auth.AuthPorts.AuditRecord;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.OwnerOnly;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -48,12 +49,19 @@ final class AuditLog implements Consumer<AuditRecord> {
   /// @throws UsageException if the file cannot be written
   AuditLog(Path file) {
     this.file = file;
+    if (Files.isDirectory(file)) {
+      throw new UsageException(
+          "--audit-log must name a file, but %s is a directory".formatted(file));
+    }
     try {
-      open().close();
+      // Opening a pipe would wait for its reader.
+      if (!Files.exists(file) || Files.isRegularFile(file)) {
+        open().close();
+      }
     } catch (IOException e) {
       throw new UsageException(
           "cannot write the audit log %s (%s): create its directory, and check the permissions"
-              .formatted(file, e));
+              .formatted(file, FileDisk.reason(e)));
     }
   }
 
@@ -126,7 +134,8 @@ final class AuditLog implements Consumer<AuditRecord> {
     } catch (IOException e) {
       lost.addAndGet(missing + calls.size());
       if (!isFailing) {
-        LOG.error("cannot write the audit log {}, so its lines are lost: {}", file, e.toString());
+        LOG.error(
+            "cannot write the audit log {}, so its lines are lost: {}", file, FileDisk.reason(e));
       }
       isFailing = true;
       return;

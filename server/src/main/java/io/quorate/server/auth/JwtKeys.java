@@ -13,6 +13,7 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.FileDisk;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +76,11 @@ record JwtKeys(@Nullable JWSSigner signer, JWSVerifier verifier) {
               ? null
               : signer(keys.generatePrivate(new PKCS8EncodedKeySpec(secret.getEncoded()))),
           verifier(keys.generatePublic(new X509EncodedKeySpec(known.getEncoded()))));
-    } catch (GeneralSecurityException | IOException | JOSEException | IllegalArgumentException e) {
+    } catch (GeneralSecurityException e) {
+      throw new UsageException(
+          "--auth-token: the keys do not suit the method %s: RS and PS need RSA keys, ES needs ECDSA, and EdDSA needs Ed25519"
+              .formatted(method));
+    } catch (IOException | JOSEException | IllegalArgumentException e) {
       throw new UsageException(
           "--auth-token: the keys do not suit the method %s: %s".formatted(method, e.getMessage()));
     }
@@ -104,7 +109,8 @@ record JwtKeys(@Nullable JWSSigner signer, JWSVerifier verifier) {
     } catch (IOException e) {
       throw new UsageException(
           "--auth-token: cannot read %s: %s"
-              .formatted(file, Files.exists(file) ? e : "the file does not exist"));
+              .formatted(
+                  file, Files.exists(file) ? FileDisk.reason(e) : "the file does not exist"));
     }
   }
 

@@ -136,6 +136,13 @@ public record ServerConfig(
   }
 
   private static Gateway gateway(Flags flags) {
+    for (var origin : flags.list("cors")) {
+      if (!origin.contains("://") && !origin.equals("*") && !origin.equals("null")) {
+        flags.warn(
+            "--cors: \"%s\" matches no web page: add the scheme, as in https://%s"
+                .formatted(origin, origin));
+      }
+    }
     return new Gateway(
         flags.isTrue("enable-grpc-gateway"), flags.list("cors"), flags.list("host-whitelist"));
   }

@@ -56,7 +56,8 @@ final class JsonSplitter {
         depth++;
       } else if (depth == 0) {
         if (each != ' ' && each != '\n' && each != '\r' && each != '\t') {
-          throw new MalformedException("a request must be a JSON object");
+          throw new MalformedException(
+              "a request must be a JSON object, in UTF-8 without a byte order mark");
         }
         start = scanned;
       } else if (each == '"') {

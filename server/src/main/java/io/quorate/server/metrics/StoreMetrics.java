@@ -59,7 +59,11 @@ final class StoreMetrics {
         .gauge(
             "etcd_debugging_mvcc_compact_revision",
             "Revision of the last compaction.",
-            () -> ofStore(KvStore::compacted));
+            () -> ofStore(KvStore::compacted))
+        .gauge(
+            "etcd_debugging_auth_revision",
+            "Revision of users and roles.",
+            () -> ofStore(store -> store.policy().revision()));
   }
 
   private void alarms() {

@@ -154,7 +154,7 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     }
     if (!sums.containsKey(GroupEntry.DEFAULT)) {
       throw new UsageException(
-          "%s is not a complete snapshot of all groups, because it has no valid %s: save all groups again"
+          "%s is not a complete snapshot of all groups, because it has no valid %s: save all groups again. For a data directory of etcd, name its file member/snap/db"
               .formatted(path, LIST));
     }
     return sums;

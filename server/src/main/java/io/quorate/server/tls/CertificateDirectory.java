@@ -23,6 +23,7 @@ public final class CertificateDirectory {
   /// The name of the CA's files.
   public static final String CA = "ca";
 
+  private static final String CA_NAME = "Quorate CA";
   private static final Duration CA_LIFE = Duration.ofDays(3_650);
   private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
   private static final Pattern HOST_NAME =
@@ -52,7 +53,7 @@ public final class CertificateDirectory {
       return new CertificateDirectory(directory, new Issuer(ca));
     }
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
-    var issuer = Issuer.create("Quorate CA", Instant.now().plus(CA_LIFE));
+    var issuer = Issuer.create(CA_NAME, Instant.now().plus(CA_LIFE));
     PemFiles.create(issuer.ca(), certificate, key);
     var made = new CertificateDirectory(directory, issuer);
     made.revoke(List.of());
@@ -95,6 +96,14 @@ public final class CertificateDirectory {
       certificates.add(certificate);
     }
     var file = revocationList();
+    // A CA that this class has made always had a list.
+    if (!names.isEmpty()
+        && Files.notExists(file)
+        && CA_NAME.equals(Certificates.commonName(issuer.ca().certificate()))) {
+      throw new UsageException(
+          "%s is missing, and a new list would undo earlier revocations: copy it back from a node"
+              .formatted(file));
+    }
     PemFiles.replace(
         issuer.revoke(
             Files.exists(file) ? TlsFile.read(file).revocationLists() : List.of(), certificates),

@@ -78,7 +78,8 @@ public final class SnapshotReader {
   /// @throws MalformedException if a snapshot of this version starts differently
   public static void checkBeginning(int magic, int version) throws MalformedException {
     if (magic != SnapshotFormat.MAGIC) {
-      throw new MalformedException("it is not a snapshot of Quorate or etcd");
+      throw new MalformedException(
+          "it is not a snapshot of Quorate or etcd (a compressed one must be unpacked first)");
     } else if (version != SnapshotFormat.VERSION) {
       throw new MalformedException(
           "it has snapshot format %s, but this version supports only format %s: use the version that wrote it"

@@ -203,6 +203,7 @@ class MetricsIT {
     "etcd_mvcc_hash_rev_duration_seconds_count, 1, 1",
     "etcd_debugging_mvcc_current_revision, 203, 203",
     "etcd_debugging_mvcc_compact_revision, -1, -1",
+    "etcd_debugging_auth_revision, 1, 1",
     "etcd_debugging_mvcc_total_put_size_in_bytes, 2000, 1e5",
     "etcd_debugging_mvcc_db_compaction_keys_total, 0, 0",
     "etcd_debugging_mvcc_watcher_total, 0, 0",

@@ -34,7 +34,8 @@ class UserCommandsIT {
       root(cluster, "group create orders");
       root(cluster, "user add root:secret");
       assertJson(root(cluster, "auth enable -o=json"), "{enabled: true}");
-      var password = Files.writeString(cluster.data(1).resolveSibling("password"), "a:b c\r\n");
+      var password =
+          Files.writeString(cluster.data(1).resolveSibling("password"), "\uFEFFa:b c\r\n");
       var add =
           cluster.commandLine(
               "--user",
@@ -65,6 +66,8 @@ class UserCommandsIT {
         assertThat(ann(cluster, command).exit()).as(command).isZero();
       }
       assertThat(ann(cluster, "user list").exit()).isEqualTo(1);
+      assertThat(as("root:secret", cluster, "user delete root").err())
+          .contains("auth disable first");
 
       root(cluster, "role revoke-permission app app/ --prefix --group=orders");
       assertThat(ann(cluster, "get app/1 --group=orders").err()).contains("permission denied");

@@ -41,5 +41,9 @@ class CertsIT {
     assertThat(list.getRevokedCertificates()).hasSize(2);
     assertThat(list.isRevoked(node)).isFalse();
     node.verify(TlsFile.read(directory.resolve("ca.crt")).certificates().getFirst().getPublicKey());
+
+    Files.delete(directory.resolve("ca.crl"));
+    assertThat(certs("--revoke n1").err()).contains("would undo earlier revocations");
+    assertThat(directory.resolve("ca.crl")).doesNotExist();
   }
 }
