@@ -29,8 +29,8 @@ import java.util.regex.Pattern;
 ///   AOT cache.
 /// - Quorate's classes get [GeneratedMethods].
 /// - Manifests lose their attributes for OSGi. The JVM parses all manifests when it starts.
-/// - Bouncy Castle's jars lose their signatures, which cover their manifests. Only a JCE provider
-///   needs one, and Quorate installs none.
+/// - Signed jars lose their signatures, which cover their manifests. Only a JCE provider needs one,
+///   and Quorate installs none.
 ///
 /// Usage: `java PrepareJars.java LIB`. A jar that was changed before stays as it is.
 final class PrepareJars {
@@ -53,6 +53,8 @@ final class PrepareJars {
   private static final Pattern OSGI =
       Pattern.compile("(Bundle|Export|Import|Include|Private|Provide|Require)-.*|Originally-.*");
 
+  private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*\\.(SF|RSA|DSA|EC)");
+
   private interface Change {
     /// Returns the new content, or nothing if the entry is left out.
     byte[] apply(String name, byte[] content) throws IOException;
@@ -73,17 +75,11 @@ final class PrepareJars {
           change(jar, "Methods were generated.", addMethods(classes));
         } else if (name.matches("(rocksdbjni|netty-transport-native|netty-tcnative-boringssl).*")) {
           change(jar, "The libraries of other systems were removed.", copyLibraries(lib));
-        } else if (name.matches("bc(prov|pkix|util)-.*")) {
-          change(jar, "Attributes for OSGi and the signature were removed.", PrepareJars::unsigned);
         } else {
-          change(jar, "Attributes for OSGi were removed.", (entry, content) -> content);
+          change(jar, "Attributes for OSGi and signatures were removed.", (entry, content) -> content);
         }
       }
     }
-  }
-
-  private static byte[] unsigned(String name, byte[] content) {
-    return name.matches("META-INF/[^/]*\\.(SF|RSA|DSA)") ? null : content;
   }
 
   private static Change copyLibraries(Path lib) {
@@ -148,7 +144,7 @@ final class PrepareJars {
               entry.getName().equals(JarFile.MANIFEST_NAME)
                   ? withoutOsgi(original)
                   : change.apply(entry.getName(), original);
-          if (content != null) {
+          if (content != null && !SIGNATURE.matcher(entry.getName()).matches()) {
             add(to, entry.getName(), content, time);
           }
         }

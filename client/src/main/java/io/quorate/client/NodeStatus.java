@@ -8,7 +8,6 @@ import java.util.List;
 /// @param version the version of Quorate
 /// @param incarnation the number of times the node has started
 /// @param refusals why other nodes reject this one
-/// @param warnings what the operator should attend to, such as certificates that expire soon
 public record NodeStatus(
     String version,
     String name,
@@ -16,20 +15,7 @@ public record NodeStatus(
     long nodeId,
     long incarnation,
     List<Replica> replicas,
-    List<String> refusals,
-    List<String> warnings) {
-
-  /// A status without warnings.
-  public NodeStatus(
-      String version,
-      String name,
-      long clusterId,
-      long nodeId,
-      long incarnation,
-      List<Replica> replicas,
-      List<String> refusals) {
-    this(version, name, clusterId, nodeId, incarnation, replicas, refusals, List.of());
-  }
+    List<String> refusals) {
 
   /// The node's replica of one group.
   ///
@@ -72,7 +58,6 @@ public record NodeStatus(
         response.getNodeId(),
         response.getIncarnation(),
         replicas,
-        List.copyOf(response.getRefusalsList()),
-        List.copyOf(response.getWarningsList()));
+        List.copyOf(response.getRefusalsList()));
   }
 }
