@@ -155,7 +155,7 @@ final class StatusCommand implements Callable<Integer> {
     try {
       var node = client.status();
       node.replicas().forEach(replica -> view.rows.add(new Row(endpoint, node, replica)));
-      node.warnings().forEach(warning -> view.warnings.add(endpoint + ": " + warning));
+      client.warnings().forEach(warning -> view.warnings.add(endpoint + ": " + warning));
       view.problems.addAll(view.groups.add(endpoint, groups(client, node)));
       node.refusals().stream()
           .distinct()

@@ -328,6 +328,13 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return NodeStatus.of(calls.read(InspectGrpc.getStatusMethod(), request));
   }
 
+  /// Returns what a node's operator should attend to, such as certificates that expire soon. Only
+  /// Quorate's nodes support this call.
+  public List<String> warnings() {
+    var request = InspectStatusRequest.getDefaultInstance();
+    return List.copyOf(calls.read(InspectGrpc.getStatusMethod(), request).getWarningsList());
+  }
+
   /// Returns the first client URL of each member that has ever started, as one node knows them.
   public List<String> memberAddresses() {
     return maintenance().members().stream()
