@@ -77,7 +77,7 @@ class PeersIT {
     try (var cluster = Cluster.of(3, "move").startAll();
         var client = cluster.connect()) {
       var members = client.maintenance().members();
-      var writer = CompletableFuture.supplyAsync(() -> write(client, isDone));
+      var writer = CompletableFuture.supplyAsync(() -> write(client.writingOnce(), isDone));
       try {
         restartAll(cluster, pki, flag -> flag.startsWith("--listen-") ? bothSchemes(flag) : flag);
         for (var member : members) {
