@@ -17,8 +17,11 @@ import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.AuthenticateResponse;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
+import io.quorate.api.SnapshotRequest;
+import io.quorate.api.SnapshotResponse;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
@@ -27,6 +30,7 @@ import io.quorate.client.core.View;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -69,6 +73,7 @@ class LoginTest {
             .addService(new Logins())
             .addService(new Puts())
             .addService(new Watches())
+            .addService(new Snapshots())
             .intercept(new Tokens())
             .build()
             .start();
@@ -129,6 +134,15 @@ class LoginTest {
     failures.add(DENIED);
     assertThatThrownBy(() -> client.put("a", "1")).isInstanceOf(QuorateException.Refused.class);
     assertThat(tokens).containsExactly("t1");
+  }
+
+  @Test
+  void waitingCallOutlastsManyTokens() {
+    failures.addAll(Collections.nCopies(12, INVALID_TOKEN));
+    failures.add(DENIED);
+    assertThatThrownBy(() -> client.maintenance().snapshot((piece, rest) -> {}))
+        .hasMessageContaining("permission denied");
+    assertThat(logins).hasValue(13);
   }
 
   @Test
@@ -291,6 +305,13 @@ class LoginTest {
         @Override
         public void onCompleted() {}
       };
+    }
+  }
+
+  private final class Snapshots extends MaintenanceGrpc.MaintenanceImplBase {
+    @Override
+    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
+      out.onError(failures.remove().asException());
     }
   }
 }

@@ -80,6 +80,7 @@ public final class Call<Q, A> {
   private Function<A, Optional<CallError>> refusalIn = response -> Optional.empty();
   private boolean isLogin;
   private int logins;
+  private long startedAt;
 
   private Loop.Timer timer = Loop.Timer.NONE;
   private long nextStart;
@@ -170,7 +171,8 @@ public final class Call<Q, A> {
   }
 
   public Promise<A> start() {
-    nextStart = loop.nanos();
+    startedAt = loop.nanos();
+    nextStart = startedAt;
     tryingAllWithin(Math.min(task.view().timeout(), task.deadline() - nextStart - waitAtNode));
     task.onCancel(result, this::fail);
     advance();
@@ -427,7 +429,7 @@ public final class Call<Q, A> {
     }
 
     void onFailure(CallError why) {
-      if (exchange != null && !isLogin && exchange.recoversByLogin(why) && logins++ < MAX_LOGINS) {
+      if (exchange != null && !isLogin && exchange.recoversByLogin(why) && mayLogInAgain()) {
         repeatAfterLogin();
         return;
       }
@@ -460,6 +462,11 @@ public final class Call<Q, A> {
       if (!result.hasEnded()) {
         onRetry.accept(why.with(Effect.NONE));
       }
+    }
+
+    /// A node refuses a waiting call whenever its token ends. That may happen any number of times.
+    private boolean mayLogInAgain() {
+      return loop.nanos() - startedAt < waitAtNode || logins++ < MAX_LOGINS;
     }
 
     private void repeatAfterLogin() {
