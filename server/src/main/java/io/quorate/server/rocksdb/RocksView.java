@@ -5,6 +5,7 @@ import io.quorate.store.engine.Engine.Family;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.EngineView;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -98,10 +99,20 @@ class RocksView implements EngineView {
   }
 
   private final class RocksCursor implements Cursor {
+    /// Most keys and all values of the index are at most this long.
+    private static final int SHORT = 256;
+
     private final @Nullable Slice end;
     private final ReadOptions bounded;
     private final RocksIterator iterator;
     private boolean isClosed;
+
+    /// Copying through this buffer is cheaper than letting native code allocate a short array.
+    private final byte[] buffer = new byte[SHORT];
+
+    // What is known about the position, so that a repeated question needs no native call.
+    private boolean isKnownValid;
+    private @Nullable Bytes key;
 
     RocksCursor(Family family, @Nullable Bytes to) {
       engine.enter();
@@ -115,7 +126,8 @@ class RocksView implements EngineView {
 
     @Override
     public boolean isValid() {
-      if (iterator.isValid()) {
+      if (isKnownValid || iterator.isValid()) {
+        isKnownValid = true;
         return true;
       }
       try {
@@ -129,22 +141,34 @@ class RocksView implements EngineView {
 
     @Override
     public Bytes key() {
-      return Bytes.of(iterator.key());
+      if (key == null) {
+        int length = iterator.key(buffer);
+        key = Bytes.of(length <= SHORT ? Arrays.copyOf(buffer, length) : iterator.key());
+      }
+      return key;
     }
 
     @Override
     public Bytes value() {
-      return Bytes.of(iterator.value());
+      int length = iterator.value(buffer);
+      return Bytes.of(length <= SHORT ? Arrays.copyOf(buffer, length) : iterator.value());
     }
 
     @Override
     public void next() {
+      forgetPosition();
       iterator.next();
     }
 
     @Override
-    public void seek(Bytes key) {
-      iterator.seek(exact(key));
+    public void seek(Bytes target) {
+      forgetPosition();
+      iterator.seek(exact(target));
+    }
+
+    private void forgetPosition() {
+      isKnownValid = false;
+      key = null;
     }
 
     @Override

@@ -69,6 +69,29 @@ public abstract class EngineSuite {
   }
 
   @Test
+  void cursorReturnsKeysAndValuesOfEveryLength() {
+    int longest = 600;
+    for (int length = 1; length <= longest; length++) {
+      put(Family.IDX, Bytes.utf8("k".repeat(length)), Bytes.utf8("v".repeat(longest - length)));
+    }
+
+    var keys = new ArrayList<Bytes>();
+    var values = new ArrayList<Bytes>();
+    try (var cursor = engine.cursor(Family.IDX, Bytes.EMPTY, null)) {
+      for (; cursor.isValid(); cursor.next()) {
+        keys.add(cursor.key());
+        values.add(cursor.value());
+      }
+    }
+
+    assertThat(keys).hasSize(longest);
+    for (int length = 1; length <= longest; length++) {
+      assertThat(keys.get(length - 1)).isEqualTo(Bytes.utf8("k".repeat(length)));
+      assertThat(values.get(length - 1)).isEqualTo(Bytes.utf8("v".repeat(longest - length)));
+    }
+  }
+
+  @Test
   void rangesAreRemovedInOneFamily() {
     for (var family : Family.values()) {
       put(family, A, A);
