@@ -17,7 +17,13 @@ import org.slf4j.LoggerFactory;
 /// node's loop.
 final class ConnectionLimit implements ChannelFactory<ServerChannel> {
   /// Descriptors for storage, journal, other nodes and the JVM itself.
-  private static final long RESERVED = 640;
+  private static final long MIN_RESERVED = 640;
+
+  /// Of a high limit, this fraction is reserved. A store has about a hundred files per gigabyte,
+  /// and a read from a closed one has to open it first.
+  private static final int RESERVED_PART = 8;
+
+  private static final long MAX_RESERVED = 16_384;
 
   /// The part of them that is not for storage. The JVM opens some 60 jars.
   private static final long OTHERS = 110;
@@ -45,7 +51,8 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
   ///
   /// @param maxOpenFiles `ulimit -n`; 0 if that is unknown
   static long below(long maxOpenFiles) {
-    return maxOpenFiles <= 0 ? Long.MAX_VALUE : Math.max(maxOpenFiles / 2, maxOpenFiles - RESERVED);
+    long reserved = Math.clamp(maxOpenFiles / RESERVED_PART, MIN_RESERVED, MAX_RESERVED);
+    return maxOpenFiles <= 0 ? Long.MAX_VALUE : Math.max(maxOpenFiles / 2, maxOpenFiles - reserved);
   }
 
   /// The number of files that each storage engine may keep open.
@@ -54,10 +61,7 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
   static int filesOfEngine(long maxOpenFiles) {
     return maxOpenFiles <= 0
         ? RocksEngines.OPEN_FILES
-        : Math.clamp(
-            (maxOpenFiles - below(maxOpenFiles) - OTHERS) / ENGINES,
-            MIN_FILES,
-            RocksEngines.OPEN_FILES);
+        : (int) Math.max(MIN_FILES, (maxOpenFiles - below(maxOpenFiles) - OTHERS) / ENGINES);
   }
 
   @Override

@@ -82,11 +82,12 @@ class ConnectionLimitTest {
   @Test
   void someDescriptorsAreReserved() {
     assertThat(ConnectionLimit.below(300)).isEqualTo(150);
-    assertThat(ConnectionLimit.below(1_000_000)).isGreaterThan(999_000);
+    assertThat(ConnectionLimit.below(1_000_000)).isEqualTo(1_000_000 - 16_384);
     assertThat(ConnectionLimit.below(0)).isEqualTo(Long.MAX_VALUE);
     assertThat(ConnectionLimit.filesOfEngine(300)).isEqualTo(20);
     assertThat(ConnectionLimit.filesOfEngine(1_024)).isEqualTo(201);
-    assertThat(ConnectionLimit.filesOfEngine(65_536)).isEqualTo(256);
+    assertThat(ConnectionLimit.filesOfEngine(65_536)).isEqualTo(4_041);
+    assertThat(ConnectionLimit.filesOfEngine(Long.MAX_VALUE)).isEqualTo(8_137);
     assertThat(ConnectionLimit.filesOfEngine(0)).isEqualTo(256);
   }
 }
