@@ -167,7 +167,7 @@ final class DevCommand implements Callable<Integer> {
       flags.add("--protocol=" + protocol);
     }
     flags.addAll(serverFlags);
-    return ServerConfig.parse(flags, Map.of());
+    return ServerConfig.parse(flags, Map.of(), nodes);
   }
 
   private int run() throws InterruptedException {

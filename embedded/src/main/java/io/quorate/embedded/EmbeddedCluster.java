@@ -160,7 +160,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
     try {
       return Server.start(
-          ServerConfig.parse(flags, Map.of()), why -> failure.compareAndSet(null, why));
+          ServerConfig.parse(flags, Map.of(), roster.numbers().size()),
+          why -> failure.compareAndSet(null, why));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while a node started", e);

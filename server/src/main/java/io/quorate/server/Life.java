@@ -158,6 +158,7 @@ final class Life {
             parts.measurements,
             parts.disk.times(),
             parts.engines.times(),
+            parts.engines::cachedBytes,
             parts.network,
             parts.listeners.calls(),
             parts.listeners.probes(),

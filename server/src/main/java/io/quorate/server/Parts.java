@@ -75,14 +75,17 @@ final class Parts {
     engines =
         new RocksEngines(
             config.dataDir().resolve("store"),
-            ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()));
+            ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
+            config.caches().storage());
     var storageWorker = new ThreadWorker(storage, loop::submit);
     var readerWorker = new ThreadWorker(reader, loop::submit);
     stores =
         new KvStores(
             new KvStore.Ports(engines, storageWorker, readerWorker),
             new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
-            KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory()),
+            KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory())
+                .withCaches(config.caches().versions(), config.caches().values()),
+            config.caches().otherGroups(),
             measurements::observe);
     node =
         new Node<>(

@@ -230,6 +230,28 @@ class ServerTest {
     assertThat(failures).isEmpty();
   }
 
+  @Test
+  void metricsShowTheCacheBudget() throws Exception {
+    nodes(1);
+    var server = start(0, "--cache-size=32MiB");
+    try (var scrapes = new Scrapes(clients.getFirst())) {
+      server.ready().get(30, TimeUnit.SECONDS);
+      var samples = scrapes.next().lines().toList();
+
+      assertThat(sum(samples, "quorate_cache_limit_bytes{")).isEqualTo(32 << 20);
+      assertThat(sum(samples, "quorate_storage_cache_used_bytes ")).isBetween(1.0, 8e6);
+    } finally {
+      server.stop();
+    }
+  }
+
+  private static double sum(List<String> samples, String prefix) {
+    return samples.stream()
+        .filter(line -> line.startsWith(prefix))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
   /// The last response.
   private static String scrapeToTheEnd(Scrapes scrapes, CountDownLatch begun) {
     var last = "";

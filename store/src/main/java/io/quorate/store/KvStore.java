@@ -83,12 +83,11 @@ public final class KvStore implements StateMachine<Outcome> {
     private static final long MIN_RESPONSE_BYTES = 16 << 20;
     private static final long MAX_RESPONSE_BYTES = 1 << 30;
 
-    private static final long MIN_VERSION_CACHE_BYTES = 4 << 20;
-    private static final long MAX_VERSION_CACHE_BYTES = 256 << 20;
+    private static final long VERSION_CACHE_BYTES = 4 << 20;
 
     public static final Limits DEFAULT =
         new Limits(
-            16 << 20, MIN_VERSION_CACHE_BYTES, 16 << 20, 1024, 1 << 20, MIN_RESPONSE_BYTES, 1000);
+            16 << 20, VERSION_CACHE_BYTES, 16 << 20, 1024, 1 << 20, MIN_RESPONSE_BYTES, 1000);
 
     public Limits {
       if (responseBytes > MAX_RESPONSE_BYTES) {
@@ -102,8 +101,20 @@ public final class KvStore implements StateMachine<Outcome> {
     public Limits ofOneGroup() {
       return new Limits(
           memtableBytes / 4,
-          Math.min(versionCacheBytes, MIN_VERSION_CACHE_BYTES),
+          Math.min(versionCacheBytes, VERSION_CACHE_BYTES),
           valueCacheBytes / 16,
+          flushCommands,
+          flushBytes,
+          responseBytes,
+          loopKeys);
+    }
+
+    /// These limits with other sizes of the caches.
+    public Limits withCaches(long versionBytes, long valueBytes) {
+      return new Limits(
+          memtableBytes,
+          versionBytes,
+          valueBytes,
           flushCommands,
           flushBytes,
           responseBytes,
@@ -115,7 +126,7 @@ public final class KvStore implements StateMachine<Outcome> {
     public static Limits forHeap(long heapBytes) {
       return new Limits(
           DEFAULT.memtableBytes,
-          Math.clamp(heapBytes / 32, MIN_VERSION_CACHE_BYTES, MAX_VERSION_CACHE_BYTES),
+          DEFAULT.versionCacheBytes,
           DEFAULT.valueCacheBytes,
           DEFAULT.flushCommands,
           DEFAULT.flushBytes,

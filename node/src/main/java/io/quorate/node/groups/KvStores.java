@@ -20,19 +20,31 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   /// The stores of groups that are not served yet, by number.
   private final Map<Integer, KvStore> unserved = new TreeMap<>();
 
-  /// @param ports the ports of the group `default`
-  /// @param ofOthers the storage of all other groups
-  /// @param limits the limits of the group `default`. All other groups together get as much memory
-  /// @param onOpened takes each store with the number of its group, before it applies a command
+  /// Stores whose other groups together may cache as much as the group `default`.
   public KvStores(
       KvStore.Ports ports,
       GroupEngines ofOthers,
       KvStore.Limits limits,
       BiConsumer<Integer, KvStore> onOpened) {
+    this(ports, ofOthers, limits, limits.versionCacheBytes() + limits.valueCacheBytes(), onOpened);
+  }
+
+  /// @param ports the ports of the group `default`
+  /// @param ofOthers the storage of all other groups
+  /// @param limits the limits of the group `default`. All other groups together get as much memory
+  ///   for memtables
+  /// @param otherCacheBytes the limit for the caches of all other groups together
+  /// @param onOpened takes each store with the number of its group, before it applies a command
+  public KvStores(
+      KvStore.Ports ports,
+      GroupEngines ofOthers,
+      KvStore.Limits limits,
+      long otherCacheBytes,
+      BiConsumer<Integer, KvStore> onOpened) {
     this.ports = ports;
     this.ofOthers = ofOthers;
     this.limits = limits;
-    this.shared = SharedMemory.of(limits);
+    this.shared = SharedMemory.of(limits, otherCacheBytes);
     this.onOpened = onOpened;
   }
 

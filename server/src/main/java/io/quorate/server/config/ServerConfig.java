@@ -69,6 +69,7 @@ public record ServerConfig(
     Keepalive keepalive,
     long maxStreams,
     long quotaBackendBytes,
+    CacheSizes caches,
     AutoCompaction autoCompaction,
     Duration corruptCheckTime,
     Duration watchProgressNotifyInterval,
@@ -199,6 +200,12 @@ public record ServerConfig(
   ///
   /// @throws UsageException if a setting is not valid
   public static ServerConfig parse(List<String> arguments, Map<String, String> environment) {
+    return parse(arguments, environment, 1);
+  }
+
+  /// The same for one of several nodes in this process, which share its memory.
+  public static ServerConfig parse(
+      List<String> arguments, Map<String, String> environment, int nodesInProcess) {
     var flags = new Flags(ServerFlags.ALL);
     flags.read(arguments, environment);
     var name = flags.text("name");
@@ -260,6 +267,7 @@ public record ServerConfig(
             keepalive(flags),
             flags.number("max-concurrent-streams", 1, (1L << 32) - 1),
             quota(flags),
+            CacheSizes.of(flags, Runtime.getRuntime().maxMemory(), nodesInProcess),
             autoCompaction(flags),
             corruptCheckTime(flags),
             flags.duration("watch-progress-notify-interval", LEAST_NOTIFY, DEFAULT_NOTIFY),

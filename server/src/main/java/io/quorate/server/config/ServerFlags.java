@@ -154,6 +154,12 @@ final class ServerFlags {
               "storage size of a group from which puts are refused; 0: 2147483648, negative: no"
                   + " limit"),
           flag(
+              "cache-size",
+              "BYTES",
+              "auto",
+              "memory for all caches of this node, at least 32MiB; auto: a 64th of the machine's or"
+                  + " container's memory, from 96MiB to 2GiB"),
+          flag(
               "auto-compaction-mode",
               "periodic|revision",
               "periodic",

@@ -4,6 +4,7 @@ import io.netty.util.internal.PlatformDependent;
 import io.quorate.node.Node;
 import io.quorate.node.groups.ServedGroups;
 import io.quorate.server.Version;
+import io.quorate.server.config.CacheSizes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.FlushTimes;
 import io.quorate.server.http.HealthCounts;
@@ -15,6 +16,7 @@ import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /// The metrics of a server at `/metrics`, under etcd's names where they mean the same (etcd-P1 to
@@ -23,6 +25,7 @@ public final class ServerMetrics {
   /// The parts of a node that the metrics read.
   ///
   /// @param groups empty if the node is out of service
+  /// @param storageCache the bytes in the cache of the storage
   /// @param clients the number of gRPC connections
   public record Sources(
       Node<Outcome> node,
@@ -30,6 +33,7 @@ public final class ServerMetrics {
       Measurements measurements,
       FlushTimes journal,
       StorageTimes storage,
+      LongSupplier storageCache,
       NettyNetwork network,
       RpcCounters calls,
       HealthCounts probes,
@@ -50,6 +54,7 @@ public final class ServerMetrics {
     RpcMetrics.addTo(metrics, sources.calls, config.extensiveMetrics());
     HealthMetrics.addTo(metrics, sources.probes);
     certificates();
+    caches(config.caches());
     process();
   }
 
@@ -163,6 +168,23 @@ public final class ServerMetrics {
                 .expiries()
                 .forEach(
                     each -> values.add((double) each.end().getEpochSecond(), each.file().flag())));
+  }
+
+  private void caches(CacheSizes sizes) {
+    metrics.gauges(
+        "quorate_cache_limit_bytes",
+        "The part of --cache-size that a cache may use, in bytes.",
+        List.of("cache"),
+        limits -> {
+          limits.add((double) sizes.storage(), "storage");
+          limits.add((double) sizes.versions(), "versions");
+          limits.add((double) sizes.values(), "values");
+          limits.add((double) sizes.otherGroups(), "other_groups");
+        });
+    metrics.gauge(
+        "quorate_storage_cache_used_bytes",
+        "Memory used by the cache of the storage, in bytes.",
+        () -> (double) sources.storageCache.getAsLong());
   }
 
   private void process() {

@@ -21,8 +21,10 @@ import org.rocksdb.Status;
 
 /// Manages RocksDB engines, each in a subdirectory of its own.
 public final class RocksEngines implements Engines, AutoCloseable {
-  /// The files that an engine keeps open unless the process may open only a few.
+  /// The files that an engine keeps open if the limit of the process is not known.
   public static final int OPEN_FILES = 256;
+
+  private static final long CACHE_BYTES = 48L << 20;
 
   private final Path root;
   private final RocksSettings settings;
@@ -31,17 +33,19 @@ public final class RocksEngines implements Engines, AutoCloseable {
   /// The engines that may still be open, including those of [#in].
   private final Set<RocksEngine> opened;
 
+  /// Engines with small limits, for work on the data of a node that is not running.
   public RocksEngines(Path root) {
-    this(root, OPEN_FILES);
+    this(root, OPEN_FILES, CACHE_BYTES);
   }
 
   /// @param root the parent directory, created with the first engine
   /// @param openFiles the number of files that each engine may keep open
+  /// @param cacheBytes the memory for blocks, indexes, filters and write buffers of all engines
   /// @throws DiskException if RocksDB cannot be loaded through the temporary directory
-  public RocksEngines(Path root, int openFiles) {
+  public RocksEngines(Path root, int openFiles, long cacheBytes) {
     this.root = root;
     RocksLibrary.load();
-    settings = new RocksSettings(openFiles);
+    settings = new RocksSettings(openFiles, cacheBytes);
     times = new StorageTimes();
     opened = ConcurrentHashMap.newKeySet();
   }
@@ -113,6 +117,11 @@ public final class RocksEngines implements Engines, AutoCloseable {
   /// The durations of all engines.
   public StorageTimes times() {
     return times;
+  }
+
+  /// The memory that the cache of all engines uses now, in bytes.
+  public long cachedBytes() {
+    return settings.cachedBytes();
   }
 
   /// Creates a private directory durably, because flushed data depend on it.

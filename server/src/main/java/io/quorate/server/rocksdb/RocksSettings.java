@@ -8,6 +8,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.Env;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Priority;
@@ -18,34 +19,51 @@ import org.rocksdb.WriteBufferManager;
 /// Needs [RocksLibrary]. One cache bounds the memory of blocks, memtables, indexes and filters.
 /// There are two background threads, one for flushes and one for compactions.
 final class RocksSettings implements AutoCloseable {
-  private static final long CACHE = 48L << 20;
+  /// A block must fit into one shard of the cache, and files of older versions have their whole
+  /// filter in one block. So a shard has at least this size.
+  private static final long CACHE_SHARD = 24L << 20;
 
-  /// A block must fit into one shard of the cache. With the default of 64 shards, the filter of a
-  /// million keys does not, and each lookup reads it again.
-  private static final int CACHE_SHARD_BITS = 1;
+  private static final int MAX_CACHE_SHARDS = 16;
+
+  /// This part of the cache is for indexes, filters and blocks that were read again. A long scan
+  /// does not evict them.
+  private static final double PROTECTED = 0.5;
 
   private static final long MEMTABLE = 16L << 20;
   private static final int MEMTABLES = 2;
-  private static final int BLOCK = 16 << 10;
+
+  /// A block ends after it has reached this size, so a value of some kilobytes is read and
+  /// decompressed without its neighbours.
+  private static final int BLOCK = 3 << 10;
+
   private static final int INDEX_BLOCK = 4 << 10;
 
   /// Number of index files that trigger a compaction. Keys arrive in random order, so each
   /// compaction rewrites all files, and filters make lookups in several files cheap.
   private static final int INDEX_FILES = 8;
 
+  /// The size of the index's first level, which each such compaction rewrites. The default is 256
+  /// MiB.
+  private static final long INDEX_LEVEL = 32L << 20;
+
   private static final double MEMTABLE_BLOOM = 0.05;
   private static final int BLOOM_BITS = 10;
   private static final long SYNC_STEP = 1 << 20;
 
-  private final LRUCache cache = new LRUCache(CACHE, CACHE_SHARD_BITS);
-  private final WriteBufferManager memtables = new WriteBufferManager(MEMTABLES * MEMTABLE, cache);
+  private final LRUCache cache;
+  private final WriteBufferManager memtables;
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
   private final DBOptions database;
   private final ColumnFamilyOptions records;
   private final ColumnFamilyOptions index;
 
   /// @param openFiles the number of files that each engine may keep open
-  RocksSettings(int openFiles) {
+  /// @param cacheBytes the size of the cache. Memtables take up to two thirds of it
+  RocksSettings(int openFiles, long cacheBytes) {
+    int shards = Math.clamp(cacheBytes / CACHE_SHARD, 1, MAX_CACHE_SHARDS);
+    int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
+    cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
+    memtables = new WriteBufferManager(Math.min(MEMTABLES * MEMTABLE, cacheBytes * 2 / 3), cache);
     var env = Env.getDefault();
     env.setBackgroundThreads(1, Priority.HIGH);
     env.setBackgroundThreads(1, Priority.LOW);
@@ -72,19 +90,24 @@ final class RocksSettings implements AutoCloseable {
         family(
                 table()
                     .setFilterPolicy(bloom)
+                    .setPartitionFilters(true)
                     .setWholeKeyFiltering(true)
                     .setBlockSize(INDEX_BLOCK)
                     .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash))
             .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM)
             .setMemtableWholeKeyFiltering(true)
             .setCompressionType(CompressionType.NO_COMPRESSION)
-            .setLevel0FileNumCompactionTrigger(INDEX_FILES);
+            .setLevel0FileNumCompactionTrigger(INDEX_FILES)
+            .setMaxBytesForLevelBase(INDEX_LEVEL);
   }
 
+  /// Indexes and filters are partitioned. If they do not fit into the cache, a lookup reads 4 KiB
+  /// of each instead of up to a megabyte.
   private BlockBasedTableConfig table() {
     return new BlockBasedTableConfig()
         .setBlockCache(cache)
         .setBlockSize(BLOCK)
+        .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinL0FilterAndIndexBlocksInCache(true);
@@ -110,8 +133,13 @@ final class RocksSettings implements AutoCloseable {
     };
   }
 
+  /// The bytes in the cache; 0 after it was closed.
+  synchronized long cachedBytes() {
+    return cache.isOwningHandle() ? cache.getUsage() : 0;
+  }
+
   @Override
-  public void close() {
+  public synchronized void close() {
     database.close();
     records.close();
     index.close();

@@ -150,7 +150,8 @@ public final class WarmUp {
             "--heartbeat-interval=20",
             "--election-timeout=100",
             "--segment-bytes=8388608"),
-        Map.of());
+        Map.of(),
+        NODES);
   }
 
   private static String name(int node) {

@@ -129,6 +129,7 @@ class ServerConfigTest {
               ServerConfig::watchProgressNotifyInterval,
               Duration.ofMillis(100)),
           Example.of("--quota-backend-bytes=-1", ServerConfig::quotaBackendBytes, -1L),
+          Example.of("--cache-size=64MiB", config -> config.caches().total(), 64L << 20),
           new Example(
               List.of("--auto-compaction-mode=Revision", "--auto-compaction-retention=5"),
               ServerConfig::autoCompaction,

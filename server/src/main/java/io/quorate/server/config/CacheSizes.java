@@ -1,0 +1,74 @@
+package io.quorate.server.config;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/// The memory budget of a node's caches, divided among them. Each size is a limit in bytes: a cache
+/// takes memory only as it fills.
+///
+/// @param storage RocksDB's blocks, indexes, filters and write buffers, outside the heap
+/// @param versions the live versions of the keys in the group `default`
+/// @param values the frequently read values of the group `default`
+/// @param otherGroups the versions and values of all other groups together
+public record CacheSizes(long storage, long versions, long values, long otherGroups) {
+  private static final String FLAG = "cache-size";
+  private static final long MIB = 1 << 20;
+  private static final long MIN_BUDGET = 32 * MIB;
+  private static final long MAX_BUDGET = 1L << 40;
+  private static final long MIN_DEFAULT = 96 * MIB;
+  private static final long MAX_DEFAULT = 2048 * MIB;
+
+  /// The default is this fraction of the maximum heap. The JVM sets that to a quarter of the
+  /// machine's or the container's memory.
+  private static final int DEFAULT_PART = 16;
+
+  /// @param heapBytes the maximum heap of the process
+  /// @param nodes the number of nodes that share the process
+  /// @throws UsageException if the flag is not valid
+  static CacheSizes of(Flags flags, long heapBytes, int nodes) {
+    if (!flags.text(FLAG).strip().matches("(?i)auto|0")) {
+      long budget = flags.bytes(FLAG, MIN_BUDGET, MAX_BUDGET);
+      requireMemory(flags, budget, nodes);
+      return divide(budget, heapBytes / nodes);
+    }
+    long ofProcess = Math.clamp(heapBytes / DEFAULT_PART, MIN_DEFAULT, MAX_DEFAULT);
+    return divide(Math.max(MIN_BUDGET, ofProcess / nodes), heapBytes / nodes);
+  }
+
+  /// Otherwise, the kernel would kill the node only when its caches have filled.
+  private static void requireMemory(Flags flags, long budget, int nodes) {
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+        && budget > system.getTotalMemorySize() / nodes) {
+      flags.as(
+          FLAG,
+          (flag, text) -> {
+            throw new UsageException(
+                "--%s %s%s exceeds the %sMiB of memory of this machine or container: choose a smaller size, or auto"
+                    .formatted(
+                        flag,
+                        text,
+                        nodes == 1 ? "" : " for each of %s nodes".formatted(nodes),
+                        system.getTotalMemorySize() / MIB));
+          });
+    }
+  }
+
+  /// Live versions get the most, because a put reads from the storage unless all of them fit. The
+  /// storage also has the kernel's page cache. It gets whatever the heap has no room for.
+  private static CacheSizes divide(long budget, long heapBytes) {
+    long onHeap = Math.min(budget - part(budget, 4, 48 * MIB), part(heapBytes, 8, 32 * MIB));
+    long otherGroups = onHeap / 4;
+    long values = part(onHeap - otherGroups, 8, 16 * MIB);
+    return new CacheSizes(budget - onHeap, onHeap - otherGroups - values, values, otherGroups);
+  }
+
+  /// A fraction of a total. A small fraction is raised to `least`, but not above half of the total.
+  private static long part(long total, int divisor, long least) {
+    return Math.max(total / divisor, Math.min(least, total / 2));
+  }
+
+  /// The whole budget.
+  public long total() {
+    return storage + versions + values + otherGroups;
+  }
+}

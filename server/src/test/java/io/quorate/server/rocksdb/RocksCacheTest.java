@@ -1,0 +1,79 @@
+package io.quorate.server.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine;
+import io.quorate.store.engine.Engine.Family;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfLevel;
+
+/// Tests stores that are larger than their cache.
+class RocksCacheTest {
+  private static final long MIB = 1 << 20;
+  private static final int BATCH = 100;
+
+  private static Bytes key(int number) {
+    return Bytes.utf8("key/" + (1_000_000 + number));
+  }
+
+  private static void fill(Engine engine, Family family, int keys, IntFunction<Bytes> value) {
+    for (int first = 0; first < keys; first += BATCH) {
+      var batch = new Batch();
+      for (int i = first; i < first + BATCH; i++) {
+        batch.put(family, key(i), value.apply(i));
+      }
+      engine.write(batch);
+    }
+    engine.sync();
+  }
+
+  @Test
+  void cacheStartsSmallAndStaysWithinItsSize(@TempDir Path root) {
+    int keys = 12_000;
+    IntFunction<Bytes> value = number -> Bytes.utf8(number + "v".repeat(3_000));
+    var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 16 * MIB);
+    try (engines) {
+      var engine = engines.open("1");
+      assertThat(engines.cachedBytes()).isLessThan(4 * MIB);
+
+      fill(engine, Family.REV, keys, value);
+      for (int i = 0; i < keys; i++) {
+        assertThat(engine.get(Family.REV, key(i))).isEqualTo(value.apply(i));
+      }
+
+      assertThat(engines.cachedBytes()).isBetween(12 * MIB, 17 * MIB);
+    }
+    assertThat(engines.cachedBytes()).isZero();
+  }
+
+  @Test
+  void lookupReadsLittleIfTheFiltersDoNotFit(@TempDir Path root) {
+    int keys = 200_000; // a filter of 250 kB
+    try (var engines = new RocksEngines(root)) {
+      var engine = engines.open("1");
+      fill(engine, Family.IDX, keys, RocksCacheTest::key);
+      // The filters of new files are pinned in the cache.
+      var rewritten = new CompletableFuture<Optional<String>>();
+      engine.defragment(rewritten::complete);
+      assertThat(rewritten.join()).isEmpty();
+    }
+
+    try (var engines = new RocksEngines(root, RocksEngines.OPEN_FILES, 64 << 10)) {
+      var engine = (RocksEngine) engines.open("1");
+      engine.database().setPerfLevel(PerfLevel.ENABLE_COUNT);
+      var counts = engine.database().getPerfContext();
+      for (int i = 0; i < keys; i += keys / 20) {
+        counts.reset();
+        assertThat(engine.get(Family.IDX, key(i))).isEqualTo(key(i));
+        assertThat(counts.getBlockReadByte()).isBetween(1L, 20_000L);
+      }
+    }
+  }
+}
