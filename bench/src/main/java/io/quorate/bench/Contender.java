@@ -10,31 +10,36 @@ import io.quorate.api.StatusResponse;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.NodeProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One of the compared systems: three processes on loopback.
+/// One of the compared systems: its processes on loopback.
 final class Contender implements AutoCloseable {
-  /// The compared systems, with the first port of each.
+  /// The compared systems.
   enum Product {
-    QUORATE("quorate", 23_790),
-    ETCD("etcd", 24_790),
+    QUORATE("quorate"),
+    ETCD("etcd"),
     /// Another build of Quorate.
-    BASELINE("baseline", 25_790),
+    BASELINE("baseline"),
     /// Only for locks: [ZooKeeper] starts it.
-    ZOOKEEPER("zookeeper", 26_790);
+    ZOOKEEPER("zookeeper");
 
     final String label;
-    final int port;
 
-    Product(String label, int port) {
+    Product(String label) {
       this.label = label;
-      this.port = port;
+    }
+
+    static Optional<Product> withLabel(String label) {
+      return Arrays.stream(values()).filter(each -> each.label.equals(label)).findAny();
     }
   }
 
@@ -42,20 +47,21 @@ final class Contender implements AutoCloseable {
   private static final int SECONDS = 30;
 
   final Product system;
+  final Path directory;
   private final List<String> program;
-  private final Path directory;
   private final @Nullable Security security;
-  private final List<LocalMember> members = new ArrayList<>();
+  private final List<LocalMember> members;
   private final List<NodeProcess> processes = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   /// Starts three nodes on an empty directory.
   Contender(Product system, List<String> program, Path parent) throws IOException {
-    this(system, program, parent, false);
+    this(system, program, parent, NODES, false);
   }
 
   /// @param hasTls whether clients and peers use mutual TLS
-  Contender(Product system, List<String> program, Path parent, boolean hasTls) throws IOException {
+  Contender(Product system, List<String> program, Path parent, int nodes, boolean hasTls)
+      throws IOException {
     this.system = system;
     this.program = program;
     this.directory = parent.resolve(system.label);
@@ -64,20 +70,19 @@ final class Contender implements AutoCloseable {
     security = hasTls ? new Security(directory.resolve("certificates")) : null;
     var credentials =
         security == null ? InsecureChannelCredentials.create() : security.credentials();
-    for (int node = 0; node < NODES; node++) {
-      var member = LocalMember.onLoopback(node + 1, port(node), port(node) + 1);
-      members.add(member);
+    members = LocalMember.onFreePorts(nodes);
+    for (var member : members) {
       processes.add(new NodeProcess(directory.resolve(member.name() + ".log")));
     }
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-    for (int node = 0; node < NODES; node++) {
+    for (int node = 0; node < nodes; node++) {
       channels.add(Grpc.newChannelBuilderForAddress("127.0.0.1", port(node), credentials).build());
       start(node);
     }
   }
 
   int port(int node) {
-    return system.port + 2 * node;
+    return members.get(node).clientPort();
   }
 
   List<String> addresses() {
@@ -112,6 +117,23 @@ final class Contender implements AutoCloseable {
         .start(program, member.joinFlags(members, "bench", directory.resolve(member.name())));
   }
 
+  boolean isAlive(int node) {
+    return processes.get(node).isAlive();
+  }
+
+  /// The size of all files of the nodes.
+  long diskBytes() {
+    return bytes(directory.toFile());
+  }
+
+  /// A file that a node has just deleted counts as empty.
+  private static long bytes(File file) {
+    var children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Arrays.stream(children).mapToLong(Contender::bytes).sum();
+  }
+
   long[] pids() {
     return processes.stream().mapToLong(each -> each.process().pid()).toArray();
   }
@@ -127,8 +149,8 @@ final class Contender implements AutoCloseable {
   int awaitLeader() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     while (System.nanoTime() < end) {
-      for (int node = 0; node < NODES; node++) {
-        if (processes.get(node).isAlive() && leads(node)) {
+      for (int node = 0; node < members.size(); node++) {
+        if (isAlive(node) && leads(node)) {
           return node;
         }
       }

@@ -7,7 +7,6 @@ import io.quorate.bench.Load.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /// Measures a cluster from its first start on, without any warm-up.
@@ -74,7 +73,6 @@ final class FirstMinute {
   }
 
   private void add(String row, double value) {
-    System.err.printf(Locale.ROOT, "  %-70s %,10.0f%n", row, value);
-    table.add(row, contender.system, value);
+    table.report(row, contender.system, value);
   }
 }

@@ -1,12 +1,16 @@
 package io.quorate.bench;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.bench.Contender.Product;
+import io.quorate.bench.LargeNode.Size;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -17,7 +21,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /// Starts the systems in turn, several times, puts the same load on each, and prints the results
 /// and their ratio.
@@ -28,6 +35,10 @@ import picocli.CommandLine.Option;
 public final class Main implements Callable<Integer> {
   /// The measurements, in the order in which they run.
   enum Scene {
+    /// Creations, updates, counts, lists and watches of objects of some kilobytes.
+    OBJECTS,
+    /// Three rows of [#LOAD], in less time.
+    SMALL,
     /// Every kind of request, through leader and follower.
     LOAD,
     /// Reads at each consistency level. Only Quorate has all of them.
@@ -52,24 +63,33 @@ public final class Main implements Callable<Integer> {
     START,
     /// The memory of a new cluster with a million keys.
     MEMORY,
+    /// One node with many gigabytes.
+    LARGE,
     /// Locks, also of ZooKeeper.
     LOCKS
   }
 
-  @Option(names = "--quick", description = "One short round, in about ten minutes.")
+  private static final int OBJECT_KEYS = 50_000;
+  private static final int LARGE_KEYS = 10_000_000;
+  private static final int WARM_UP_KEYS = 10_000;
+
+  @Option(names = "--quick", description = "One short round.")
   boolean quick;
 
   @Option(
       names = "--scenes",
       paramLabel = "SCENE",
       split = ",",
-      description = "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all).")
-  Set<Scene> scenes = EnumSet.allOf(Scene.class);
+      description =
+          "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but small and large).")
+  Set<Scene> scenes = EnumSet.complementOf(EnumSet.of(Scene.SMALL, Scene.LARGE));
 
   @Option(
       names = "--rows",
       paramLabel = "REGEX",
-      description = "Measure only the rows of the load whose names match, such as 'random keys'.")
+      description =
+          "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
+              + " small, load and levels.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -83,6 +103,19 @@ public final class Main implements Callable<Integer> {
       paramLabel = "N",
       description = "Duration of each row (default: 4, with --quick 2).")
   int seconds;
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description =
+          "Number of keys in the scenes objects (default: 50000) and large (default: 10000000).")
+  @Nullable Integer keys;
+
+  @Option(
+      names = "--gigabytes",
+      paramLabel = "N",
+      description = "Size of all values in the scene large, such as 0.5 (default: 20).")
+  double gigabytes = 20;
 
   @Option(
       names = "--megabytes",
@@ -110,6 +143,21 @@ public final class Main implements Callable<Integer> {
       description = "The file for the table (default: ${DEFAULT-VALUE}).")
   Path markdown = Path.of("target", "bench", "table.md");
 
+  @Option(
+      names = "--data",
+      paramLabel = "FILE",
+      description = "The file for the single measurements (default: ${DEFAULT-VALUE}).")
+  Path dataFile = Path.of("target", "bench", "rows.tsv");
+
+  @Option(
+      names = "--draw",
+      paramLabel = "FILE",
+      description =
+          "Measure nothing. Print the table of a data file, and draw two plots beside it.")
+  @Nullable Path draw;
+
+  @Spec @Nullable CommandSpec spec;
+
   private int elections;
 
   public static void main(String[] arguments) {
@@ -119,14 +167,24 @@ public final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (draw != null) {
+      draw(draw);
+      return 0;
+    }
     var data = Path.of("target", "bench").toAbsolutePath();
+    checkOptions(data);
     var load = new Load(data);
     var peer = baseline == null ? Product.ETCD : Product.BASELINE;
     boolean hasZooKeeper = scenes.contains(Scene.LOCKS) && baseline == null;
     var peers = hasZooKeeper ? List.of(peer, Product.ZOOKEEPER) : List.of(peer);
     var table = new Table(peers);
     int last = rounds > 0 ? rounds : quick ? 1 : 3;
+    if (scenes.contains(Scene.OBJECTS) && only.isEmpty()) {
+      System.err.println("warm-up of the load generator, which does not count");
+      objects(peer, data, new Table(peers), WARM_UP_KEYS, Duration.ofSeconds(1));
+    }
     for (int round = 1; round <= last; round++) {
+      table.startRound(round);
       // The order alternates, because the speed of a machine drifts.
       var systems = new ArrayList<>(peers);
       systems.add(0, Product.QUORATE);
@@ -139,6 +197,7 @@ public final class Main implements Callable<Integer> {
           if (scenes.contains(Scene.LOCKS)) {
             locks(system, data, load, table);
           }
+          Sample.write(table.samples(), dataFile); // a later failure does not lose them
         }
       }
     }
@@ -151,7 +210,62 @@ public final class Main implements Callable<Integer> {
     return 0;
   }
 
+  private void draw(Path file) {
+    try {
+      var table = Table.of(Sample.read(file));
+      var ratios = RatioPlot.draw(table);
+      var counts = CountPlot.draw(table);
+      Files.writeString(file.resolveSibling("ratios.svg"), ratios.toString());
+      Files.writeString(file.resolveSibling("counts.svg"), counts.toString());
+      System.out.print(table.markdown());
+    } catch (IOException | IllegalArgumentException e) {
+      throw new ParameterException(
+          requireNonNull(spec).commandLine(), "cannot draw the plots: " + e.getMessage(), e);
+    }
+  }
+
+  private void checkOptions(Path data) throws IOException {
+    require(
+        only.isEmpty() || Product.withLabel(only).isPresent(),
+        "--only must be quorate, etcd, baseline or zookeeper");
+    require(
+        keys == null || keys >= Application.MIN_KEYS,
+        "--keys must be at least " + Application.MIN_KEYS);
+    if (scenes.contains(Scene.LARGE)) {
+      var size = largeSize();
+      require(
+          size.valueBytes() >= Size.MIN_VALUE_BYTES && size.valueBytes() <= Size.MAX_VALUE_BYTES,
+          "a value would have %s bytes, but needs %s to %s: change --gigabytes or --keys"
+              .formatted(size.valueBytes(), Size.MIN_VALUE_BYTES, Size.MAX_VALUE_BYTES));
+      long free = Files.getFileStore(Files.createDirectories(data)).getUsableSpace();
+      require(
+          free >= 2 * size.bytes(),
+          "the scene large needs %s MB in %s, but %s MB are free: lower --gigabytes"
+              .formatted(2 * size.bytes() / 1_000_000, data, free / 1_000_000));
+    }
+  }
+
+  private void require(boolean condition, String message) {
+    if (!condition) {
+      throw new ParameterException(requireNonNull(spec).commandLine(), message);
+    }
+  }
+
+  private Size largeSize() {
+    int count = requireNonNullElse(keys, LARGE_KEYS);
+    return new Size(count, (int) Math.rint(gigabytes * 1e9 / count));
+  }
+
   private void play(Product system, Path data, Load load, Table table) throws Exception {
+    if (scenes.contains(Scene.OBJECTS)) {
+      var time = Duration.ofSeconds(sizes().seconds());
+      objects(system, data, table, requireNonNullElse(keys, OBJECT_KEYS), time);
+    }
+    if (scenes.contains(Scene.SMALL)) {
+      try (var contender = new Contender(system, program(system), data)) {
+        new Scenes(contender, load, table, rows, sizes()).small();
+      }
+    }
     if (scenes.stream()
         .anyMatch(Set.of(Scene.LOAD, Scene.LEVELS, Scene.CROWD, Scene.KILL)::contains)) {
       try (var contender = new Contender(system, program(system), data)) {
@@ -212,6 +326,22 @@ public final class Main implements Callable<Integer> {
         new Scenes(contender, load, table, rows, sizes()).memory();
       }
     }
+    if (scenes.contains(Scene.LARGE)) {
+      try (var contender = new Contender(system, withoutQuota(system), data, 1, false)) {
+        new LargeNode(contender, table, largeSize()).measure();
+        contender.wipe(0); // leaves room for the next system
+      }
+    }
+  }
+
+  private void objects(Product system, Path data, Table table, int count, Duration time)
+      throws Exception {
+    try (var contender = new Contender(system, withoutQuota(system), data)) {
+      contender.awaitLeader();
+      try (var client = new RoundRobin(contender.addresses())) {
+        new Application(contender, client, table, rows, count, time).measure();
+      }
+    }
   }
 
   private void security(Product system, Path data, Load load, Table table) throws Exception {
@@ -220,7 +350,7 @@ public final class Main implements Callable<Integer> {
       var leader = contender.channel(contender.awaitLeader());
       plain = new Scenes(contender, load, table, rows, sizes()).putsAndGets(leader, "plain");
     }
-    try (var contender = new Contender(system, program(system), data, true)) {
+    try (var contender = new Contender(system, program(system), data, Contender.NODES, true)) {
       var leader = Security.logIn(contender.channel(contender.awaitLeader()));
       var how = "mutual TLS and a user";
       var secure = new Scenes(contender, load, table, rows, sizes()).putsAndGets(leader, how);
@@ -288,6 +418,12 @@ public final class Main implements Callable<Integer> {
     return quick
         ? new Scenes.Sizes(seconds > 0 ? seconds : 2, 2, 20, 2)
         : new Scenes.Sizes(seconds > 0 ? seconds : 4, 3, 30, 3);
+  }
+
+  private List<String> withoutQuota(Product product) {
+    var program = new ArrayList<>(program(product));
+    program.add("--quota-backend-bytes=-1");
+    return program;
   }
 
   private List<String> program(Product product) {

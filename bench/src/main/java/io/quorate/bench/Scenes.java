@@ -103,6 +103,17 @@ final class Scenes {
     return contender.status(contender.awaitLeader()).getRaftTerm() - term;
   }
 
+  /// Measures three rows of [#load], after a warm-up of only their requests.
+  void small() throws Exception {
+    int leader = contender.awaitLeader();
+    ManyKeys.putRandom(contender.channel(leader), 64, sizes.manyKeysWarmUp / 2);
+    for (var kind : List.of(Kind.PUT, Kind.GET)) {
+      load.run(kind, contender.port(leader), 64, 2 * sizes.warmUp);
+      hotKey(kind, "leader", leader, 64);
+    }
+    randomKeys("leader", leader, 64);
+  }
+
   /// Measures reads at each consistency level.
   void levels() throws Exception {
     int leader = contender.awaitLeader();

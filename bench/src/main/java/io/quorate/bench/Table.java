@@ -13,14 +13,52 @@ import java.util.Map;
 /// medians.
 final class Table {
   private final Map<String, Map<Product, List<Double>>> rows = new LinkedHashMap<>();
+  private final List<Sample> samples = new ArrayList<>();
   private final List<Product> peers;
+  private int round = 1;
 
   /// @param peers the systems that Quorate is compared with
   Table(List<Product> peers) {
     this.peers = peers;
   }
 
+  /// A table of earlier measurements.
+  static Table of(List<Sample> samples) {
+    var peers = samples.stream().map(Sample::system).filter(system -> system != Product.QUORATE);
+    var table = new Table(peers.distinct().sorted().toList());
+    for (var sample : samples) {
+      table.startRound(sample.round());
+      table.add(sample.row(), sample.system(), sample.value());
+    }
+    return table;
+  }
+
+  void startRound(int number) {
+    round = number;
+  }
+
+  /// All measurements, in their order.
+  List<Sample> samples() {
+    return List.copyOf(samples);
+  }
+
+  List<String> rowNames() {
+    return List.copyOf(rows.keySet());
+  }
+
+  /// The measurements of a system in a row, in their order.
+  List<Double> values(String row, Product system) {
+    return rows.getOrDefault(row, Map.of()).getOrDefault(system, List.of());
+  }
+
+  /// Adds a measurement, and prints it as progress.
+  void report(String row, Product system, double value) {
+    System.err.printf("  %-72s %10s%n", row, number(value));
+    add(row, system, value);
+  }
+
   void add(String row, Product system, double value) {
+    samples.add(new Sample(row, system, round, value));
     rows.computeIfAbsent(row, name -> new EnumMap<>(Product.class))
         .computeIfAbsent(system, each -> new ArrayList<>())
         .add(value);

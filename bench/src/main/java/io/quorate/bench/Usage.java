@@ -28,18 +28,38 @@ record Usage(long cpuMicros, long wakeUps, long residentBytes) {
       resident += number(proc.resolve("status"), "VmRSS:") * 1024;
       try (var threads = Files.newDirectoryStream(proc.resolve("task"))) {
         for (var thread : threads) {
-          wakeUps += number(thread.resolve("status"), "voluntary_ctxt_switches:");
+          wakeUps += wakeUps(thread);
         }
       }
     }
     return new Usage(ticks * MICROS_PER_TICK, wakeUps, resident);
   }
 
+  private static long wakeUps(Path thread) throws IOException {
+    try {
+      return number(thread.resolve("status"), "voluntary_ctxt_switches:");
+    } catch (IOException e) {
+      if (Files.exists(thread)) {
+        throw e;
+      }
+      return 0; // the thread has just ended
+    }
+  }
+
+  /// The sum of the highest resident memory of each process since its start.
+  static long peakBytes(long... pids) throws IOException {
+    return sum("status", "VmHWM:", pids);
+  }
+
   /// The resident memory in which a shared page is divided among its processes (PSS).
   static long proportionalBytes(long... pids) throws IOException {
+    return sum("smaps_rollup", "Pss:", pids);
+  }
+
+  private static long sum(String file, String name, long... pids) throws IOException {
     long bytes = 0;
     for (long pid : pids) {
-      bytes += number(Path.of("/proc", Long.toString(pid), "smaps_rollup"), "Pss:") * 1024;
+      bytes += number(Path.of("/proc", Long.toString(pid), file), name) * 1024;
     }
     return bytes;
   }

@@ -19,6 +19,7 @@ import org.apache.curator.retry.RetryOneTime;
 
 /// Three ZooKeeper processes on loopback, from the jars of this benchmark.
 final class ZooKeeper implements AutoCloseable {
+  private static final int FIRST_PORT = 26_790;
   private static final int SECONDS = 30;
   private static final int RETRY_MILLIS = 100;
   private static final int WARM_UP_IN_FLIGHT = 64;
@@ -38,7 +39,7 @@ final class ZooKeeper implements AutoCloseable {
   }
 
   private static int port(int node) {
-    return Contender.Product.ZOOKEEPER.port + 3 * node;
+    return FIRST_PORT + 3 * node;
   }
 
   private static String servers(String line, String separator) {

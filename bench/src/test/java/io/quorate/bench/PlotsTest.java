@@ -1,0 +1,74 @@
+package io.quorate.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.bench.Contender.Product;
+import io.quorate.bench.RatioPlot.Bar;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PlotsTest {
+  private final Table table = new Table(List.of(Product.ETCD));
+
+  private void add(String row, double quorate, double etcd) {
+    table.add(row, Product.QUORATE, quorate);
+    table.add(row, Product.ETCD, etcd);
+  }
+
+  @Test
+  void highRatesAndShortTimesAreBetter() {
+    add("list: ms", 8, 2);
+    add("gets: per second", 8, 2);
+    add("gets" + Application.CPU, 1, 1);
+    table.startRound(2);
+    add("gets: per second", 4, 2);
+    assertThat(RatioPlot.bars(table))
+        .containsExactly(
+            new Bar("gets: per second", 3, List.of(4.0, 2.0)),
+            new Bar("list: ms", 0.25, List.of(0.25)));
+  }
+
+  @Test
+  void anAxisIsLogarithmicAndIncludesAllValues() {
+    var axis = new LogAxis(List.of(0.3, 11.0), 100, 300);
+    assertThat(axis.ticks())
+        .map(BigDecimal::toPlainString)
+        .containsExactly("0.2", "0.5", "1", "2", "5", "10", "20");
+    assertThat(axis.position(2)).isBetween(199.9, 200.1);
+  }
+
+  @Test
+  void plotsNeedBothSystems() {
+    table.add("list: ms", Product.QUORATE, 1);
+    table.add(Application.COUNT_OF_RANGE + "5 keys: ms", Product.QUORATE, 1);
+    assertThatThrownBy(() -> RatioPlot.draw(table)).hasMessageContaining("with both");
+    assertThatThrownBy(() -> CountPlot.draw(table)).hasMessageContaining("with both");
+  }
+
+  @Test
+  void aDataFileKeepsAllMeasurements(@TempDir Path directory) throws IOException {
+    add("list 1,000 keys: ms", 1.125, 2);
+    table.startRound(2);
+    add("list 1,000 keys: ms", 3, 4_000);
+    var file = directory.resolve("new/rows.tsv");
+    Sample.write(table.samples(), file);
+    var read = Table.of(Sample.read(file));
+    assertThat(read.samples()).isEqualTo(table.samples());
+    assertThat(read.markdown()).isEqualTo(table.markdown());
+  }
+
+  @Test
+  void aWrongLineOfADataFileIsNamed(@TempDir Path directory) throws IOException {
+    var file = directory.resolve("rows.tsv");
+    for (var line : List.of("a\tetcd\t1", "a\tother\t1\t2", "a\tetcd\t1\tNaN")) {
+      Files.write(file, List.of("row\tsystem\tround\tvalue", line));
+      assertThatThrownBy(() -> Sample.read(file)).hasMessageContaining("line 2");
+    }
+  }
+}
