@@ -42,7 +42,7 @@ final class Parts {
   final NodeLoop loop;
   final FileDisk disk;
   final DiskThread storage;
-  final DiskThread reader;
+  final ReaderThreads readers;
   final DiskThread passwords;
   final ServerAuth auth;
   final NettyNetwork network;
@@ -64,7 +64,7 @@ final class Parts {
     loop = new NodeLoop(thread, new NodeTurns(), failed);
     disk = new FileDisk(config.dataDir(), loop::submit, failed);
     storage = new DiskThread("storage", failed);
-    reader = new DiskThread("reader", failed);
+    readers = new ReaderThreads(Runtime.getRuntime().availableProcessors(), loop::submit, failed);
     passwords = new DiskThread("passwords", failed);
     var membership = Membership.of(config, disk);
     var guard = new PeerGuard(tls.peers(), config, id -> peerUrls(id, membership.members()));
@@ -78,10 +78,10 @@ final class Parts {
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
             config.caches().storage());
     var storageWorker = new ThreadWorker(storage, loop::submit);
-    var readerWorker = new ThreadWorker(reader, loop::submit);
+
     stores =
         new KvStores(
-            new KvStore.Ports(engines, storageWorker, readerWorker),
+            new KvStore.Ports(engines, storageWorker, readers.readers(), null),
             new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
             KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory())
                 .withCaches(config.caches().versions(), config.caches().values()),
@@ -94,7 +94,7 @@ final class Parts {
                 disk,
                 network,
                 storageWorker,
-                readerWorker,
+                readers.readers().background(),
                 System::nanoTime,
                 () -> MILLISECOND * System.currentTimeMillis(),
                 new SecureRandom(),

@@ -126,7 +126,7 @@ final class Shutdown {
           },
           5);
       // A read that is still running fails when the journal is closed.
-      parts.reader.abandon();
+      parts.readers.abandon();
       // Ignored: the part did not start or has failed.
       if (parts.node.hasStarted() && !parts.loop.isBroken()) {
         closeNode();
@@ -156,7 +156,7 @@ final class Shutdown {
     try {
       parts.passwords.finishWithin(0);
       parts.auth.close();
-      if (!parts.reader.finishWithin(LAST_READ_MILLIS)) {
+      if (!parts.readers.finishWithin(LAST_READ_MILLIS)) {
         LOG.info("the stop does not wait for a running read");
       }
     } catch (InterruptedException e) {

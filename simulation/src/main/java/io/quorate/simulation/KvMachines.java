@@ -114,7 +114,8 @@ final class KvMachines implements World.Machines<Outcome> {
   public Node.StateMachines<Outcome> onHost(SimulatedHost<Outcome> host) {
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
-    var ports = new KvStore.Ports(storage(host, Node.DEFAULT_GROUP), host.storage(), host.reader());
+    var ports =
+        new KvStore.Ports(storage(host, Node.DEFAULT_GROUP), host.storage(), host.readers(), null);
     var opener = new KvStores(ports, storageOfOthers(host), limits, opened::put);
     openers.put(host.id(), opener);
     return opener;

@@ -15,6 +15,7 @@ import io.quorate.node.Node;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.JournalFrames;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.store.engine.Readers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -51,6 +52,10 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
 
   private SimulatedWorker storage;
   private SimulatedWorker reader;
+
+  /// Two workers for lookups, one for scans, and one that prepares commands.
+  private List<SimulatedWorker> storeReaders;
+
   private final List<Runnable> crashListeners = new ArrayList<>();
   private @Nullable Node<R> node;
   private int life;
@@ -89,6 +94,7 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     this.clock = new SimulatedClock(this::trueTime);
     this.storage = newWorker();
     this.reader = newWorker();
+    this.storeReaders = newStoreReaders();
   }
 
   /// The true time on this host, which is ahead of the world's while the host is busy.
@@ -235,6 +241,7 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     wakeAt = Long.MAX_VALUE;
     storage = newWorker();
     reader = newWorker();
+    storeReaders = newStoreReaders();
     var made = maker.make(this);
     node = made;
     guarded(() -> {
@@ -331,10 +338,11 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     diskHangsUntil = world.timeline().now() + nanos;
   }
 
-  /// Tasks of storage and reader do not end before this time.
+  /// Tasks of storage and readers do not end before this time.
   void hangStorage(long nanos) {
     storage.hangUntil(world.timeline().now() + nanos);
     reader.hangUntil(world.timeline().now() + nanos);
+    storeReaders.forEach(each -> each.hangUntil(world.timeline().now() + nanos));
   }
 
   private interface Work {
@@ -467,6 +475,18 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
 
   SimulatedWorker reader() {
     return reader;
+  }
+
+  Readers readers() {
+    return new Readers(
+        List.of(storeReaders.get(0), storeReaders.get(1)),
+        List.of(storeReaders.get(2)),
+        storeReaders.get(3),
+        reader);
+  }
+
+  private List<SimulatedWorker> newStoreReaders() {
+    return List.of(newWorker(), newWorker(), newWorker(), newWorker());
   }
 
   // Callbacks of the disk

@@ -119,6 +119,11 @@ final class CompactionPurger {
     return purgedVersions;
   }
 
+  /// The last compaction whose discarded versions are deleted.
+  long purged() {
+    return progress.done();
+  }
+
   /// Ends the work, because this state is about to be replaced or closed.
   void stop() {
     stopped = true;

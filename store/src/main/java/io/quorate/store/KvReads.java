@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Answers reads: at once if all is in memory, otherwise through the reader.
+/// Answers reads: at once if all is in memory, otherwise on a worker.
 final class KvReads {
   /// Limit of pending reads, because each holds its request in memory. Further reads are rejected.
   private static final int MAX_PENDING_READS = 10_000;
@@ -44,10 +44,15 @@ final class KvReads {
   private int pendingReads;
 
   /// @param responseBytes maximum size of one response
-  KvReads(Layers layers, HashJobs hashJobs, long responseBytes, Supplier<Revisions> revisions) {
+  KvReads(
+      Layers layers,
+      SnapshotReads reads,
+      HashJobs hashJobs,
+      long responseBytes,
+      Supplier<Revisions> revisions) {
     this.layers = layers;
     this.hashJobs = hashJobs;
-    this.reads = new SnapshotReads(layers.engine(), layers.reader(), layers.flusher());
+    this.reads = reads;
     this.responseBytes = responseBytes;
     this.revisions = revisions;
   }
@@ -79,7 +84,7 @@ final class KvReads {
         && (range.revision() <= 0 || range.revision() == revisions.get().newest())) {
       newest(range, then);
     } else {
-      begin(then, last -> reads.submit(range.keys().isSingle(), state -> read(range, state), last));
+      begin(then, last -> reads.submit(state -> read(range, state), last));
     }
   }
 
@@ -91,7 +96,7 @@ final class KvReads {
     } else if (layers.cache().canHold(range.key())) {
       begin(then, last -> fetchNewest(range, last));
     } else {
-      begin(then, last -> reads.submit(true, state -> read(range, state), last));
+      begin(then, last -> reads.submit(state -> read(range, state), last));
     }
   }
 
@@ -104,7 +109,7 @@ final class KvReads {
               if (layers.keys().isInMemory(range.key(), true)) {
                 then.accept(newest(range));
               } else {
-                reads.submit(true, state -> read(range, state), then);
+                reads.submit(state -> read(range, state), then);
               }
             });
   }
@@ -140,7 +145,7 @@ final class KvReads {
     begin(
         then,
         new PartOutcome.Failed(Failure.TOO_MANY_REQUESTS),
-        last -> reads.submit(false, state -> RangePart.read(range, place, size, state), last));
+        last -> reads.submit(state -> RangePart.read(range, place, size, state), last));
   }
 
   void read(Request.Txn txn, Consumer<Outcome> then) {
@@ -148,7 +153,6 @@ final class KvReads {
         then,
         last ->
             reads.submit(
-                false,
                 state ->
                     Transaction.read(
                         txn, state.keys(), state.revisions(), new ResponseBudget(responseBytes)),
@@ -160,7 +164,6 @@ final class KvReads {
         then,
         last ->
             reads.submit(
-                false,
                 state -> {
                   long newest = state.revisions().newest();
                   return ReadCheck.wasNeverChanged(seen, state)
@@ -175,7 +178,6 @@ final class KvReads {
         then,
         last ->
             reads.submit(
-                false,
                 state ->
                     isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
                 last));
@@ -186,7 +188,6 @@ final class KvReads {
         then,
         last ->
             reads.submit(
-                false,
                 state ->
                     isWithin(new EngineKeys(state.engine()).attachedToAny(), readable)
                         ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
@@ -227,8 +228,7 @@ final class KvReads {
     begin(
         then,
         last ->
-            reads.submit(
-                false,
+            reads.submitInBackground(
                 state ->
                     new Outcome.Done(
                         state.revisions().newest(), Responses.hash(StoreHash.ofAll(state))),
@@ -236,8 +236,7 @@ final class KvReads {
   }
 
   <T> void history(long from, Function<History, T> read, Consumer<T> then) {
-    reads.submit(
-        false,
+    reads.submitInBackground(
         state -> {
           try (var history = new History(state, from)) {
             return read.apply(history);

@@ -58,6 +58,8 @@ import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.StoreImage;
 import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.spans.Spans;
+import io.quorate.store.spans.Surveyor;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.watch.WriteEvent;
 import io.quorate.store.watch.WriteObserver;
@@ -82,6 +84,7 @@ final class KvState {
   private final KvWrites writes;
   private final CompactionPurger purger;
   private final VersionCacheLoader cacheLoader;
+  private final Surveyor surveyor;
   private final Directory cluster;
   private final Leases leases;
   private final Sessions sessions;
@@ -131,22 +134,27 @@ final class KvState {
     this.keys = new LayeredKeys(memtables, cache, new EngineKeys(stored));
     this.policy = new Policy(stored, memtables::active);
     this.guard = new Guard(stored, policy, sessions, keys, memtables::active);
+    var spans = new Spans(revisions.newest());
     this.flusher =
         new MemtableFlusher(
             engine,
             ports.storage(),
             memtables,
             cache,
+            spans,
             Meta.applied(stored),
             () -> revisions,
             sessions::flush,
+            this::surveyIfNeeded,
             new MemtableFlusher.Size(limits.flushCommands(), limits.flushBytes()));
-    var fetcher = new Fetcher(engine, ports.reader(), cache, limits.loopKeys());
-    var layers = new Layers(engine, ports.reader(), memtables, cache, keys, flusher, fetcher);
+    var readers = ports.readers();
+    var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
+    var layers = new Layers(engine, readers, spans, memtables, cache, keys, flusher, fetcher);
     this.gate =
         new ApplyGate(layers, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);
-    this.hashJobs = new HashJobs(engine, ports.reader(), flusher, () -> revisions);
-    this.reads = new KvReads(layers, hashJobs, limits.responseBytes(), () -> revisions);
+    this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
+    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
+    this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
     this.writes =
         new KvWrites(
             keys,
@@ -168,9 +176,15 @@ final class KvState {
                 flusher::commandPosition));
     this.purger =
         new CompactionPurger(engine, ports.storage(), flusher, () -> revisions.compacted());
-    this.cacheLoader = new VersionCacheLoader(engine, ports.reader(), cache);
+    this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
+    this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
     purger.purgeIfNeeded();
     cacheLoader.loadIfNeeded();
+    surveyor.surveyIfNeeded();
+  }
+
+  private void surveyIfNeeded() {
+    surveyor.surveyIfNeeded();
   }
 
   void observe(WriteObserver by) {
@@ -252,6 +266,7 @@ final class KvState {
   void retire(boolean delete) {
     purger.stop();
     cacheLoader.stop();
+    surveyor.stop();
     hashJobs.stop();
     if (delete) {
       flusher.whenFlushed(engine::releaseAndDelete);
@@ -586,7 +601,7 @@ final class KvState {
       // entry.
       var snapshot = engine.engine().snapshot();
       engine.run(
-          ports.reader(),
+          ports.readers().background(),
           from -> new StoreImage(snapshot),
           image -> taken.accept(image.using(engine)));
     });
@@ -596,7 +611,9 @@ final class KvState {
     storeImage(image ->
         taken.accept(
             new StoreSnapshot(
-                image, new SnapshotFormat.Head(cluster, image.head()), ports.reader())));
+                image,
+                new SnapshotFormat.Head(cluster, image.head()),
+                ports.readers().background())));
   }
 
   /// Reclaims disk space, including that of everything compacted so far.

@@ -17,6 +17,7 @@ import io.quorate.store.commit.Transactions;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Engines;
+import io.quorate.store.engine.Readers;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.lease.LeaseObserver;
@@ -51,13 +52,13 @@ public final class KvStore implements StateMachine<Outcome> {
   /// What the store depends on.
   ///
   /// @param storage writes to engines
-  /// @param reader does slow reads from engines
+  /// @param readers read from engines
   /// @param shared the memory that the store shares with others, if any
   public record Ports(
-      Engines engines, Worker storage, Worker reader, @Nullable SharedMemory shared) {
-    /// The ports of a store that shares no memory.
+      Engines engines, Worker storage, Readers readers, @Nullable SharedMemory shared) {
+    /// The ports of a store that has one reader, and shares no memory.
     public Ports(Engines engines, Worker storage, Worker reader) {
-      this(engines, storage, reader, null);
+      this(engines, storage, Readers.of(reader), null);
     }
   }
 
@@ -95,6 +96,16 @@ public final class KvStore implements StateMachine<Outcome> {
             "responses of %s bytes: the maximum is %s"
                 .formatted(responseBytes, MAX_RESPONSE_BYTES));
       }
+    }
+
+    /// The number of keys in a new span. A short read can scan the spans at both ends of a range.
+    int spanKeys() {
+      return Math.max(1, loopKeys / 8);
+    }
+
+    /// The work of a short read, in steps of a cursor. By default, it takes some milliseconds.
+    long shortReadSteps() {
+      return 64 + 4L * loopKeys;
     }
 
     /// These limits for one of many groups.

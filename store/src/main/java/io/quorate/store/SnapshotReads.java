@@ -2,9 +2,9 @@ package io.quorate.store;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
+import io.quorate.store.apply.Layers;
 import io.quorate.store.engine.Engine;
-import io.quorate.store.engine.SharedEngine;
-import io.quorate.store.memtable.MemtableFlusher;
+import io.quorate.store.engine.LimitedView;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayDeque;
@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Runs slow reads on the reader. Each sees an engine snapshot that includes everything applied
+/// Runs reads outside the loop. Each sees a snapshot of the engine that includes everything applied
 /// before the read was submitted.
+///
+/// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
+/// on its work. If it reaches the limit, it starts again on a worker for long reads.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
@@ -22,17 +25,7 @@ final class SnapshotReads {
   /// Once the answers reach this size, the remaining reads wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
-  private static final class Read<T> {
-    private final boolean isShort;
-    private final Function<StoreView, T> work;
-    private final Consumer<T> then;
-
-    Read(boolean isShort, Function<StoreView, T> work, Consumer<T> then) {
-      this.isShort = isShort;
-      this.work = work;
-      this.then = then;
-    }
-
+  private record Read<T>(Function<StoreView, T> work, Consumer<T> then) {
     Answer answer(StoreView state) {
       var result = work.apply(state);
       long bytes = result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0;
@@ -40,71 +33,104 @@ final class SnapshotReads {
     }
   }
 
+  /// @param handOver runs on the loop
   private record Answer(long bytes, Runnable handOver) {}
 
-  private final SharedEngine engine;
-  private final Worker reader;
-  private final MemtableFlusher flusher;
-  private final ArrayDeque<Read<?>> waiting = new ArrayDeque<>();
-  private boolean reading;
+  private final Layers layers;
+  private final Runnable afterReads;
+  private final Lane lookups;
+  private final Lane scans;
+  private final Lane background;
 
-  SnapshotReads(SharedEngine engine, Worker reader, MemtableFlusher flusher) {
-    this.engine = engine;
-    this.reader = reader;
-    this.flusher = flusher;
+  /// @param shortSteps the work of a short read, see [LimitedView]
+  /// @param afterReads runs whenever reads were answered
+  SnapshotReads(Layers layers, long shortSteps, Runnable afterReads) {
+    this.layers = layers;
+    this.afterReads = afterReads;
+    var readers = layers.readers();
+    this.lookups = new Lane(readers.lookups(), MAX_BATCH, shortSteps);
+    this.scans = new Lane(readers.scans(), 1, Long.MAX_VALUE);
+    this.background = new Lane(List.of(readers.background()), 1, Long.MAX_VALUE);
   }
 
-  /// Runs a read on the reader and passes the result back on the loop.
+  /// Runs a read, and passes the result back on the loop.
   ///
-  /// @param isShort whether other reads may share its snapshot and wait for it
-  <T> void submit(boolean isShort, Function<StoreView, T> work, Consumer<T> then) {
-    var read = new Read<>(isShort, work, then);
-    flusher.whenFlushed(() -> {
+  /// @param work has no side effects, because it may be aborted and run again
+  <T> void submit(Function<StoreView, T> work, Consumer<T> then) {
+    layers.flusher().whenFlushed(() -> lookups.add(new Read<>(work, then)));
+  }
+
+  /// Runs a read exactly once, apart from the reads of keys.
+  <T> void submitInBackground(Function<StoreView, T> work, Consumer<T> then) {
+    layers.flusher().whenFlushed(() -> background.add(new Read<>(work, then)));
+  }
+
+  /// Reads that wait for the same workers.
+  private final class Lane {
+    private final ArrayDeque<Worker> idle;
+    private final int batchSize;
+    private final long steps;
+    private final ArrayDeque<Read<?>> waiting = new ArrayDeque<>();
+
+    /// @param steps the work that a read may do
+    Lane(List<Worker> workers, int batchSize, long steps) {
+      this.idle = new ArrayDeque<>(workers);
+      this.batchSize = batchSize;
+      this.steps = steps;
+    }
+
+    void add(Read<?> read) {
       waiting.addLast(read);
       readNext();
-    });
-  }
-
-  private void readNext() {
-    if (reading || waiting.isEmpty()) {
-      return;
     }
-    reading = true;
-    var reads = nextBatch();
-    engine.run(reader, from -> answers(from, reads), answers -> onAnswered(reads, answers));
-  }
 
-  /// Answers at least the first of these reads.
-  private static List<Answer> answers(Engine from, List<Read<?>> reads) {
-    var answers = new ArrayList<Answer>();
-    try (var snapshot = from.snapshot()) {
-      var state = StoreView.of(snapshot);
-      long bytes = 0;
-      for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES; i++) {
-        var answer = reads.get(i).answer(state);
-        answers.add(answer);
-        bytes += answer.bytes;
+    private void readNext() {
+      while (!idle.isEmpty() && !waiting.isEmpty()) {
+        var worker = idle.removeFirst();
+        var reads = new ArrayList<Read<?>>();
+        while (reads.size() < batchSize && !waiting.isEmpty()) {
+          reads.add(waiting.removeFirst());
+        }
+        layers
+            .engine()
+            .run(worker, from -> answers(from, reads), done -> onAnswered(worker, reads, done));
       }
     }
-    return answers;
-  }
 
-  private List<Read<?>> nextBatch() {
-    var reads = new ArrayList<Read<?>>();
-    reads.add(waiting.removeFirst());
-    while (reads.getLast().isShort
-        && reads.size() < MAX_BATCH
-        && !waiting.isEmpty()
-        && waiting.getFirst().isShort) {
-      reads.add(waiting.removeFirst());
+    /// Answers at least the first of these reads. A batch ends after the work that one read may do,
+    /// so that fetches for the same worker do not wait long.
+    private List<Answer> answers(Engine from, List<Read<?>> reads) {
+      var answers = new ArrayList<Answer>();
+      try (var snapshot = from.snapshot()) {
+        var limited = new LimitedView(snapshot);
+        var state = layers.spans().view(limited);
+        long bytes = 0;
+        long done = 0;
+        for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES && done < steps; i++) {
+          limited.allow(steps);
+          var answer = attempt(reads.get(i), state);
+          answers.add(answer);
+          bytes += answer.bytes;
+          done += steps - limited.stepsLeft();
+        }
+      }
+      return answers;
     }
-    return reads;
-  }
 
-  private void onAnswered(List<Read<?>> reads, List<Answer> answers) {
-    reading = false;
-    reads.subList(answers.size(), reads.size()).reversed().forEach(waiting::addFirst);
-    readNext();
-    answers.forEach(answer -> answer.handOver.run());
+    private Answer attempt(Read<?> read, StoreView state) {
+      try {
+        return read.answer(state);
+      } catch (LimitedView.ExceededException e) {
+        return new Answer(0, () -> scans.add(read));
+      }
+    }
+
+    private void onAnswered(Worker worker, List<Read<?>> reads, List<Answer> answers) {
+      idle.addFirst(worker);
+      reads.subList(answers.size(), reads.size()).reversed().forEach(waiting::addFirst);
+      readNext();
+      answers.forEach(answer -> answer.handOver.run());
+      afterReads.run();
+    }
   }
 }

@@ -54,7 +54,8 @@ public final class KvStores implements Node.StateMachines<Outcome> {
         group == Node.DEFAULT_GROUP
             ? KvStore.open(ports, limits, directory)
             : KvStore.open(
-                new KvStore.Ports(ofOthers.of(group), ports.storage(), ports.reader(), shared),
+                new KvStore.Ports(
+                    ofOthers.of(group), ports.storage(), ports.readers().rotated(group), shared),
                 limits.ofOneGroup(),
                 directory);
     unserved.put(group, store);

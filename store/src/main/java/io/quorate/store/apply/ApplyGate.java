@@ -170,10 +170,10 @@ public final class ApplyGate {
             layers
                 .engine()
                 .run(
-                    layers.reader(),
+                    layers.readers().preparer(),
                     from -> {
                       try (var snapshot = from.snapshot()) {
-                        return work.apply(StoreView.of(snapshot));
+                        return work.apply(layers.spans().view(snapshot));
                       }
                     },
                     done -> {

@@ -7,6 +7,7 @@ import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.KeyRange;
+import io.quorate.store.spans.SpannedKeys;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -65,6 +66,20 @@ public final class LayeredKeys implements Keys {
     return range.isSingle()
         ? new Single(range.from(), live(range.from(), revision))
         : new Merged(range, revision);
+  }
+
+  @Override
+  public long count(KeyRange range, long revision) {
+    if (range.isSingle() || range.isEmpty() || !(engine instanceof SpannedKeys)) {
+      return Keys.super.count(range, revision);
+    }
+    // Spanned keys are those of a snapshot, so no flush changes them meanwhile.
+    long count = engine.count(range, revision);
+    for (var key : memtables.keys(range)) {
+      count += live(key, revision) == null ? 0 : 1;
+      count -= engine.live(key, revision) == null ? 0 : 1;
+    }
+    return count;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.spans.Spans;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +41,10 @@ public final class MemtableFlusher {
   private final Worker storage;
   private final Memtables memtables;
   private final LiveKeyCache cache;
+  private final Spans spans;
   private final Supplier<Meta.Revisions> revisions;
   private final Consumer<Memtable> beforeFlush;
+  private final Runnable afterFlush;
   private final Size flushSize;
   private final List<Waiter> waiters = new ArrayList<>();
   private final List<Runnable> roomWaiters = new ArrayList<>();
@@ -70,19 +73,23 @@ public final class MemtableFlusher {
       Worker storage,
       Memtables memtables,
       LiveKeyCache cache,
+      Spans spans,
       Durable stored,
       Supplier<Meta.Revisions> revisions,
       Consumer<Memtable> beforeFlush,
+      Runnable afterFlush,
       Size flushSize) {
     this.engine = engine;
     this.storage = storage;
     this.memtables = memtables;
     this.cache = cache;
+    this.spans = spans;
     this.applied = stored.applied();
     this.kept = stored::metadata;
     this.begun = stored.appliedCommands();
     this.revisions = revisions;
     this.beforeFlush = beforeFlush;
+    this.afterFlush = afterFlush;
     this.flushSize = flushSize;
   }
 
@@ -186,7 +193,8 @@ public final class MemtableFlusher {
     var batch = new Batch();
     boolean betweenEntries = !isWithinEntry();
     Meta.putApplied(batch, new Durable(applied, kept.get(), begun));
-    Meta.putRevisions(batch, revisions.get());
+    var now = revisions.get();
+    Meta.putRevisions(batch, now);
     beforeFlush.accept(memtables.active());
     var memtable = memtables.seal();
     long number = activeNumber++;
@@ -197,6 +205,7 @@ public final class MemtableFlusher {
         storage,
         to -> {
           memtable.addTo(batch);
+          spans.beforeWrite(memtable.newest().values(), now.newest());
           to.write(batch);
           return number;
         },
@@ -210,6 +219,7 @@ public final class MemtableFlusher {
     roomWaiters.clear();
     flushIfDue();
     forRoom.forEach(Runnable::run);
+    afterFlush.run();
   }
 
   private void runWaiters(long number, boolean betweenEntries) {

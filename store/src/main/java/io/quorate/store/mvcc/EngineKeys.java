@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads keys from an engine: from its latest state or from a snapshot.
-public final class EngineKeys implements Keys {
+public class EngineKeys implements Keys {
   /// How many values are read together.
   private static final int VALUE_BATCH = 256;
 

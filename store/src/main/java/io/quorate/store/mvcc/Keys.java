@@ -22,6 +22,22 @@ public interface Keys {
   /// Iterates over the keys of a range that existed at a revision, in key order.
   Walk walk(KeyRange range, long revision);
 
+  /// The number of keys in a range that existed at a revision.
+  default long count(KeyRange range, long revision) {
+    return count(walk(range, revision));
+  }
+
+  /// Counts the keys of a walk, and closes it.
+  static long count(Walk walk) {
+    try (walk) {
+      long count = 0;
+      while (walk.next()) {
+        count++;
+      }
+      return count;
+    }
+  }
+
   /// Iterates over the keys that are attached to a lease now, in key order.
   Walk attached(long lease);
 

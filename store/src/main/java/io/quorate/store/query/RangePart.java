@@ -50,11 +50,8 @@ public record RangePart(Bytes body, @Nullable Place place, long revision) implem
         boolean isFull =
             records.count() == size.keys || (records.count() > 0 && room < walk.version().size());
         if (records.count() == left) {
-          long rest = 1;
-          while (walk.next()) {
-            rest++;
-          }
-          return last(records, start, rest);
+          var rest = new KeyRange(walk.key(), whole.to(), whole.isSingle());
+          return last(records, start, keys.count(rest, start.at));
         } else if (isFull) {
           return part(records, start, walk.key());
         }

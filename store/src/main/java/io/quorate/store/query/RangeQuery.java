@@ -7,9 +7,11 @@ import io.quorate.store.mvcc.Keys.Found;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Request.SortOrder;
 import io.quorate.store.request.Request.SortTarget;
+import io.quorate.store.spans.SpannedKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -67,13 +69,24 @@ public final class RangeQuery {
 
   /// @return false if the budget is exceeded
   private boolean collect(long revision) {
-    boolean sorted = isSorted();
-    try (var walk = keys.walk(request.keys(), revision)) {
+    var range = request.keys();
+    if (request.countOnly()) {
+      count = keys.count(range, revision);
+      return true;
+    } else if (keys instanceof SpannedKeys spanned && !range.isSingle() && canSearch()) {
+      count = keys.count(range, revision);
+      return search(spanned, revision);
+    }
+    try (var walk = keys.walk(range, revision)) {
       while (walk.next()) {
+        if (isEnough()) {
+          count += keys.count(new KeyRange(walk.key(), range.to(), false), revision);
+          break;
+        }
         count++;
-        if (!isEnough() && passes(walk.version())) {
+        if (passes(walk.version())) {
           var found = new Found(walk.key(), walk.version());
-          if (sorted ? !hold(found) : !add(found)) {
+          if (isSorted() ? !hold(found) : !add(found)) {
             return false;
           }
         }
@@ -82,9 +95,33 @@ public final class RangeQuery {
     return true;
   }
 
+  private boolean canSearch() {
+    return isSorted() ? !cutsByKey() && RangeSearch.findsBest(request) : request.isFiltered();
+  }
+
+  /// Collects the same keys as a scan. Which others it holds meanwhile depends on the spans, so
+  /// commands must not search: their responses must exceed the budget on all replicas or on none.
+  ///
+  /// @return false if the budget is exceeded
+  private boolean search(SpannedKeys spanned, long revision) {
+    var search = new RangeSearch(request, directed(byNumber()));
+    try (var walk = spanned.search(request.keys(), revision, search)) {
+      while (!more && walk.next()) {
+        if (passes(walk.version())) {
+          var found = new Found(walk.key(), walk.version());
+          if (isSorted() ? !hold(found, search) : !add(found)) {
+            return false;
+          }
+        }
+      }
+    }
+    toSort.addAll(search.best());
+    return true;
+  }
+
   /// Whether further keys only have to be counted.
   private boolean isEnough() {
-    return request.countOnly() || more || (cutsByKey() && toSort.size() > limit);
+    return more || (cutsByKey() && toSort.size() > limit);
   }
 
   /// Whether the requested order differs from that of the keys.
@@ -124,6 +161,12 @@ public final class RangeQuery {
       held = 0;
       toSort.forEach(each -> held += held(each));
     }
+    return held <= budget.bytesLeft();
+  }
+
+  private boolean hold(Found found, RangeSearch search) {
+    var dropped = search.offer(found);
+    held += held(found) - (dropped == null ? 0 : held(dropped));
     return held <= budget.bytesLeft();
   }
 

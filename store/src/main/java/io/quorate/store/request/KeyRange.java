@@ -65,6 +65,12 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
         && (other.to == null || from.compareTo(other.to) < 0);
   }
 
+  /// The keys that are in both ranges.
+  public KeyRange intersect(KeyRange other) {
+    var end = to == null || (other.to != null && other.to.compareTo(to) < 0) ? other.to : to;
+    return new KeyRange(from.compareTo(other.from) < 0 ? other.from : from, end, false);
+  }
+
   public boolean isEmpty() {
     return to != null && to.compareTo(from) <= 0;
   }

@@ -1,0 +1,68 @@
+package io.quorate.server;
+
+import io.quorate.replica.Worker;
+import io.quorate.server.disk.DiskThread;
+import io.quorate.store.engine.Readers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// The threads that read from a node's disk. Each starts with its first task.
+final class ReaderThreads {
+  private static final int MAX_LOOKUPS = 4;
+
+  /// Each long read may hold a large response in memory.
+  private static final int MAX_SCANS = 2;
+
+  private final List<DiskThread> threads = new ArrayList<>();
+  private final Executor loop;
+  private final Consumer<Throwable> failed;
+  private final Readers readers;
+
+  /// @param loop runs the callbacks of tasks
+  /// @param failed called if a task fails
+  ReaderThreads(int cores, Executor loop, Consumer<Throwable> failed) {
+    this.loop = loop;
+    this.failed = failed;
+    this.readers =
+        new Readers(
+            workers("short-reads", Math.clamp(cores / 2, 1, MAX_LOOKUPS)),
+            workers("long-reads", Math.clamp(cores / 4, 1, MAX_SCANS)),
+            worker("preparer"),
+            worker("reader"));
+  }
+
+  private List<Worker> workers(String name, int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(each -> worker(name + "-" + each)).toList();
+  }
+
+  private Worker worker(String name) {
+    var thread = new DiskThread(name, failed);
+    threads.add(thread);
+    return new ThreadWorker(thread, loop);
+  }
+
+  Readers readers() {
+    return readers;
+  }
+
+  /// Reports no more failures, because no result is needed from now on.
+  void abandon() {
+    threads.forEach(DiskThread::abandon);
+  }
+
+  /// Accepts no more tasks, and waits briefly for the submitted ones.
+  ///
+  /// @return whether all tasks have finished
+  boolean finishWithin(long millis) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    boolean areFinished = true;
+    for (var thread : threads) {
+      areFinished &= thread.finishWithin(TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
+    }
+    return areFinished;
+  }
+}

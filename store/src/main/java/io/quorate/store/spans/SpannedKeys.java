@@ -1,0 +1,195 @@
+package io.quorate.store.spans;
+
+import io.quorate.store.engine.EngineView;
+import io.quorate.store.mvcc.EngineKeys;
+import io.quorate.store.mvcc.Keys;
+import io.quorate.store.request.KeyRange;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
+public final class SpannedKeys extends EngineKeys {
+  /// Reading this many spans is cheap enough that nothing is done to avoid it.
+  private static final int FEW_SPANS = 3;
+
+  /// Guides a walk to the keys that a read needs.
+  public interface Search {
+    /// Orders parts of the range. The most promising one comes first.
+    Comparator<Bounds> order();
+
+    /// Whether a part may have a key that is still needed.
+    boolean mayNeed(Bounds part);
+
+    /// Whether the search gains from tight bounds of revisions.
+    boolean usesBounds();
+  }
+
+  private static final Search ALL_IN_ORDER =
+      new Search() {
+        @Override
+        public Comparator<Bounds> order() {
+          return Comparator.comparing(part -> part.keys().from());
+        }
+
+        @Override
+        public boolean mayNeed(Bounds part) {
+          return true;
+        }
+
+        @Override
+        public boolean usesBounds() {
+          return false;
+        }
+      };
+
+  private final long newest;
+  private final SpanTree tree;
+  private final RecentCounts counts;
+  private final Consumer<KeyRange> onLoose;
+
+  /// How many spans were scanned for the current count because they had changed.
+  private int changedSpans;
+
+  /// @param newest the revision of the snapshot
+  /// @param tree knows all changes up to that revision
+  /// @param onLoose takes a range in which loose bounds have slowed a search
+  SpannedKeys(
+      EngineView snapshot,
+      long newest,
+      SpanTree tree,
+      RecentCounts counts,
+      Consumer<KeyRange> onLoose) {
+    super(snapshot);
+    this.newest = newest;
+    this.tree = tree;
+    this.counts = counts;
+    this.onLoose = onLoose;
+  }
+
+  @Override
+  public Walk walk(KeyRange range, long revision) {
+    return range.isSingle() ? super.walk(range, revision) : search(range, revision, ALL_IN_ORDER);
+  }
+
+  /// Iterates over the keys of those spans that a search may need. The keys of each span are in
+  /// order, and the spans are in the order of the search.
+  public Walk search(KeyRange range, long revision, Search search) {
+    return new SpanWalk(range, Math.min(revision, newest), search);
+  }
+
+  @Override
+  public long count(KeyRange range, long revision) {
+    if (range.isSingle() || range.isEmpty()) {
+      return super.count(range, revision);
+    }
+    long at = Math.min(revision, newest);
+    var earlier = counts.containing(range, at);
+    changedSpans = 0;
+    long keys =
+        earlier == null
+            ? count(tree, range, at)
+            : earlier.keys()
+                - count(tree, new KeyRange(earlier.range().from(), range.from(), false), at);
+    if (earlier != null || changedSpans > FEW_SPANS) {
+      counts.add(range, at, keys, earlier);
+    }
+    return keys;
+  }
+
+  private long count(SpanTree part, KeyRange range, long revision) {
+    if (!mayHaveKeys(part, range, revision)) {
+      return 0;
+    }
+    var common = part.keys().intersect(range);
+    boolean isExact = part.summary().isExactAt(revision);
+    if (isExact && common.equals(part.keys())) {
+      return part.summary().live();
+    } else if (part instanceof SpanTree.Fork fork) {
+      return count(fork.left(), range, revision) + count(fork.right(), range, revision);
+    }
+    if (!isExact) {
+      changedSpans += part.summary().isKnown() ? 1 : FEW_SPANS + 1;
+    }
+    return Keys.count(scan(common, revision));
+  }
+
+  private Walk scan(KeyRange range, long revision) {
+    return super.walk(range, revision);
+  }
+
+  private static boolean mayHaveKeys(SpanTree part, KeyRange range, long revision) {
+    var summary = part.summary();
+    return (summary.live() > 0 || !summary.isExactAt(revision)) && part.keys().overlaps(range);
+  }
+
+  private record Candidate(SpanTree part, Bounds bounds) {}
+
+  /// A best-first search of the tree.
+  private final class SpanWalk extends AbstractWalk {
+    private final KeyRange range;
+    private final long revision;
+    private final Search search;
+    private final PriorityQueue<Candidate> candidates;
+    private @Nullable Walk current;
+    private int looseSpans;
+
+    SpanWalk(KeyRange range, long revision, Search search) {
+      this.range = range;
+      this.revision = revision;
+      this.search = search;
+      this.candidates =
+          new PriorityQueue<>(Comparator.comparing(Candidate::bounds, search.order()));
+      offer(tree);
+    }
+
+    private void offer(SpanTree part) {
+      if (mayHaveKeys(part, range, revision)) {
+        var summary = part.summary();
+        var keys = part.keys().intersect(range);
+        candidates.add(
+            new Candidate(
+                part, new Bounds(keys, summary.createAt(revision), summary.modAt(revision))));
+      }
+    }
+
+    @Override
+    public boolean next() {
+      while (current == null || !current.next()) {
+        close();
+        current = nextSpan();
+        if (current == null) {
+          return false;
+        }
+      }
+      return found(current.key(), current.version());
+    }
+
+    private @Nullable Walk nextSpan() {
+      for (var best = candidates.poll(); best != null; best = candidates.poll()) {
+        if (!search.mayNeed(best.bounds)) {
+          continue;
+        }
+        if (best.part instanceof SpanTree.Fork fork) {
+          offer(fork.left());
+          offer(fork.right());
+        } else {
+          if (search.usesBounds() && best.part.summary().isLoose() && ++looseSpans == FEW_SPANS) {
+            onLoose.accept(range);
+          }
+          return scan(best.bounds.keys(), revision);
+        }
+      }
+      return null;
+    }
+
+    @Override
+    public void close() {
+      if (current != null) {
+        current.close();
+        current = null;
+      }
+    }
+  }
+}

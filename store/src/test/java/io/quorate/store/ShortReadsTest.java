@@ -1,0 +1,62 @@
+package io.quorate.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.store.engine.Readers;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Short requests are answered while the worker for long reads does nothing.
+class ShortReadsTest {
+  private static final int KEYS = 5_000;
+
+  /// Without caches, every write has to fetch its key.
+  private static final KvStore.Limits LIMITS =
+      new KvStore.Limits(16 << 20, 0, 0, 256, 1 << 20, 16 << 20, 1000);
+
+  private final StoreHarness store = new StoreHarness();
+  private final QueuedWorker scans = new QueuedWorker();
+  private final List<Outcome> longAnswers = new ArrayList<>();
+
+  ShortReadsTest() {
+    store.fill("k", KEYS);
+    store.flush();
+    var readers = new Readers(List.of(store.reader), List.of(scans), store.reader, store.reader);
+    store.store =
+        KvStore.open(new KvStore.Ports(store.engines, store.storage, readers, null), LIMITS, "1");
+    store.store.range(StoreHarness.parsed(StoreHarness.rangeOf("k", "l")), longAnswers::add);
+    store.settle();
+  }
+
+  @AfterEach
+  void longReadWasWaiting() throws Exception {
+    assertThat(longAnswers).isEmpty();
+    scans.work();
+    scans.handOver();
+    assertThat(StoreHarness.Answer.of(longAnswers.getFirst()).range().getKvsCount())
+        .isGreaterThan(KEYS / 2);
+  }
+
+  @Test
+  void readsDoNotWait() throws Exception {
+    assertThat(store.range("k000007", "").range().getKvsCount()).isEqualTo(1);
+    assertThat(store.range("k000100", "k000150").range().getKvsCount()).isEqualTo(50);
+    var first = StoreHarness.rangeOf("k", "l").setLimit(10);
+    assertThat(store.range(first).range().getCount()).isEqualTo(KEYS);
+    var txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(first));
+    assertThat(store.read(txn).txn().getResponses(0).getResponseRange().getKvsCount())
+        .isEqualTo(10);
+  }
+
+  @Test
+  void writesDoNotWait() throws Exception {
+    var put = StoreHarness.putOf("k000007", "new").setPrevKv(true);
+    assertThat(store.put(put).put().hasPrevKv()).isTrue();
+    assertThat(store.delete("k001000", "k003000").deleted().getDeleted()).isEqualTo(2_000);
+  }
+}
