@@ -148,24 +148,27 @@ final class Contender implements AutoCloseable {
   /// Waits until a node leads, and returns its number.
   int awaitLeader() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+    StatusRuntimeException failure = null;
     while (System.nanoTime() < end) {
       for (int node = 0; node < members.size(); node++) {
-        if (isAlive(node) && leads(node)) {
-          return node;
+        try {
+          if (isAlive(node) && leads(node)) {
+            return node;
+          }
+        } catch (StatusRuntimeException e) {
+          failure = e;
+          channel(node).resetConnectBackoff(); // it grows while a node starts
         }
       }
       Thread.sleep(20);
     }
-    throw new IllegalStateException("%s has no leader; see %s".formatted(system.label, directory));
+    throw new IllegalStateException(
+        "%s has no leader; see %s".formatted(system.label, directory), failure);
   }
 
   private boolean leads(int node) {
-    try {
-      var status = status(node);
-      return status.getLeader() == status.getHeader().getMemberId();
-    } catch (StatusRuntimeException e) {
-      return false;
-    }
+    var status = status(node);
+    return status.getLeader() == status.getHeader().getMemberId();
   }
 
   /// Kills a node with SIGKILL.

@@ -63,6 +63,7 @@ final class LargeNode {
     contender.awaitLeader();
     var channel = contender.channel(0);
     report("load: MB of values per second", size.bytes() / 1e6 / write(channel, size.keys));
+    report("load: CPU seconds", cpuSeconds());
     write(channel, size.keys / 10); // leaves old versions for the compaction
     long revision = contender.status(0).getHeader().getRevision();
     during("rest", channel, () -> TimeUnit.SECONDS.sleep(REST_SECONDS));
@@ -97,6 +98,7 @@ final class LargeNode {
     var reads = new Dataset(size.keys, size.valueBytes);
     var generator = new Generator(channel, PACED_IN_FLIGHT, PACE);
     var isDone = new AtomicBoolean();
+    double cpuBefore = cpuSeconds();
     try (var threads = Executors.newFixedThreadPool(2)) {
       IntPredicate goesOn = sent -> sent == 0 || !isDone.get();
       var gets = threads.submit(() -> generator.run(goesOn, _ -> reads.get()));
@@ -108,6 +110,7 @@ final class LargeNode {
         isDone.set(true);
       }
       report(name + ": seconds", secondsSince(start));
+      report(name + ": CPU seconds", cpuSeconds() - cpuBefore);
       report("get during %s: p99 ms".formatted(name), gets.get().p99() / 1e3);
       report("put during %s: p99 ms".formatted(name), puts.get().p99() / 1e3);
     }
@@ -137,6 +140,7 @@ final class LargeNode {
       channel.resetConnectBackoff();
     }
     report("restart after SIGKILL: seconds until a get succeeds", secondsSince(start));
+    report("restart after SIGKILL: CPU seconds", cpuSeconds());
     var reads = new RangeReads(channel, size.keys);
     for (var which : List.of("first", "second")) {
       long asked = System.nanoTime();
@@ -158,6 +162,10 @@ final class LargeNode {
       }
       return false;
     }
+  }
+
+  private double cpuSeconds() throws IOException {
+    return Usage.of(contender.pids()).cpuMicros() / 1e6;
   }
 
   private double residentMegabytes() throws IOException {
