@@ -301,20 +301,14 @@ final class CompareCommand implements Callable<Integer> {
     }
     out.println();
     for (var verdict : Verdict.of(figures)) {
-      print(out, "Take %s if you need".formatted(verdict.protocol()), verdict.strengths());
-      print(out, "Do not take %s if you need".formatted(verdict.protocol()), verdict.weaknesses());
+      for (var paragraph : verdict.paragraphs()) {
+        out.println(paragraph.lead());
+        paragraph.reasons().forEach(reason -> out.println("  " + reason));
+      }
     }
     out.println(Verdict.OTHERWISE);
     out.printf(Locale.ROOT, "%nmeasured in %.0f s; page: %s%n", seconds, output.toAbsolutePath());
     out.flush();
-  }
-
-  private static void print(PrintWriter out, String title, List<Verdict.Reason> reasons) {
-    if (!reasons.isEmpty()) {
-      out.println(title);
-      reasons.forEach(
-          each -> out.println("  %s (%s)".formatted(each.concern(), each.difference())));
-    }
   }
 
   private static void printWrapped(PrintWriter out, String text) {

@@ -3,7 +3,6 @@ package io.quorate.cli.compare;
 import com.google.gson.Gson;
 import io.quorate.cli.compare.Advice.Sentence;
 import io.quorate.cli.compare.Measure.Part;
-import io.quorate.cli.compare.Verdict.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -116,24 +115,20 @@ public final class Page {
       line(
           "<span class=\"choice t%s\">%s</span></h3>",
           placeOf(verdict.protocol()), verdict.protocol());
-      reasons("Take it if you need", verdict.strengths());
-      reasons("Do not take it if you need", verdict.weaknesses());
+      verdict.paragraphs().forEach(this::paragraph);
       line("</div>");
     }
     line("</div>");
     line("<p><strong>%s</strong></p>", Verdict.OTHERWISE);
   }
 
-  private void reasons(String title, List<Reason> reasons) {
-    line("<h4>%s</h4>", title);
-    if (reasons.isEmpty()) {
-      line("<p class=\"soft\">nothing in this run</p>");
+  private void paragraph(Verdict.Paragraph paragraph) {
+    if (paragraph.reasons().isEmpty()) {
+      line("<p class=\"soft\">%s</p>", paragraph.lead());
       return;
     }
-    line("<ul>");
-    for (var each : reasons) {
-      line("<li>%s <span class=\"soft\">(%s)</span></li>", each.concern(), each.difference());
-    }
+    line("<h4>%s</h4><ul>", paragraph.lead());
+    paragraph.reasons().forEach(reason -> line("<li>%s</li>", reason));
     line("</ul>");
   }
 

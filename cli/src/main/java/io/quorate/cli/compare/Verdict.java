@@ -2,11 +2,10 @@ package io.quorate.cli.compare;
 
 import io.quorate.cli.compare.Measure.Part;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The short answer about a protocol: what it is clearly better at than all others, and what it is
 /// clearly worse at. [Advice] has the details.
@@ -14,15 +13,38 @@ import java.util.TreeMap;
 /// @param strengths the greatest come first
 /// @param weaknesses the same
 public record Verdict(String protocol, List<Reason> strengths, List<Reason> weaknesses) {
-  public static final String OTHERWISE = "If nothing here applies to you, take Raft.";
+  public static final String OTHERWISE = "If none of this matters to you, take raft, the default.";
 
   /// More of them would not be a short answer.
   private static final int MAX_REASONS = 5;
 
-  /// @param concern the purpose or requirement
-  /// @param difference to the next protocol, such as `23 ms sooner`
+  /// @param sentence what the protocol does better or worse than the next one
   /// @param ratio of the two figures, at least 1; infinite for writes that do not resume
-  public record Reason(String concern, String difference, double ratio) {}
+  public record Reason(String sentence, double ratio) {}
+
+  /// A piece of advice.
+  ///
+  /// @param reasons sentences that follow the lead; may be empty
+  public record Paragraph(String lead, List<String> reasons) {}
+
+  /// The verdict in words.
+  public List<Paragraph> paragraphs() {
+    if (strengths.isEmpty() && weaknesses.isEmpty()) {
+      var lead =
+          "In this run, %s was neither clearly ahead nor clearly behind.".formatted(protocol);
+      return List.of(new Paragraph(lead, List.of()));
+    }
+    return Stream.of(paragraph("Take", strengths), paragraph("Avoid", weaknesses))
+        .filter(each -> !each.reasons.isEmpty())
+        .toList();
+  }
+
+  private Paragraph paragraph(String verb, List<Reason> reasons) {
+    var subject = reasons.size() == 1 ? "this" : "one of these";
+    return new Paragraph(
+        "%s %s if %s matters to you:".formatted(verb, protocol, subject),
+        reasons.stream().map(Reason::sentence).toList());
+  }
 
   /// The verdicts on all protocols.
   public static List<Verdict> of(Figures figures) {
@@ -52,32 +74,40 @@ public record Verdict(String protocol, List<Reason> strengths, List<Reason> weak
     return List.copyOf(reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)));
   }
 
-  /// Compares in how many partitions writes always resumed.
+  /// Compares in how many partitions writes always resumed. One run is enough, because a run in
+  /// which they did not resume is no noise.
   private static Optional<Reason> partitions(Figures figures, String protocol, boolean isStrength) {
     var possible =
         figures.partitions().stream()
-            .filter(each -> each.partition().leavesQuorum(each.nodes()) && each.gap().isEnough())
+            .filter(each -> each.partition().leavesQuorum(each.nodes()) && each.runs() > 0)
             .toList();
-    var counts = new TreeMap<String, Long>();
-    figures
-        .protocols()
-        .forEach(each ->
-            counts.put(
-                each,
-                possible.stream()
-                    .filter(run -> run.protocol().equals(each) && run.isAlwaysInTime())
-                    .count()));
-    long own = counts.getOrDefault(protocol, 0L);
-    counts.remove(protocol);
-    long next = isStrength ? Collections.max(counts.values()) : Collections.min(counts.values());
-    if (isStrength ? own <= next : own >= next) {
+    long tried = possible.stream().filter(each -> each.protocol().equals(protocol)).count();
+    long own = missed(possible, protocol);
+    long others =
+        figures.protocols().stream()
+            .filter(each -> !each.equals(protocol))
+            .mapToLong(each -> missed(possible, each))
+            .min()
+            .orElse(own);
+    if (isStrength ? own >= others : own <= others) {
       return Optional.empty();
     }
-    var difference =
-        "writes resume in %s of %s cases, not %s"
-            .formatted(own, possible.size() / figures.protocols().size(), next);
-    return Optional.of(
-        new Reason("Partial network failures", difference, Double.POSITIVE_INFINITY));
+    String sentence;
+    if (!isStrength) {
+      sentence = "It stopped writing in %s of %s partial partitions.".formatted(own, tried);
+    } else if (own == 0) {
+      sentence = "It alone kept writing in all %s partial partitions.".formatted(tried);
+    } else {
+      sentence =
+          "It kept writing in the most partial partitions, %s of %s.".formatted(tried - own, tried);
+    }
+    return Optional.of(new Reason(sentence, Double.POSITIVE_INFINITY));
+  }
+
+  private static long missed(List<PartitionFigure> partitions, String protocol) {
+    return partitions.stream()
+        .filter(each -> each.protocol().equals(protocol) && !each.isAlwaysInTime())
+        .count();
   }
 
   private static Reason reason(Metric metric, boolean isStrength) {
@@ -85,8 +115,42 @@ public record Verdict(String protocol, List<Reason> strengths, List<Reason> weak
     double one = ranking.get(0).getValue().median();
     double next = ranking.get(1).getValue().median();
     return new Reason(
-        metric.measure().concern(),
-        isStrength ? metric.lead() : metric.lag(),
+        sentence(metric.measure(), isStrength ? metric.lead() : metric.lag()),
         Math.max(one, next) / Math.min(one, next));
+  }
+
+  /// @param difference such as `23 ms sooner`
+  private static String sentence(Measure measure, String difference) {
+    var template =
+        switch (measure) {
+          case DELAYS_AT_LEADER -> "It answers a write at the leader %s.";
+          case DELAYS_AT_FOLLOWER -> "It answers a write at a follower %s.";
+          case MESSAGES_ALONE, BYTES_ALONE -> "It sends %s per write with one client.";
+          case MESSAGES_BUSY, BYTES_BUSY -> "It sends %s per write under load.";
+          case WRITES_PER_FLUSH_ALONE -> "It fits %s into an fsync with one client.";
+          case WRITES_PER_FLUSH_BUSY -> "It fits %s into an fsync under load.";
+          case READ_AT_LEADER -> "It answers a linearizable read at the leader %s.";
+          case READ_AT_FOLLOWER -> "It answers a linearizable read at a follower %s.";
+          case BOUNDED_READ -> "It answers a bounded read %s.";
+          case SEQUENTIAL_READ -> "It answers a sequential read %s.";
+          case EVENTUAL_READ -> "It answers an eventual read %s.";
+          case TAKEOVER_PROCESS -> "It resumes writes %s after the leader's process ends.";
+          case TAKEOVER_HOST -> "It resumes writes %s after the leader's host is cut off.";
+          case TAKEOVER_APART -> "It replaces a leader %s if round trips take 100 ms.";
+          case TAKEOVER_FAR -> "It replaces a leader %s if round trips take 500 ms.";
+          case ELECTION_DELAYS -> "It ends an election %s.";
+          case PUTS_ALONE -> "It serves %s to one client.";
+          case PUT_P50_ALONE -> "It answers the typical put of one client %s.";
+          case PUT_P99_ALONE -> "It answers the slowest puts of one client %s.";
+          case PUTS_BUSY -> "It serves %s under load.";
+          case PUT_P50_BUSY -> "It answers the typical put %s under load.";
+          case PUT_P99_BUSY -> "It answers the slowest puts %s under load.";
+          case GETS -> "It serves %s for linearizable reads.";
+          case SERIALIZABLE_GETS -> "It serves %s for serializable reads.";
+          case GAP_AFTER_KILL -> "It resumes writes %s after a real leader is killed.";
+          case MESSAGE_KINDS, PROMISES, RECORD_KINDS, CODE_SIZE ->
+              throw new IllegalArgumentException("no reason to choose a protocol: " + measure);
+        };
+    return template.replace("%s", difference);
   }
 }

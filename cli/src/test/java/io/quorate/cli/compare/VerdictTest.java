@@ -16,16 +16,16 @@ class VerdictTest {
   @Test
   void strengthOfOneIsTheWeaknessOfTheOther() {
     var verdicts = Verdict.of(new MadeUp().metric(Measure.PUTS_BUSY, 3, LOW, HIGH).figures());
-    var concern = Measure.PUTS_BUSY.concern();
+
     assertThat(verdicts)
         .containsExactly(
             new Verdict(
                 MadeUp.ONE,
                 List.of(),
-                List.of(new Reason(concern, "10 puts/s fewer", 21.5 / 11.5))),
+                List.of(new Reason("It serves 10 puts/s fewer under load.", 21.5 / 11.5))),
             new Verdict(
                 MadeUp.OTHER,
-                List.of(new Reason(concern, "10 puts/s more", 21.5 / 11.5)),
+                List.of(new Reason("It serves 10 puts/s more under load.", 21.5 / 11.5)),
                 List.of()));
   }
 
@@ -42,6 +42,11 @@ class VerdictTest {
         .allSatisfy(verdict -> {
           assertThat(verdict.strengths()).isEmpty();
           assertThat(verdict.weaknesses()).isEmpty();
+          assertThat(verdict.paragraphs())
+              .singleElement()
+              .extracting(Verdict.Paragraph::lead)
+              .asString()
+              .endsWith("neither clearly ahead nor clearly behind.");
         });
   }
 
@@ -56,11 +61,27 @@ class VerdictTest {
             .figures();
     var verdicts = Verdict.of(figures);
     assertThat(verdicts.get(0).strengths())
-        .extracting(Reason::difference)
-        .containsExactly("writes resume in 2 of 2 cases, not 1");
+        .extracting(Reason::sentence)
+        .containsExactly("It alone kept writing in all 2 partial partitions.");
     assertThat(verdicts.get(1).weaknesses())
-        .extracting(Reason::difference)
-        .containsExactly("writes resume in 1 of 2 cases, not 2");
+        .extracting(Reason::sentence)
+        .containsExactly("It stopped writing in 1 of 2 partial partitions.");
+  }
+
+  @Test
+  void oneRunOfAPartitionCounts() {
+    var one = Samples.of(List.of(1.0));
+    var made = new MadeUp().figures();
+    var partitions =
+        List.of(
+            new PartitionFigure(Partition.STALE_STAR, 5, MadeUp.ONE, 1, 1, one, one, one, one),
+            new PartitionFigure(Partition.STALE_STAR, 5, MadeUp.OTHER, 1, 0, one, one, one, one));
+    var verdicts = Verdict.of(new Figures(made.setting(), made.protocols(), List.of(), partitions));
+    assertThat(verdicts.get(1).paragraphs())
+        .containsExactly(
+            new Verdict.Paragraph(
+                "Avoid %s if this matters to you:".formatted(MadeUp.OTHER),
+                List.of("It stopped writing in 1 of 1 partial partitions.")));
   }
 
   @ParameterizedTest
