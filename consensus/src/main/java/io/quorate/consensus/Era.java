@@ -107,13 +107,17 @@ public record Era(
   /// | 4 | deletions of groups that finish after a crash |
   /// | 5 | eras after the first: changes of members, protocols and options |
   /// | 6 | users and roles |
-  public static final int UNDERSTOOD = 6;
+  /// | 7 | deletes of any number of keys |
+  public static final int UNDERSTOOD = 7;
 
   /// The feature level from which eras end.
   public static final int LEVEL_OF_CHANGES = 5;
 
   /// The feature level that has users and roles.
   public static final int LEVEL_OF_USERS = 6;
+
+  /// The feature level from which one request may delete any number of keys.
+  public static final int LEVEL_OF_LARGE_DELETES = 7;
 
   private static final int MAX_MEMBERS = 1_000;
 

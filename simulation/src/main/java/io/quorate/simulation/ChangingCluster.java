@@ -254,7 +254,9 @@ final class ChangingCluster {
 
   /// Whether all members have the same groups, and have applied the same entries of each.
   boolean isCaughtUp() {
-    return sites(Site.Use.MEMBER).stream().map(ChangingCluster::progressOf).distinct().count() == 1;
+    var members = sites(Site.Use.MEMBER);
+    return members.stream().map(ChangingCluster::progressOf).distinct().count() == 1
+        && members.stream().noneMatch(site -> machines.hasPendingDeletes(site.host));
   }
 
   private static Map<Integer, Long> progressOf(Site site) {

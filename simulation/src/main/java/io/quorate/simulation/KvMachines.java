@@ -187,12 +187,22 @@ final class KvMachines implements World.Machines<Outcome> {
   @Override
   public OptionalLong digest(SimulatedHost<Outcome> host, int number) {
     var store = requireNonNull(all(host).get(number));
-    return store.isWithinEntry() ? OptionalLong.empty() : OptionalLong.of(store.digest());
+    return isAtEntry(store) ? OptionalLong.of(store.digest()) : OptionalLong.empty();
+  }
+
+  /// Whether the state is exactly that of the last applied entry.
+  private static boolean isAtEntry(KvStore store) {
+    return !store.isWithinEntry() && !store.hasPendingDeletes();
+  }
+
+  @Override
+  public boolean hasPendingDeletes(SimulatedHost<Outcome> host) {
+    return all(host).values().stream().anyMatch(KvStore::hasPendingDeletes);
   }
 
   @Override
   public boolean isComparable(SimulatedHost<Outcome> host) {
-    return compared && !of(host).isWithinEntry();
+    return compared && isAtEntry(of(host));
   }
 
   /// The services of a node for the clients of the tested group, created anew at each start.

@@ -264,6 +264,9 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     if (node == null) {
       return;
     }
+    if (world.hasPendingDeletes(this)) {
+      world.coverage().record("crash between the slices of a delete");
+    }
     lastNodeId = node.id();
     node = null;
     life++;

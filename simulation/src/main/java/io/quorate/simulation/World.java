@@ -47,6 +47,11 @@ final class World<R> {
       return OptionalLong.empty();
     }
 
+    /// Whether a host still writes the slices of a large delete.
+    default boolean hasPendingDeletes(SimulatedHost<R> host) {
+      return false;
+    }
+
     /// Whether the state is exactly that of the last applied entry, without a part of the next one.
     default boolean isComparable(SimulatedHost<R> host) {
       return true;
@@ -424,6 +429,10 @@ final class World<R> {
     }
   }
 
+  boolean hasPendingDeletes(SimulatedHost<R> host) {
+    return machines.hasPendingDeletes(host);
+  }
+
   /// Called after each turn of a node.
   void onTurn(SimulatedHost<R> host) {
     var node = host.node();
@@ -482,7 +491,7 @@ final class World<R> {
       var group = node == null ? null : groupOf(node);
       if (host.isLost()) {
         continue;
-      } else if (group == null || !group.replica().hasBegun()) {
+      } else if (group == null || !group.replica().hasBegun() || machines.hasPendingDeletes(host)) {
         return false;
       }
       long its = group.replica().applied();

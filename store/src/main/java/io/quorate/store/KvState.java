@@ -12,6 +12,7 @@ import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.apply.ApplyGate;
 import io.quorate.store.apply.Fetcher;
 import io.quorate.store.apply.Layers;
+import io.quorate.store.apply.PendingDeletes;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Floor;
 import io.quorate.store.auth.Guard;
@@ -46,6 +47,7 @@ import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
+import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
 import io.quorate.store.request.Failure;
@@ -60,6 +62,7 @@ import io.quorate.store.snapshot.StoreImage;
 import io.quorate.store.snapshot.StoreSnapshot;
 import io.quorate.store.spans.Spans;
 import io.quorate.store.spans.Surveyor;
+import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.watch.WriteEvent;
 import io.quorate.store.watch.WriteObserver;
@@ -78,6 +81,7 @@ final class KvState {
   private final LiveKeyCache cache;
   private final LayeredKeys keys;
   private final MemtableFlusher flusher;
+  private final PendingDeletes pendingDeletes;
   private final ApplyGate gate;
   private final HashJobs hashJobs;
   private final KvReads reads;
@@ -150,8 +154,15 @@ final class KvState {
     var readers = ports.readers();
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
     var layers = new Layers(engine, readers, spans, memtables, cache, keys, flusher, fetcher);
+    var slice = new DeleteRules.Slice(limits.loopKeys(), limits.flushBytes());
+    this.pendingDeletes = new PendingDeletes(layers, slice);
     this.gate =
-        new ApplyGate(layers, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);
+        new ApplyGate(
+            layers,
+            pendingDeletes,
+            limits.memtableBytes(),
+            limits.loopKeys(),
+            this::responseBudget);
     this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
     var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
     this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
@@ -161,7 +172,8 @@ final class KvState {
             memtables,
             leases::contains,
             () -> revisions,
-            write -> onWrite(write.revision(), write.changes()));
+            () -> DeleteRules.of(featureLevel, DeleteRules.Slice.UNBOUNDED),
+            write -> onWrite(write.revision(), write.changes(), List.of()));
     this.transactions =
         new Transactions(
             stored,
@@ -252,6 +264,10 @@ final class KvState {
     return flusher;
   }
 
+  boolean hasPendingDeletes() {
+    return pendingDeletes.isBusy();
+  }
+
   CompactionPurger purger() {
     return purger;
   }
@@ -271,6 +287,7 @@ final class KvState {
     if (delete) {
       flusher.whenFlushed(engine::releaseAndDelete);
     } else {
+      pendingDeletes.stop();
       engine.release();
     }
   }
@@ -406,11 +423,12 @@ final class KvState {
         : writes.apply(request, responseBudget(command.session() != 0), responseNeeded);
   }
 
-  private void onWrite(long revision, List<Change> changes) {
+  private void onWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
     revisions = new Revisions(revision, revisions.compacted());
-    counts.add(changes);
+    counts.add(changes, pending);
+    pendingDeletes.add(pending);
     if (observer != null) {
-      observer.onWrite(new WriteEvent(revision, changes, memtables.active(), keys));
+      observer.onWrite(new WriteEvent(revision, changes, pending, memtables.active(), keys));
     }
   }
 
@@ -421,7 +439,7 @@ final class KvState {
   private Outcome applyPrepared() {
     var done = gate.prepared();
     memtables.adopt(done.changes());
-    done.writes().forEach(write -> onWrite(write.revision(), write.changes()));
+    done.writes().forEach(write -> onWrite(write.revision(), write.changes(), write.pending()));
     return done.outcome();
   }
 
@@ -578,7 +596,7 @@ final class KvState {
   }
 
   void flush(Runnable done) {
-    flusher.whenFlushed(() ->
+    flusher.whenWritten(() ->
         engine.run(
             ports.storage(),
             to -> {
@@ -632,6 +650,7 @@ final class KvState {
   }
 
   long digest() {
+    require(!hasPendingDeletes(), "a state with pending deletes has no digest");
     try (var snapshot = engine.engine().snapshot()) {
       var all = new LayeredKeys(memtables, cache, new EngineKeys(snapshot));
       return StoreHash.digest(

@@ -467,6 +467,11 @@ public final class KvStore implements StateMachine<Outcome> {
     }
   }
 
+  /// The maximum size of a response.
+  public long responseBytes() {
+    return limits.responseBytes();
+  }
+
   /// Adds an observer of writes. It is notified after those added before.
   public void observe(WriteObserver by) {
     observer = observer == null ? by : observer.andThen(by);
@@ -548,6 +553,12 @@ public final class KvStore implements StateMachine<Outcome> {
   /// another replica. For simulations and tests.
   public boolean isWithinEntry() {
     return state.flusher().isWithinEntry();
+  }
+
+  /// Whether a large delete is applied, but not all of its changes are written. Such a state has no
+  /// [#digest].
+  public boolean hasPendingDeletes() {
+    return state.hasPendingDeletes();
   }
 
   // Background

@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.store.mvcc.Change;
+import io.quorate.store.mvcc.PendingDelete;
 import java.util.List;
 
 /// Counts the keys and bytes that a store has written since it was opened.
@@ -9,7 +10,10 @@ public final class WriteCounts {
   private long deletes;
   private long bytes;
 
-  void add(List<Change> changes) {
+  void add(List<Change> changes, List<PendingDelete> pending) {
+    for (var delete : pending) {
+      deletes += delete.count();
+    }
     for (var change : changes) {
       if (change.version().isDelete()) {
         deletes++;

@@ -23,6 +23,7 @@ import io.quorate.consensus.Point;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
+import io.quorate.store.command.NodeEntry;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.hash.HashOutcome;
@@ -86,6 +87,9 @@ public final class StoreHarness {
   /// Runs between two commands of an entry, like other tasks of a node's loop.
   public Runnable betweenCommands = () -> {};
 
+  /// Runs when the store is ready for a command.
+  public Runnable beforeCommand = () -> {};
+
   public StoreHarness() {
     this(new HeapEngines(), KvStore.Limits.DEFAULT);
   }
@@ -148,6 +152,7 @@ public final class StoreHarness {
       if (!answers.isEmpty()) {
         await(ready -> store.hasRoom(command, true, ready));
       }
+      beforeCommand.run();
       answers.add(Answer.of(store.apply(command, true)));
       betweenCommands.run();
     }
@@ -181,6 +186,14 @@ public final class StoreHarness {
 
   public static Bytes command(Command.Type type, MessageLite request) {
     return Command.of(type, Bytes.of(request.toByteArray())).encode();
+  }
+
+  /// The commands that give an empty store a feature level.
+  public static List<Bytes> raiseLevel(int level) {
+    var node = new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", level);
+    return List.of(
+        Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode(),
+        Command.ofNumber(Command.Type.RAISE_LEVEL, level).encode());
   }
 
   public static ByteString bytes(String text) {

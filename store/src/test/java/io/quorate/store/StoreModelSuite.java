@@ -13,6 +13,7 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness.Answer;
 import io.quorate.store.command.Command;
@@ -74,6 +75,14 @@ public abstract class StoreModelSuite {
     var limits = random.nextBoolean() ? SMALL : KvStore.Limits.DEFAULT;
     var store = new StoreHarness(place(), limits);
     store.betweenCommands = betweenCommands(store);
+    if (random.nextInt(4) > 0) {
+      var done = new NaiveStore.Answer(naive.revision(), null, null);
+      apply(
+          store,
+          StoreHarness.raiseLevel(Era.UNDERSTOOD).stream()
+              .map(command -> new Applied(command, done))
+              .toList());
+    }
     var directory = "1";
     for (int step = 0; step < steps(); step++) {
       switch (random.nextInt(40)) {
@@ -94,6 +103,14 @@ public abstract class StoreModelSuite {
         case 5, 6, 7, 8, 9, 10, 11 -> read(store);
         case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21 -> work(store);
         default -> write(store);
+      }
+      while (store.store.hasPendingDeletes() && random.nextInt(20) > 0) {
+        switch (random.nextInt(16)) {
+          case 0 -> store = crash(store, limits, directory);
+          case 1, 2 -> store.store.makeDurable(() -> {});
+          case 3, 4, 5 -> read(store);
+          default -> work(store);
+        }
       }
     }
     store.settle();
@@ -184,7 +201,7 @@ public abstract class StoreModelSuite {
       return new Applied(
           Command.of(Command.Type.BECOME_LESSOR, request).encode(), naive.becomeLessor(number));
     }
-    var leases = List.of(draw.lease(), draw.lease());
+    var leases = Stream.generate(draw::lease).limit(1 + random.nextInt(2)).toList();
     var request = LeaseExpiry.CODEC.encode(new LeaseExpiry(number, leases));
     return new Applied(
         Command.of(Command.Type.LEASE_EXPIRE, request).encode(), naive.expire(number, leases));
@@ -241,8 +258,9 @@ public abstract class StoreModelSuite {
   }
 
   private void replaceByImage(StoreHarness store, String directory) throws MalformedException {
+    var image = store.image(1 + random.nextInt(2_000));
     long digest = store.store.digest();
-    store.install(store.image(1 + random.nextInt(2_000)), directory);
+    store.install(image, directory);
     assertThat(store.store.digest()).isEqualTo(digest);
     checkLeases(store);
     assertThat(store.engines.list()).containsExactly(directory);
@@ -257,6 +275,9 @@ public abstract class StoreModelSuite {
       }
       other.index++;
       other.store.onEntryApplied(new Point(other.index, 1), () -> Bytes.EMPTY);
+    }
+    if (store.store.hasPendingDeletes()) {
+      store.settle();
     }
     assertThat(store.store.digest()).isEqualTo(other.store.digest());
     if (random.nextInt(3) == 0) {

@@ -2,8 +2,10 @@ package io.quorate.node.etcd;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.node.watch.EventList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Encodes a `WatchResponse` from events that are already encoded.
 final class WatchResponses {
@@ -15,10 +17,8 @@ final class WatchResponses {
   private static final int COMPACT_REVISION = 5 << 3 | VARINT;
   private static final int CANCEL_REASON = 6 << 3 | LENGTH;
   private static final int FRAGMENT = 7 << 3 | VARINT;
-  private static final int EVENTS = 11 << 3 | LENGTH;
-
-  /// Maximum overhead of a field: a tag and a length.
-  private static final int FIELD = 6;
+  private static final int EVENTS = EventList.EVENTS_TAG;
+  private static final int FIELD = EventList.FIELD_BYTES;
 
   private static final int SMALL_FIELDS = 64;
 
@@ -67,11 +67,16 @@ final class WatchResponses {
     return this;
   }
 
+  /// @param packed further events, see [EventList#chunks]
   /// @param more whether another fragment of the same response follows
-  static Bytes events(Bytes header, long watchId, List<Bytes> encoded, boolean more) {
+  static Bytes events(
+      Bytes header, long watchId, List<Bytes> encoded, List<Bytes> packed, boolean more) {
     int size = 0;
     for (var event : encoded) {
       size += FIELD + event.length();
+    }
+    for (var chunk : packed) {
+      size += chunk.length();
     }
     var response = new WatchResponses(header, watchId, size);
     if (more) {
@@ -82,6 +87,7 @@ final class WatchResponses {
       response.out.varint(event.length());
       response.out.raw(event);
     }
+    packed.forEach(response.out::raw);
     return response.done();
   }
 
@@ -91,26 +97,31 @@ final class WatchResponses {
 
   /// Encodes events as one response, or as several fragments if it would be too large. A fragment
   /// exceeds the size only if it has a single event (etcd-135, 136).
-  static List<Bytes> fragments(Bytes header, long watchId, List<Bytes> events, int size) {
-    var parts = new ArrayList<List<Bytes>>();
+  ///
+  /// @param packed see [#events]
+  static void fragments(
+      Bytes header,
+      long watchId,
+      List<Bytes> events,
+      List<Bytes> packed,
+      int size,
+      Consumer<Bytes> send) {
     var part = new ArrayList<Bytes>();
+    var packedPart = new ArrayList<Bytes>();
     int empty = header.length() + SMALL_FIELDS;
     long bytes = empty;
-    for (var event : events) {
-      if (!part.isEmpty() && bytes + FIELD + event.length() >= size) {
-        parts.add(part);
-        part = new ArrayList<>();
+    for (int i = 0; i < events.size() + packed.size(); i++) {
+      boolean isPacked = i >= events.size();
+      var next = isPacked ? packed.get(i - events.size()) : events.get(i);
+      if (bytes > empty && bytes + FIELD + next.length() >= size) {
+        send.accept(events(header, watchId, part, packedPart, true));
+        part.clear();
+        packedPart.clear();
         bytes = empty;
       }
-      part.add(event);
-      bytes += (long) FIELD + event.length();
+      (isPacked ? packedPart : part).add(next);
+      bytes += (long) FIELD + next.length();
     }
-    parts.add(part);
-    var responses = new ArrayList<Bytes>(parts.size());
-    for (int i = 0; i < parts.size(); i++) {
-      boolean more = i < parts.size() - 1;
-      responses.add(events(header, watchId, parts.get(i), more));
-    }
-    return responses;
+    send.accept(events(header, watchId, part, packedPart, false));
   }
 }

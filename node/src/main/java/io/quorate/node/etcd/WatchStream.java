@@ -6,6 +6,7 @@ import io.quorate.api.WatchCreateRequest.FilterType;
 import io.quorate.api.WatchRequest;
 import io.quorate.base.Bytes;
 import io.quorate.node.StreamRpc;
+import io.quorate.node.watch.EventList;
 import io.quorate.node.watch.EventSink;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.node.watch.Watcher;
@@ -250,25 +251,40 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     }
     own.wasSent = true;
     boolean previous = watcher.filter().withPrevious();
-    var encoded = new ArrayList<Bytes>(events.size());
-    for (var event : events) {
+    var unpacked = events instanceof EventList many ? many.unpacked() : events;
+    List<Bytes> packed = events instanceof EventList many ? many.chunks() : List.of();
+    var encoded = new ArrayList<Bytes>(unpacked.size());
+    for (var event : unpacked) {
       encoded.add(event.encoded(previous));
     }
     var header = head(revision);
     if (own.fragments) {
-      WatchResponses.fragments(header, id, encoded, fragmentBytes).forEach(this::send);
+      WatchResponses.fragments(header, id, encoded, packed, fragmentBytes, this::send);
     } else {
-      send(WatchResponses.events(header, id, encoded, false));
+      send(WatchResponses.events(header, id, encoded, packed, false));
     }
   }
 
-  /// The header has no revision here (etcd-118).
   @Override
   public void onCompacted(Watcher watcher, long revision) {
+    endAsCompacted(watcher, revision, "");
+  }
+
+  @Override
+  public void onTooManyEvents(Watcher watcher, long revision) {
+    endAsCompacted(
+        watcher,
+        revision + 1,
+        "quorate: the events of revision %s exceed the limit of a response: read the keys again, and watch from there"
+            .formatted(revision));
+  }
+
+  /// The header has no revision here (etcd-118).
+  private void endAsCompacted(Watcher watcher, long revision, String reason) {
     var id = ids.remove(watcher);
     if (id != null) {
       watchers.remove(id);
-      send(new WatchResponses(head(0), id).cancelled(revision, "").done());
+      send(new WatchResponses(head(0), id).cancelled(revision, reason).done());
     }
   }
 

@@ -18,4 +18,10 @@ public interface EventSink {
   ///
   /// @param revision the compacted revision
   void onCompacted(Watcher watcher, long revision);
+
+  /// The watcher's events of its next revision do not fit into memory, so it was closed. It has to
+  /// read its keys again, as after a compaction.
+  default void onTooManyEvents(Watcher watcher, long revision) {
+    onCompacted(watcher, revision + 1);
+  }
 }

@@ -1,5 +1,6 @@
 package io.quorate.node.watch;
 
+import io.quorate.base.Bytes;
 import io.quorate.store.watch.Event;
 import io.quorate.store.watch.History;
 import java.util.ArrayList;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Both a pass and the batch of each watcher are bounded. Batches contain whole revisions. Runs on
 /// the reader.
+///
+/// A revision may have millions of events. They are packed, and watchers for whose events there is
+/// no room are left to later passes.
 final class Replay {
   /// Maximum number of revisions in a watcher's batch (etcd-129).
   private static final int MAX_REVISIONS_PER_BATCH = 1_000;
@@ -27,6 +31,9 @@ final class Replay {
   /// Maximum number of changes in a pass.
   private static final int MAX_CHANGES = 100_000;
 
+  /// Further events of a revision are packed.
+  private static final int MAX_UNPACKED_EVENTS = 1_000;
+
   /// The events for one watcher.
   static final class Batch {
     final Watcher watcher;
@@ -34,7 +41,20 @@ final class Replay {
     /// The next revision for the watcher after this batch.
     long next;
 
-    final List<Event> events = new ArrayList<>();
+    /// Whether the events of the revision `next` can never be sent.
+    boolean isTooLarge;
+
+    private final List<Event> events = new ArrayList<>();
+
+    /// These events and the packed ones; null if none is packed.
+    private @Nullable EventList packed;
+
+    /// The number of events before the last revision.
+    private int earlierEvents;
+
+    /// Whether the last revision was dropped for lack of room.
+    private boolean isCut;
+
     private int revisions;
     private long lastRevision;
     private long bytes;
@@ -45,27 +65,62 @@ final class Replay {
     }
 
     private boolean isFull() {
-      return revisions >= MAX_REVISIONS_PER_BATCH || bytes >= MAX_BATCH_BYTES;
+      return revisions >= MAX_REVISIONS_PER_BATCH
+          || bytes >= MAX_BATCH_BYTES
+          || packed != null
+          || isCut;
     }
 
-    private void add(Event event, long size) {
+    private long packedBytes() {
+      return packed == null ? 0 : packed.packedBytes();
+    }
+
+    /// @param mustPack whether the pass has too many bytes in unpacked events
+    private void add(Event event, Bytes encoded, boolean mustPack) {
       if (event.revision() > lastRevision) {
         lastRevision = event.revision();
         revisions++;
+        earlierEvents = events.size();
       }
-      events.add(event);
-      bytes += size;
+      if (packed == null && (mustPack || events.size() - earlierEvents >= MAX_UNPACKED_EVENTS)) {
+        packed = new EventList(events, lastRevision);
+      }
+      if (packed == null) {
+        events.add(event);
+      } else {
+        packed.pack(encoded);
+      }
+      bytes += encoded.length();
+    }
+
+    /// Drops the events of the last revision, with which the watcher continues.
+    private void cut() {
+      events.subList(earlierEvents, events.size()).clear();
+      packed = null;
+      isCut = true;
+      next = lastRevision;
+    }
+
+    /// All events, in order.
+    List<Event> events() {
+      return packed == null ? events : packed;
     }
   }
 
   private final List<Batch> batches = new ArrayList<>();
   private final KeyIndex<Batch> index = new KeyIndex<>();
+  private final long maxPackedBytes;
   private long compacted = -1;
   private long bytes;
   private long made;
 
+  /// The size of the packed events of the current revision.
+  private long packedBytes;
+
   /// @param watchers unsynced watchers, at least one
-  Replay(List<Watcher> watchers) {
+  /// @param maxPackedBytes the limit for the packed events of one revision
+  Replay(List<Watcher> watchers, long maxPackedBytes) {
+    this.maxPackedBytes = maxPackedBytes;
     for (var watcher : watchers) {
       var part = new Batch(watcher);
       batches.add(part);
@@ -103,6 +158,7 @@ final class Replay {
           return this;
         }
         last = history.revision();
+        packedBytes = 0;
       }
       looked++;
       addEvents(history, full);
@@ -114,6 +170,9 @@ final class Replay {
   /// Watchers whose batches are not full have all events up to a revision.
   private void advance(long revision) {
     for (var part : batches) {
+      if (part.isCut) {
+        continue;
+      }
       part.next = part.isFull() ? part.lastRevision + 1 : Math.max(part.next, revision + 1);
     }
   }
@@ -123,20 +182,31 @@ final class Replay {
     index.forEach(
         history.key(),
         part -> {
-          if (change.revision < part.next) {
+          if (change.revision < part.next || part.isCut) {
             return;
           }
           var event = change.event(part.watcher.filter().withPrevious());
           if (part.watcher.matches(event)) {
-            long size = event.encoded(part.watcher.filter().withPrevious()).length();
             boolean was = part.isFull();
-            part.add(event, size);
-            bytes += size;
+            add(part, event);
             if (!was && part.isFull()) {
               full.add(part);
             }
           }
         });
+  }
+
+  private void add(Batch part, Event event) {
+    var encoded = event.encoded(part.watcher.filter().withPrevious());
+    packedBytes -= part.packedBytes();
+    part.add(event, encoded, made >= MAX_EVENT_BYTES);
+    bytes += encoded.length();
+    if (packedBytes + part.packedBytes() > maxPackedBytes) {
+      // The last watcher that remains has all the room. So each pass completes or ends a watch.
+      part.isTooLarge = part.packedBytes() > maxPackedBytes;
+      part.cut();
+    }
+    packedBytes += part.packedBytes();
   }
 
   /// A change whose event is created when a watcher first needs it.

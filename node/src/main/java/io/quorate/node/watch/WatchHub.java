@@ -39,7 +39,11 @@ public final class WatchHub {
   /// Estimated heap overhead of an event, rather too high.
   private static final int EVENT_OVERHEAD_BYTES = 100;
 
+  /// Even on a small heap, the events of a write that is within the limits of a command are sent.
+  private static final long MIN_REVISION_BYTES = 40 << 20;
+
   private final KvStore store;
+  private final long maxRevisionBytes;
 
   private final KeyIndex<Watcher> synced = new KeyIndex<>();
   private final Set<Watcher> all = new LinkedHashSet<>();
@@ -64,6 +68,12 @@ public final class WatchHub {
 
   /// @param store the store to observe
   public WatchHub(KvStore store) {
+    this(store, Math.max(MIN_REVISION_BYTES, store.responseBytes()));
+  }
+
+  /// @param maxRevisionBytes a watch ends at a revision with more bytes of events for it
+  WatchHub(KvStore store, long maxRevisionBytes) {
+    this.maxRevisionBytes = maxRevisionBytes;
     this.store = store;
     this.complete = store.revision();
     store.observe(new Observer());
@@ -196,7 +206,8 @@ public final class WatchHub {
     }
 
     private boolean isLarge(WriteEvent write) {
-      return write.size() > MAX_KEYS_PER_WRITE
+      return !write.isComplete()
+          || write.size() > MAX_KEYS_PER_WRITE
           || (withPrevious > 0 && write.previousSize() > MAX_PENDING_BYTES);
     }
 
@@ -293,7 +304,7 @@ public final class WatchHub {
       waiting.remove(watcher);
       watcher.state = Watcher.State.REPLAYING;
     }
-    var round = new Replay(watchers);
+    var round = new Replay(watchers, maxRevisionBytes);
     recording.begin();
     store.history(round.from(), round::read, this::onReplayed);
   }
@@ -324,10 +335,16 @@ public final class WatchHub {
       return; // the events are read again when the sink is ready
     }
     watcher.next = part.next;
-    if (!part.events.isEmpty()) {
-      send(watcher, part.events, complete);
+    var events = part.events();
+    if (!events.isEmpty()) {
+      send(watcher, events, complete);
     }
-    if (watcher.state == Watcher.State.UNSYNCED) {
+    if (watcher.state != Watcher.State.UNSYNCED) {
+      return; // the sink closed it
+    } else if (part.isTooLarge) {
+      close(watcher);
+      watcher.sink().onTooManyEvents(watcher, part.next);
+    } else {
       continueFrom(watcher);
     }
   }

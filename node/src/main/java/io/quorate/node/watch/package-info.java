@@ -13,6 +13,8 @@
 ///   values exceed 4 MiB. Its events would block the loop.
 /// - If the events of a single write exceed 16 MiB, the remaining ones have no previous value, as
 ///   after a compaction.
+/// - The events of a revision are sent together. If they exceed the limit of a response, the watch
+///   ends as after a compaction.
 /// - If the next revision of a watcher was compacted, its watch ends with an error.
 ///
 /// Watches are local to a node, and continue without a leader. Only streams whose clients require a

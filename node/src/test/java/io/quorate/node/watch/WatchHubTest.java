@@ -11,10 +11,12 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.NodeEntry;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.watch.Event;
@@ -350,6 +352,61 @@ class WatchHubTest {
     hub.flush();
     settle();
     assertThat(client.seen()).isEqualTo(all);
+  }
+
+  /// Deletes a range so large that the store writes it in slices.
+  private void deleteInSlices(String from, String to) {
+    var node = new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", Era.UNDERSTOOD);
+    apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
+    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, Era.UNDERSTOOD).encode());
+    apply(
+        Command.Type.DELETE_RANGE,
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(from))
+            .setRangeEnd(ByteString.copyFromUtf8(to))
+            .build());
+    assertThat(store.hasPendingDeletes()).isTrue();
+    List.copyOf(values.subMap(from, to).keySet())
+        .forEach(key -> changed(store.revision(), key, null));
+  }
+
+  /// Each watcher needs most of the room, so each gets a pass of its own.
+  @Test
+  void eventsOfALargeDeleteStayTogether() {
+    var small = new WatchHub(store, 300_000);
+    var clients = List.of(new Client(), new Client(), new Client());
+    clients.forEach(client -> small.watch(keys("k", "l"), 0, client));
+    var other = small.watch(keys("a", "k"), 0, new Client());
+    for (var prefix : List.of("k1", "k2", "k3", "k4", "k5", "k6", "k7")) {
+      putTogether(many(prefix), "x");
+    }
+    settle();
+    deleteInSlices("k", "l");
+    assertThat(small.isSynced(other)).isTrue();
+    put("k", "again");
+    small.flush();
+    settle();
+    clients.forEach(client -> assertThat(client.seen()).isEqualTo(allWithPrevious));
+    assertThat(small.unsyncedWatchers()).isZero();
+  }
+
+  @Test
+  void watchEndsAtARevisionWhoseEventsDoNotFit() {
+    put("k", "first");
+    putTogether(many("k1"), "x");
+    putTogether(many("k2"), "x");
+    var before = List.copyOf(allWithPrevious);
+    deleteInSlices("k", "l");
+    var small = new WatchHub(store, 10_000);
+    var ofAll = new Client();
+    var ofSome = new Client();
+    small.watch(keys("k", "l"), 1, ofAll);
+    small.watch(keys("k2", "l"), store.revision(), ofSome);
+    settle();
+    assertThat(ofAll.seen()).isEqualTo(before);
+    assertThat(ofAll.compacted).isEqualTo(store.revision() + 1);
+    assertThat(ofSome.seen()).isEqualTo(allWithPrevious.reversed().subList(0, 1_001).reversed());
+    assertThat(small.watchers()).isOne();
   }
 
   /// More keys than the events of one write that are sent directly.

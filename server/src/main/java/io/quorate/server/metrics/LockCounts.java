@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the locks below `quorate/lock/`, whose keys `docs/locks.md` describes. It reads these
-/// keys when the store is opened or replaced, and then follows the writes. Used only on the node's
-/// loop.
+/// keys when the store is opened or replaced and after a large delete, and then follows the writes.
+/// Used only on the node's loop.
 final class LockCounts implements WriteObserver {
   private static final Bytes LOCKS = Bytes.utf8("quorate/lock/");
   private static final KeyRange ALL_LOCKS = KeyRange.of(LOCKS, Bytes.utf8("quorate/lock0"));
@@ -39,7 +39,7 @@ final class LockCounts implements WriteObserver {
   LockCounts(KvStore store) {
     this.store = store;
     store.observe(this);
-    readAll();
+    readAll(false);
   }
 
   /// The number of locks that are held.
@@ -74,6 +74,10 @@ final class LockCounts implements WriteObserver {
 
   @Override
   public void onWrite(WriteEvent write) {
+    if (!write.isComplete() && write.mayChange(ALL_LOCKS)) {
+      readAll(isExpiry && pending == null);
+      return;
+    }
     Changes changes = null;
     for (int i = 0; i < write.size(); i++) {
       var key = write.key(i);
@@ -95,10 +99,11 @@ final class LockCounts implements WriteObserver {
 
   @Override
   public void onReplace() {
-    readAll();
+    readAll(false);
   }
 
-  private void readAll() {
+  /// @param afterExpiry whether the holders that are gone have lost their locks
+  private void readAll(boolean afterExpiry) {
     int read = ++reads;
     pending = new ArrayList<>();
     long revision = store.revision();
@@ -107,7 +112,7 @@ final class LockCounts implements WriteObserver {
         state -> oldestFirst(state, revision),
         found -> {
           if (read == reads) {
-            onRead(found);
+            onRead(found, afterExpiry);
           }
         });
   }
@@ -123,7 +128,11 @@ final class LockCounts implements WriteObserver {
     return found;
   }
 
-  private void onRead(List<Keys.Found> found) {
+  private void onRead(List<Keys.Found> found, boolean afterExpiry) {
+    if (afterExpiry) {
+      long holders = queues.values().stream().mapToLong(Queue::holders).sum();
+      lost += holders - found.stream().map(Keys.Found::key).filter(this::isHolder).count();
+    }
     queues.clear();
     found.forEach(each -> add(each.key(), each.version().create()));
     var since = pending;
@@ -192,6 +201,10 @@ final class LockCounts implements WriteObserver {
       boolean isShared = isShared(key);
       var created = keys(isShared).get(key);
       return created != null && created <= lastHolder(isShared);
+    }
+
+    long holders() {
+      return exclusive.size() + shared.size() - waiters();
     }
 
     long waiters() {

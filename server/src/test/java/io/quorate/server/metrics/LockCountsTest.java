@@ -6,7 +6,9 @@ import com.google.protobuf.MessageLite;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
+import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
@@ -101,6 +103,23 @@ class LockCountsTest {
     delete("quorate/lock/a/2-1", "");
     expire(2L);
     hasCounts(0, 0, 1);
+  }
+
+  /// The store does not list the keys of such a write.
+  @Test
+  void leaseWithManyKeysExpires() {
+    harness.entry(StoreHarness.raiseLevel(Era.LEVEL_OF_LARGE_DELETES));
+    put("a/1-1", 1);
+    put("a/2-1", 2);
+    put("a/1-2", 1);
+    put("b/3-1", 3);
+    for (int i = 0; i < KvStore.Limits.DEFAULT.loopKeys(); i++) {
+      apply(Command.Type.PUT, StoreHarness.putOf("k" + i, "").setLease(1).build());
+    }
+    harness.expire(1, 1L);
+    assertThat(harness.store.hasPendingDeletes()).isTrue();
+    harness.settle();
+    hasCounts(2, 0, 1);
   }
 
   @Test

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when the next commands can be applied. It delays them while there is too little memory,
-/// while data they need is being fetched from the engine, and while the reader prepares a command
-/// that scans many keys.
+/// while data they need is being fetched from the engine, while the reader prepares a command that
+/// scans many keys, and while deletes are pending.
 public final class ApplyGate {
   /// Progress of fetching the data for the next batch.
   private Fetching fetching = Fetching.NOTHING;
@@ -43,6 +43,7 @@ public final class ApplyGate {
   }
 
   private final Layers layers;
+  private final PendingDeletes deletes;
   private final long maxMemtableBytes;
   private final int maxLoopKeys;
   private final Function<Boolean, ResponseBudget> responseBudget;
@@ -53,10 +54,12 @@ public final class ApplyGate {
   ///   says whether the command belongs to a session
   public ApplyGate(
       Layers layers,
+      PendingDeletes deletes,
       long maxMemtableBytes,
       int maxLoopKeys,
       Function<Boolean, ResponseBudget> responseBudget) {
     this.layers = layers;
+    this.deletes = deletes;
     this.maxMemtableBytes = maxMemtableBytes;
     this.maxLoopKeys = maxLoopKeys;
     this.responseBudget = responseBudget;
@@ -124,9 +127,9 @@ public final class ApplyGate {
     return false;
   }
 
-  /// Whether the next command is being prepared.
+  /// Whether the next command is being prepared, or waits for pending deletes.
   public boolean isPreparing() {
-    return isPreparing;
+    return isPreparing || deletes.isBusy();
   }
 
   /// @param responseNeeded whether a local caller waits for the response
@@ -148,7 +151,9 @@ public final class ApplyGate {
       boolean isInSession = Command.isInSession(next);
       var budget = responseBudget.apply(isInSession);
       prepare(
-          state -> PreparedCommand.of(next, state, budget, responseNeeded || isInSession),
+          state ->
+              PreparedCommand.of(
+                  next, state, deletes.sliceSize(), budget, responseNeeded || isInSession),
           done -> prepared = done,
           ready);
     } else {
@@ -185,7 +190,10 @@ public final class ApplyGate {
 
   private boolean hasRoom(Runnable ready) {
     layers.flusher().flushIfDue();
-    if (layers.memtables().hasRoom(maxMemtableBytes)) {
+    if (deletes.isBusy()) {
+      deletes.afterSlice(ready);
+      return false;
+    } else if (layers.memtables().hasRoom(maxMemtableBytes)) {
       return true;
     }
     layers.flusher().whenMemoryFreed(ready);

@@ -11,12 +11,15 @@ import io.quorate.store.memtable.Memtable;
 import io.quorate.store.memtable.Memtables;
 import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.Layout;
+import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
+import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
+import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.txn.Write;
 import java.util.ArrayList;
@@ -28,25 +31,33 @@ import java.util.List;
 /// No other command is applied meanwhile, and the reader uses an engine that contains everything
 /// applied before. So the result is the same as on the loop, on every replica and in every replay.
 ///
-/// The command is still applied atomically, in one batch. For each deleted key, a node needs about
-/// 600 bytes of heap and three times the length of the key.
+/// The keys of a large delete are only counted here. [PendingDeletes] writes their changes later.
 ///
 /// @param changes the changes of all its writes
 /// @param writes one for each revision
 /// @param outcome the outcome, unless an alarm or an invalid request rejects the command first
 public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outcome outcome) {
   /// The changes of one revision.
-  public record AppliedWrite(long revision, List<Change> changes) {
+  ///
+  /// @param changes without those of the pending deletes
+  public record AppliedWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
     static AppliedWrite of(Write write) {
-      return new AppliedWrite(write.revision(), List.copyOf(write.changes()));
+      return new AppliedWrite(
+          write.revision(), List.copyOf(write.changes()), write.pendingDeletes());
     }
   }
 
   /// @param state contains everything applied before
+  /// @param slice a larger delete becomes pending
   /// @param budget for the response
   /// @param responseNeeded whether a local caller waits for the response
   static PreparedCommand of(
-      Bytes command, StoreView state, ResponseBudget budget, boolean responseNeeded) {
+      Bytes command,
+      StoreView state,
+      DeleteRules.Slice slice,
+      ResponseBudget budget,
+      boolean responseNeeded) {
+    var rules = DeleteRules.of(Meta.featureLevel(state.engine()), slice);
     var changed = new Memtables();
     var parts = new ArrayList<AppliedWrite>();
     var writes =
@@ -55,6 +66,7 @@ public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outco
             changed,
             lease -> state.engine().get(Family.META, Layout.lease(lease)) != null,
             () -> after(parts, state.revisions()),
+            () -> rules,
             write -> parts.add(AppliedWrite.of(write)));
     var outcome = outcome(command, writes, budget, responseNeeded);
     return new PreparedCommand(changed.active(), parts, outcome);

@@ -5,8 +5,8 @@ import io.quorate.store.mvcc.EngineKeys;
 /// How many keys a command may scan on the loop. This is checked before the command is applied,
 /// because it cannot be interrupted.
 ///
-/// Deleted keys count until they are purged, and a large value counts as several keys. A range or
-/// lease counts as one key even if it is empty, because it takes a read to find that out.
+/// Deleted keys count until they are purged, and a large key or value counts as several keys. A
+/// range or lease counts as one key even if it is empty, because it takes a read to find that out.
 final class ScanBudget {
   /// Reading a value of this size takes as long as scanning a key.
   private static final int VALUE_BYTES = 8 << 10;
@@ -34,9 +34,13 @@ final class ScanBudget {
     keysLeft -= layers.memtables().count(range.keys(), (int) Math.max(0, keysLeft));
     try (var walk = new EngineKeys(layers.engine().engine()).walkWithDeleted(range.keys())) {
       while (keysLeft > 0 && walk.next()) {
-        keysLeft -= 1 + (range.withValues() ? walk.version().size() / VALUE_BYTES : 0);
+        keysLeft -= cost(range.withValues() ? walk.version().size() : walk.key().length());
       }
     }
+  }
+
+  private static int cost(int bytes) {
+    return 1 + bytes / VALUE_BYTES;
   }
 
   private void scan(long lease) {
@@ -46,7 +50,7 @@ final class ScanBudget {
     keysLeft--;
     try (var walk = new EngineKeys(layers.engine().engine()).attached(lease)) {
       while (keysLeft > 0 && walk.next()) {
-        keysLeft--;
+        keysLeft -= cost(walk.key().length());
       }
     }
     var inMemtables = layers.memtables().attached(lease).iterator();

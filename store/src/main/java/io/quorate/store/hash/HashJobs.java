@@ -47,14 +47,12 @@ public final class HashJobs {
     }
 
     /// Computes the next part.
-    Job proceed(Engine engine) {
-      if (state == null) {
-        state = engine.snapshot();
-      }
+    Job proceed() {
       if (walk == null) {
-        var revisions = beforeCompaction == null ? Meta.revisions(state) : beforeCompaction;
+        var snapshot = requireNonNull(state);
+        var revisions = beforeCompaction == null ? Meta.revisions(snapshot) : beforeCompaction;
         require(
-            Meta.purgeProgress(state).target() <= revisions.compacted(),
+            Meta.purgeProgress(snapshot).target() <= revisions.compacted(),
             "too late to hash revision %s: its changes are being purged",
             revision);
         long end = revision > 0 ? revision : revisions.newest();
@@ -63,7 +61,7 @@ public final class HashJobs {
           end(new HashOutcome.Failed(failure));
           return this;
         }
-        walk = new HashWalk(state, revisions, end);
+        walk = new HashWalk(snapshot, revisions, end);
       }
       if (!walk.proceed()) {
         end(walk.hash());
@@ -109,7 +107,7 @@ public final class HashJobs {
     if (kept == null) {
       var job = new Job(revision, null);
       job.waiting.add(then);
-      flusher.whenFlushed(() -> submit(job));
+      submitWhenFlushed(job);
     } else {
       kept.waiting.add(then);
       if (kept.outcome != null) {
@@ -131,6 +129,12 @@ public final class HashJobs {
     if (compactions.size() > MAX_KEPT) {
       compactions.pollFirstEntry();
     }
+    submitWhenFlushed(job);
+  }
+
+  /// The snapshot is taken on the loop: by the time the reader runs, versions may be purged, or the
+  /// engine may hold a part of a delete.
+  private void submitWhenFlushed(Job job) {
     flusher.whenFlushed(() -> {
       job.state = engine.engine().snapshot();
       submit(job);
@@ -154,7 +158,7 @@ public final class HashJobs {
     while (!jobs.isEmpty()) {
       var job = jobs.getFirst();
       if (job.outcome == null && isNeeded(job)) {
-        engine.run(reader, job::proceed, worked -> proceed());
+        engine.run(reader, _ -> job.proceed(), worked -> proceed());
         return;
       } else if (job.outcome == null) {
         job.end(new HashOutcome.Failed(Failure.COMPACTED));

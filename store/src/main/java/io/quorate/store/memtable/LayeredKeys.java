@@ -30,7 +30,9 @@ public final class LayeredKeys implements Keys {
   ///
   /// @param withValue whether its value is needed as well
   public boolean isInMemory(Bytes key, boolean withValue) {
-    if (memtables.newest(key) != null) {
+    if (memtables.mayBePending(key)) {
+      return false;
+    } else if (memtables.newest(key) != null) {
       return true;
     }
     var version = cache.version(key);

@@ -13,6 +13,7 @@ import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Layout;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Outcome.Settled;
@@ -58,6 +59,9 @@ public final class Memtable {
   /// Changed records about users and roles; null for a deleted one.
   private final TreeMap<Bytes, @Nullable Bytes> auth = new TreeMap<>();
 
+  /// Changed pending deletes by number; null for one that is complete.
+  private final TreeMap<Integer, @Nullable PendingDelete> pendingDeletes = new TreeMap<>();
+
   private @Nullable Lessorship lessorship;
   private @Nullable GroupDirectory groups;
   private @Nullable ClusterPlan plan;
@@ -81,6 +85,13 @@ public final class Memtable {
     attach(change);
     changes.add(change);
     bytes += CHANGE_OVERHEAD + keyValue.length();
+  }
+
+  /// Adds the delete of a key, see [#add].
+  public void addDelete(Bytes key, long revision, int sub, Version superseded) {
+    var version = Version.deleted(revision, sub);
+    var keyValue = KeyValues.encode(key, version, Bytes.EMPTY);
+    add(version.ofSize(keyValue.length()), keyValue, superseded);
   }
 
   private void attach(Change change) {
@@ -146,6 +157,12 @@ public final class Memtable {
   public void putAuth(Bytes key, @Nullable Bytes value) {
     auth.put(key, value);
     bytes += CHANGE_OVERHEAD + key.length() + (value == null ? 0 : value.length());
+  }
+
+  /// @param delete null if all its changes are written
+  public void putPendingDelete(int number, @Nullable PendingDelete delete) {
+    pendingDeletes.put(number, delete);
+    bytes += CHANGE_OVERHEAD;
   }
 
   public void putFeatureLevel(long level) {
@@ -226,6 +243,7 @@ public final class Memtable {
     transactions.forEach((id, record) -> Meta.putTransaction(batch, id, record));
     auth.forEach((key, value) -> Meta.putAuth(batch, key, value));
     alarms.forEach((alarm, raised) -> Meta.putAlarm(batch, alarm, raised));
+    pendingDeletes.forEach((number, delete) -> Meta.putPendingDelete(batch, number, delete));
     if (lessorship != null) {
       Meta.putLessorship(batch, lessorship);
     }

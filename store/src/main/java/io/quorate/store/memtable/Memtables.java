@@ -7,6 +7,7 @@ import io.quorate.replica.SharedBudget;
 import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -19,6 +20,9 @@ public final class Memtables {
   private Memtable active = new Memtable();
   private @Nullable Memtable flushing;
   private final SharedBudget.Part room;
+
+  /// Contains the keys of the pending deletes; null if there are none.
+  private @Nullable KeySet pending;
 
   /// Memtables that share no limit with others.
   public Memtables() {
@@ -56,12 +60,22 @@ public final class Memtables {
 
   /// Continues with a memtable that was filled elsewhere. There must be no changes here.
   public void adopt(Memtable made) {
-    require(
-        active.bytes() == 0 && flushing == null,
-        "the memtables are not empty: %s changes, %s bytes",
-        size(),
-        bytes());
+    require(bytes() == 0, "the memtables are not empty: %s changes, %s bytes", size(), bytes());
     active = made;
+  }
+
+  void setPendingDeletes(@Nullable KeySet keys) {
+    pending = keys;
+  }
+
+  /// Whether changes of the newest revision are neither here nor in the engine yet.
+  public boolean hasPendingDeletes() {
+    return pending != null;
+  }
+
+  /// Whether a change of this key may be missing in this way.
+  boolean mayBePending(Bytes key) {
+    return pending != null && pending.contains(key);
   }
 
   /// Seals the active memtable, which is flushed from now on, and starts a new one.

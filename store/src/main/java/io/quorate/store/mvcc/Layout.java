@@ -38,6 +38,7 @@ import io.quorate.store.session.SessionState;
 /// | `META` | 0E, transaction id | a [TransactionRecord] |
 /// | `META` | 0F | the `ClusterPlan`; absent before the first change of members or of a protocol |
 /// | `META` | 10, key | a record about users and roles, see [StoredAuth] |
+/// | `META` | 11, number | a [PendingDelete]; the numbers begin at 0 and have no gap |
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
@@ -73,6 +74,7 @@ public final class Layout {
   static final Bytes META_PLAN = META_TRANSACTIONS_END;
   static final Bytes META_AUTH = Bytes.of(new byte[] {16});
   static final Bytes META_AUTH_END = Bytes.of(new byte[] {17});
+  private static final Bytes META_PENDING_DELETES = META_AUTH_END;
 
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;
@@ -92,6 +94,10 @@ public final class Layout {
     out.raw(kind);
     out.u64(id);
     return Bytes.of(out.array());
+  }
+
+  static Bytes pendingDelete(int number) {
+    return numbered(META_PENDING_DELETES, number);
   }
 
   // Leases

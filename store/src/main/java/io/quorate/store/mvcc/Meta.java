@@ -172,6 +172,22 @@ public final class Meta {
     return alarms;
   }
 
+  /// Whether the state lacks changes of its newest revision. Its keys must not be read then.
+  public static boolean hasPendingDeletes(EngineView view) {
+    return view.get(Family.META, Layout.pendingDelete(0)) != null;
+  }
+
+  /// In the order of their numbers.
+  public static List<PendingDelete> pendingDeletes(EngineView view) {
+    var deletes = new ArrayList<PendingDelete>();
+    var stored = view.get(Family.META, Layout.pendingDelete(0));
+    while (stored != null) {
+      deletes.add(decode(stored, PendingDelete.CODEC));
+      stored = view.get(Family.META, Layout.pendingDelete(deletes.size()));
+    }
+    return deletes;
+  }
+
   private static <T> T read(@Nullable Bytes stored, Codec<T> codec, T otherwise) {
     return stored == null ? otherwise : decode(stored, codec);
   }
@@ -286,6 +302,14 @@ public final class Meta {
   /// @param value null to delete the record
   public static void putAuth(Batch batch, Bytes key, @Nullable Bytes value) {
     put(batch, Layout.auth(key), value);
+  }
+
+  /// @param delete null if all its changes are written
+  public static void putPendingDelete(Batch batch, int number, @Nullable PendingDelete delete) {
+    put(
+        batch,
+        Layout.pendingDelete(number),
+        delete == null ? null : PendingDelete.CODEC.encode(delete));
   }
 
   private static void put(Batch batch, Bytes key, @Nullable Bytes value) {

@@ -2,8 +2,9 @@ package io.quorate.store.request;
 
 /// Limits that must be the same on every replica. So they are constants, not settings of a node.
 public final class WriteLimits {
-  /// Keys that one command may change. A command is applied and stored atomically, so each node
-  /// needs memory for all its changes, also when it replays the command.
+  /// Keys that one command may change. Each node needs memory for all these changes, also when it
+  /// replays the command. From feature level 7 on, the delete of a range counts only if a later
+  /// operation of its transaction uses that range.
   public static final int MAX_CHANGES = 100_000;
 
   /// Stored bytes that one command may copy: keys that it deletes and values that it keeps. What

@@ -20,23 +20,27 @@ public final class KvWrites {
   private final Memtables memtables;
   private final LongPredicate leases;
   private final Supplier<Revisions> revisions;
+  private final Supplier<DeleteRules> rules;
   private final Consumer<Write> onWrite;
 
   /// @param keys the newest state, including the changes in `memtables`
   /// @param memtables receive the changes
   /// @param leases tells whether a lease exists
   /// @param revisions gives the current revisions
+  /// @param rules gives the current rules for deletes
   /// @param onWrite is called after each write that changed something
   public KvWrites(
       Keys keys,
       Memtables memtables,
       LongPredicate leases,
       Supplier<Revisions> revisions,
+      Supplier<DeleteRules> rules,
       Consumer<Write> onWrite) {
     this.keys = keys;
     this.memtables = memtables;
     this.leases = leases;
     this.revisions = revisions;
+    this.rules = rules;
     this.onWrite = onWrite;
   }
 
@@ -44,11 +48,11 @@ public final class KvWrites {
   /// @param budget for the response
   /// @param responseNeeded whether a local caller waits for the response
   public Outcome apply(Request request, ResponseBudget budget, boolean responseNeeded) {
-    var write = begin(budget);
+    var write = begin(budget, rules.get());
     var outcome =
         switch (request) {
           case Request.Put put -> write.put(put, responseNeeded);
-          case Request.DeleteRange delete -> write.deleteRange(delete, responseNeeded);
+          case Request.DeleteRange delete -> write.deleteRange(delete, true, responseNeeded);
           case Request.Txn txn ->
               Transaction.apply(txn, keys, write, revisions.get(), responseNeeded);
           default -> throw new IllegalArgumentException("not a write: " + request);
@@ -59,16 +63,18 @@ public final class KvWrites {
 
   /// Deletes the keys of leases. Each lease gets a revision of its own (etcd-157).
   public Outcome revoke(List<Long> ids) {
+    // No revision may follow a pending delete. Only versions before 0.3.0 name several leases.
+    var ofLeases = ids.size() == 1 ? rules.get() : DeleteRules.LIMITED;
     for (long id : ids) {
-      var write = begin(new ResponseBudget(0));
+      var write = begin(new ResponseBudget(0), ofLeases);
       write.revoke(id);
       end(write);
     }
     return new Outcome.Done(revisions.get().newest(), Bytes.EMPTY);
   }
 
-  private Write begin(ResponseBudget budget) {
-    return new Write(keys, leases, memtables.active(), revisions.get().newest(), budget);
+  private Write begin(ResponseBudget budget, DeleteRules its) {
+    return new Write(keys, leases, memtables.active(), revisions.get().newest(), budget, its);
   }
 
   private void end(Write write) {

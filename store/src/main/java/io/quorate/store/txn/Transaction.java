@@ -12,6 +12,7 @@ import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +21,18 @@ public final class Transaction {
   private final Keys keys;
   private final Write write;
   private final boolean responseNeeded;
+  private final TxnPlan plan;
+
+  /// See [FinalDeletes]; null before the first delete of a range.
+  private @Nullable BitSet finalDeletes;
+
+  private int deletes;
 
   /// Why the transaction was aborted; null if it was not.
   private @Nullable Failure failure;
 
-  private Transaction(Keys keys, Write write, boolean responseNeeded) {
+  private Transaction(Keys keys, Write write, TxnPlan plan, boolean responseNeeded) {
+    this.plan = plan;
     this.keys = keys;
     this.write = write;
     this.responseNeeded = responseNeeded;
@@ -41,7 +49,7 @@ public final class Transaction {
     if (refused != null) {
       return new Outcome.Failed(refused);
     }
-    var run = new Transaction(keys, write, responseNeeded);
+    var run = new Transaction(keys, write, path, responseNeeded);
     var body = run.body(path);
     if (run.failure != null) {
       write.undo();
@@ -53,7 +61,8 @@ public final class Transaction {
   /// Answers a read-only transaction.
   public static Outcome read(
       Request.Txn txn, Keys keys, Meta.Revisions now, ResponseBudget budget) {
-    var discarded = new Write(keys, lease -> false, new Memtable(), now.newest(), budget);
+    var discarded =
+        new Write(keys, lease -> false, new Memtable(), now.newest(), budget, DeleteRules.LIMITED);
     var outcome = apply(txn, keys, discarded, now, true);
     return outcome instanceof Outcome.Done && budget.isExceeded()
         ? new Outcome.Failed(Failure.RESPONSE_TOO_LARGE)
@@ -72,8 +81,7 @@ public final class Transaction {
       switch (op) {
         case Request.Range range -> add(parts, 1, needsResponse() ? read(range) : null);
         case Request.Put put -> add(parts, 2, write.put(put, needsResponse()));
-        case Request.DeleteRange delete ->
-            add(parts, 3, write.deleteRange(delete, needsResponse()));
+        case Request.DeleteRange delete -> add(parts, 3, delete(delete));
         case Request.Txn _ -> {
           // The header of a nested transaction's response is empty (etcd-5).
           add(parts, 4, new Outcome.Done(0, body(inner.next())));
@@ -87,6 +95,15 @@ public final class Transaction {
     return responseNeeded
         ? Responses.txn(path.succeeded(), needsResponse() ? parts : List.of())
         : Bytes.EMPTY;
+  }
+
+  private Outcome delete(Request.DeleteRange delete) {
+    if (finalDeletes == null && !delete.keys().isSingle()) {
+      finalDeletes = FinalDeletes.of(plan.flattened());
+    }
+    boolean isFinal = finalDeletes != null && finalDeletes.get(deletes);
+    deletes++;
+    return write.deleteRange(delete, isFinal, needsResponse());
   }
 
   private Outcome read(Request.Range range) {

@@ -67,6 +67,20 @@ record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
     };
   }
 
+  /// The operations that will run, in order. Nested transactions are replaced by theirs.
+  List<Op> flattened() {
+    var all = new ArrayList<Op>();
+    var within = inner.iterator();
+    for (var op : ops) {
+      if (op instanceof Request.Txn) {
+        all.addAll(within.next().flattened());
+      } else {
+        all.add(op);
+      }
+    }
+    return all;
+  }
+
   /// The first failure that would abort the transaction; null if there is none (etcd-82, 83). Only
   /// the chosen branches are checked.
   @Nullable Failure check(Write write, Meta.Revisions now) {

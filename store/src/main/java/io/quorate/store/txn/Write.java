@@ -6,12 +6,14 @@ import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Keys.Found;
+import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.proto.ProtoWriter;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.ResponseRecords;
 import io.quorate.store.query.Responses;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.WriteLimits;
@@ -28,7 +30,18 @@ public final class Write {
   private final int firstChange;
   private final long previousRevision;
   private final ResponseBudget budget;
+  private final DeleteRules rules;
+  private final List<PendingDelete> pendingDeletes = new ArrayList<>();
+
+  /// The number of changes, including those of pending deletes.
+  private int size;
+
+  /// The length of the keys that deletes have found.
+  private long foundBytes;
+
+  /// What counts towards the limits of a command.
   private int changes;
+
   private long takenOverBytes;
 
   /// @param keys the newest state, including the changes in `memtable`
@@ -42,13 +55,15 @@ public final class Write {
       LongPredicate leases,
       Memtable memtable,
       long previousRevision,
-      ResponseBudget budget) {
+      ResponseBudget budget,
+      DeleteRules rules) {
     this.keys = keys;
     this.leases = leases;
     this.memtable = memtable;
     this.firstChange = memtable.size();
     this.previousRevision = previousRevision;
     this.budget = budget;
+    this.rules = rules;
   }
 
   ResponseBudget budget() {
@@ -56,12 +71,17 @@ public final class Write {
   }
 
   boolean hasChanged() {
-    return memtable.size() > firstChange;
+    return size > 0;
   }
 
-  /// The changes of this write, in order.
+  /// The changes of this write, in order, without those of its pending deletes.
   public List<Change> changes() {
     return memtable.changes().subList(firstChange, memtable.size());
+  }
+
+  /// The deletes whose changes did not fit into memory.
+  public List<PendingDelete> pendingDeletes() {
+    return pendingDeletes;
   }
 
   /// The store's newest revision, including this write if it changed something.
@@ -84,6 +104,8 @@ public final class Write {
   /// Reverts all changes.
   void undo() {
     memtable.undoTo(firstChange);
+    pendingDeletes.clear();
+    size = 0;
   }
 
   /// Counts a change.
@@ -94,10 +116,6 @@ public final class Write {
     changes++;
     takenOverBytes += bytes;
     return changes <= WriteLimits.MAX_CHANGES && takenOverBytes <= WriteLimits.MAX_TAKEN_OVER_BYTES;
-  }
-
-  private int nextSub() {
-    return memtable.size() - firstChange;
   }
 
   /// The failure of a put in the current state; null if it is possible.
@@ -124,7 +142,7 @@ public final class Write {
       return new Outcome.Failed(failure);
     }
     long revision = previousRevision + 1;
-    int sub = nextSub();
+    int sub = size;
     var value = put.value();
     Version version;
     Version asked = responseNeeded && put.prevKv() ? previous : null;
@@ -148,15 +166,18 @@ public final class Write {
     return new Outcome.Done(revision, responseNeeded ? Responses.put(answered) : Bytes.EMPTY);
   }
 
+  /// @param isFinal whether the rest of this write uses no key of the range
   /// @param responseNeeded whether a local caller waits for the response
-  Outcome deleteRange(Request.DeleteRange delete, boolean responseNeeded) {
+  Outcome deleteRange(Request.DeleteRange delete, boolean isFinal, boolean responseNeeded) {
+    boolean isUnlimited = rules.isUnlimited() && isFinal && !delete.keys().isSingle();
     var found = new ArrayList<Found>();
     try (var walk = keys.walk(delete.keys(), Keys.NEWEST)) {
       while (walk.next()) {
-        if (!countChange(walk.key().length())) {
+        if (!isUnlimited && !countChange(walk.key().length())) {
           return new Outcome.Failed(Failure.TOO_MANY_CHANGES);
+        } else if (!collect(walk, found) && isUnlimited) {
+          return deleteLater(delete, found.getFirst().key(), responseNeeded);
         }
-        found.add(new Found(walk.key(), walk.version()));
       }
     }
     var body = responseNeeded ? deleteResponse(found, delete.prevKv()) : Bytes.EMPTY;
@@ -164,19 +185,70 @@ public final class Write {
     return new Outcome.Done(revision(), body);
   }
 
+  /// Adds the current key of a walk to the keys that a delete has found.
+  ///
+  /// @return whether the changes of this write still fit into a slice
+  private boolean collect(Keys.Walk walk, List<Found> found) {
+    found.add(new Found(walk.key(), walk.version()));
+    foundBytes += walk.key().length();
+    return rules.slice().holds(size + found.size(), foundBytes);
+  }
+
+  /// Counts the keys of a delete, which becomes pending.
+  ///
+  /// @param first the first of these keys
+  private Outcome deleteLater(Request.DeleteRange delete, Bytes first, boolean responseNeeded) {
+    var range = new KeyRange(first, delete.keys().to(), false);
+    var previous = ResponseRecords.whole(keys, Responses.DELETE_RECORDS, budget);
+    if (responseNeeded && delete.prevKv()) {
+      try (var walk = keys.walk(range, Keys.NEWEST)) {
+        while (walk.next() && previous.add(new Found(walk.key(), walk.version()))) {
+          // Adds records until all are in or the budget is exceeded.
+        }
+      }
+    }
+    int count = Math.toIntExact(keys.count(range, Keys.NEWEST));
+    addPending(count, range, 0);
+    boolean answers = responseNeeded && !budget.isExceeded();
+    return new Outcome.Done(
+        revision(), answers ? Responses.deleteRange(count, previous) : Bytes.EMPTY);
+  }
+
+  private void addPending(int count, KeyRange range, long lease) {
+    pendingDeletes.add(new PendingDelete(previousRevision + 1, size, count, range, lease));
+    size = Math.addExact(size, count);
+  }
+
   /// Deletes all keys of a lease. The limits for commands do not apply (etcd-157).
   void revoke(long lease) {
     var found = new ArrayList<Found>();
     try (var walk = keys.attached(lease)) {
       while (walk.next()) {
-        found.add(new Found(walk.key(), walk.version()));
+        if (!collect(walk, found)) {
+          revokeLater(lease, found, walk);
+          return;
+        }
       }
     }
     found.forEach(this::delete);
   }
 
+  /// Counts the keys of a lease, whose delete becomes pending.
+  ///
+  /// @param found its first keys
+  /// @param rest leads to the others
+  private void revokeLater(long lease, List<Found> found, Keys.Walk rest) {
+    int count = found.size();
+    var last = found.getLast().key();
+    for (; rest.next(); count++) {
+      last = rest.key();
+    }
+    var end = KeyRange.of(last, Bytes.EMPTY).to();
+    addPending(count, new KeyRange(found.getFirst().key(), end, false), lease);
+  }
+
   private void delete(Found each) {
-    add(each.key(), Version.deleted(previousRevision + 1, nextSub()), Bytes.EMPTY, each.version());
+    memtable.addDelete(each.key(), previousRevision + 1, size++, each.version());
   }
 
   private Bytes deleteResponse(List<Found> found, boolean withPrevious) {
@@ -190,5 +262,6 @@ public final class Write {
   private void add(Bytes key, Version version, Bytes value, @Nullable Version previous) {
     var keyValue = KeyValues.encode(key, version, value);
     memtable.add(version.ofSize(keyValue.length()), keyValue, previous);
+    size++;
   }
 }

@@ -1,7 +1,9 @@
 package io.quorate.store.watch;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
 import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.proto.ProtoReader;
 import io.quorate.store.proto.ProtoWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,23 @@ public final class Event {
     this.isDelete = isDelete;
     this.keyValue = keyValue;
     this.previous = previous;
+  }
+
+  /// The reverse of [#encoded].
+  public static Event decode(long revision, Bytes encoded) throws MalformedException {
+    boolean isDelete = false;
+    var keyValue = Bytes.EMPTY;
+    Bytes previous = null;
+    for (var in = new ProtoReader(encoded); in.next(); ) {
+      if (in.numberField() == TYPE) {
+        isDelete = in.number() == DELETE;
+      } else if (in.bytesField() == KEY_VALUE) {
+        keyValue = in.bytes();
+      } else if (in.bytesField() == PREVIOUS) {
+        previous = in.bytes();
+      }
+    }
+    return new Event(revision, isDelete, keyValue, previous);
   }
 
   public long revision() {

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.Keys;
+import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.request.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,20 @@ import org.jspecify.annotations.Nullable;
 public final class WriteEvent {
   private final long revision;
   private final List<Change> changes;
+  private final List<PendingDelete> pending;
   private final Memtable within;
   private final Keys keys;
 
-  /// @param changes at least one
+  /// @param changes without those of the pending deletes
   /// @param within a memtable that contains them, and possibly others
   /// @param keys the state after the write
-  public WriteEvent(long revision, List<Change> changes, Memtable within, Keys keys) {
+  public WriteEvent(
+      long revision,
+      List<Change> changes,
+      List<PendingDelete> pending,
+      Memtable within,
+      Keys keys) {
+    this.pending = pending;
     this.revision = revision;
     this.changes = changes;
     this.within = within;
@@ -29,7 +37,13 @@ public final class WriteEvent {
     return revision;
   }
 
-  /// The number of changes.
+  /// Whether it lists all changes. If not, the write has deleted many more keys, which only
+  /// [#mayChange] and the history know.
+  public boolean isComplete() {
+    return pending.isEmpty();
+  }
+
+  /// The number of listed changes.
   public int size() {
     return changes.size();
   }
@@ -48,7 +62,8 @@ public final class WriteEvent {
   /// is.
   public boolean mayChange(KeyRange range) {
     var next = within.newest().ceilingKey(range.from());
-    return next != null && range.contains(next);
+    return (next != null && range.contains(next))
+        || pending.stream().anyMatch(delete -> delete.range().overlaps(range));
   }
 
   /// @param index from 0 on

@@ -4,6 +4,7 @@ import static io.quorate.store.StoreHarness.deleteOf;
 import static io.quorate.store.StoreHarness.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.Era;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.WriteLimits;
@@ -76,6 +77,18 @@ class DeleteRangeTest {
 
     assertThat(answer.revision()).isEqualTo(before + 1);
     assertThat(answer.deleted().getDeleted()).isEqualTo(WriteLimits.MAX_CHANGES);
+    assertThat(store.all(0)).isEmpty();
+  }
+
+  @Test
+  void largerDeleteTakesOneRevisionFromItsFeatureLevelOn() throws Exception {
+    store.entry(StoreHarness.raiseLevel(Era.LEVEL_OF_LARGE_DELETES));
+    store.fill("many-", WriteLimits.MAX_CHANGES);
+    long before = store.store.revision();
+    var answer = store.delete("\0", "\0");
+
+    assertThat(answer.revision()).isEqualTo(before + 1);
+    assertThat(answer.deleted().getDeleted()).isEqualTo(WriteLimits.MAX_CHANGES + 4);
     assertThat(store.all(0)).isEmpty();
   }
 

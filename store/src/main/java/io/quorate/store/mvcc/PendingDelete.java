@@ -1,0 +1,57 @@
+package io.quorate.store.mvcc;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.request.KeyRange;
+import java.util.List;
+
+/// Keys that an applied write has deleted, and whose changes are not written yet. The engine still
+/// has them as live keys, so nobody may read them there.
+///
+/// @param revision that of the write
+/// @param sub position of the first key's change within the revision. The others follow in key
+///   order
+/// @param count the number of keys, at least 1
+/// @param range contains the keys
+/// @param lease only the keys of this lease are deleted; 0: all keys of the range
+public record PendingDelete(long revision, int sub, int count, KeyRange range, long lease) {
+  static final Codec<PendingDelete> CODEC =
+      new Codec<>() {
+        @Override
+        public void write(PendingDelete delete, WireWriter out) {
+          out.varint(delete.revision);
+          out.varint(delete.sub);
+          out.varint(delete.count);
+          KeyRange.LIST_CODEC.write(List.of(delete.range), out);
+          out.u64(delete.lease);
+        }
+
+        @Override
+        public PendingDelete read(WireReader in) throws MalformedException {
+          long revision = in.count();
+          int sub = (int) in.count();
+          int count = (int) in.count();
+          var ranges = KeyRange.LIST_CODEC.read(in);
+          if (ranges.size() != 1) {
+            throw new MalformedException("a pending delete has " + ranges.size() + " ranges");
+          }
+          return new PendingDelete(revision, sub, count, ranges.getFirst(), in.u64());
+        }
+      };
+
+  /// Iterates over the keys, in order.
+  public Keys.Walk walk(EngineKeys keys) {
+    return lease == 0 ? keys.walk(range, Keys.NEWEST) : keys.attached(lease, range);
+  }
+
+  /// What is left when some keys are written.
+  ///
+  /// @param next the first key that is not written
+  public PendingDelete after(int written, Bytes next) {
+    return new PendingDelete(
+        revision, sub + written, count - written, new KeyRange(next, range.to(), false), lease);
+  }
+}

@@ -1,0 +1,31 @@
+package io.quorate.store.txn;
+
+import io.quorate.consensus.Era;
+
+/// How a write deletes many keys.
+///
+/// @param isUnlimited whether the limits of a command spare the delete of a range. All replicas
+///   must agree on this
+/// @param slice a delete that does not fit into it becomes pending. This has no influence on the
+///   result, so replicas may differ in it
+public record DeleteRules(boolean isUnlimited, Slice slice) {
+  /// The most changes that a delete keeps in memory.
+  ///
+  /// @param bytes the total length of their keys
+  public record Slice(int keys, long bytes) {
+    /// No delete becomes pending.
+    public static final Slice UNBOUNDED = new Slice(Integer.MAX_VALUE, Long.MAX_VALUE);
+
+    public boolean holds(int someKeys, long theirBytes) {
+      return someKeys <= keys && theirBytes <= bytes;
+    }
+  }
+
+  static final DeleteRules LIMITED = new DeleteRules(false, Slice.UNBOUNDED);
+
+  /// The rules of a feature level. Versions below it would refuse a large delete, and would ignore
+  /// a pending one in the engine.
+  public static DeleteRules of(long featureLevel, Slice slice) {
+    return featureLevel >= Era.LEVEL_OF_LARGE_DELETES ? new DeleteRules(true, slice) : LIMITED;
+  }
+}
