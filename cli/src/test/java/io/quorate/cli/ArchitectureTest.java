@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Checks the class files against the rules for modules in `docs/ARCHITECTURE.md`.
@@ -195,6 +196,26 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "io.quorate.client", "io.quorate.client.shell", "io.netty..", "io.grpc.netty..")
         .check(classesOf("client"));
+  }
+
+  /// Internals may change in any release of a library, so an upgrade has to check these classes.
+  @Test
+  void onlyTwoClassesUseInternalsOfGrpcAndNetty() {
+    var users = new TreeSet<String>();
+    for (var module : MODULES) {
+      for (var type : classesOf(module)) {
+        if (type.getDirectDependenciesFromSelf().stream()
+            .anyMatch(dependency -> isInternal(dependency.getTargetClass()))) {
+          users.add(type.getName().replaceAll("[$].*", ""));
+        }
+      }
+    }
+    assertThat(users).containsExactly("io.quorate.cli.Logging", "io.quorate.server.rpc.FirstBytes");
+  }
+
+  private static boolean isInternal(JavaClass type) {
+    return type.getName().matches("io\\.(grpc|netty)\\b.*\\.(internal\\.|Internal).*")
+        || type.isAnnotatedWith("io.grpc.Internal");
   }
 
   /// Methods that use the machine's locale or charset unless one is passed.

@@ -231,7 +231,7 @@ class ServerTest {
   }
 
   @Test
-  void metricsShowTheCacheBudget() throws Exception {
+  void metricsShowTheCacheBudgetAndTheMemoryInUse() throws Exception {
     nodes(1);
     var server = start(0, "--cache-size=32MiB");
     try (var scrapes = new Scrapes(clients.getFirst())) {
@@ -240,6 +240,7 @@ class ServerTest {
 
       assertThat(sum(samples, "quorate_cache_limit_bytes{")).isEqualTo(32 << 20);
       assertThat(sum(samples, "quorate_storage_cache_used_bytes ")).isBetween(1.0, 8e6);
+      assertThat(sum(samples, "quorate_netty_direct_bytes ")).isPositive();
     } finally {
       server.stop();
     }

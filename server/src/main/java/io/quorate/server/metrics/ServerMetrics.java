@@ -1,6 +1,7 @@
 package io.quorate.server.metrics;
 
-import io.netty.util.internal.PlatformDependent;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.quorate.node.Node;
 import io.quorate.node.groups.ServedGroups;
 import io.quorate.server.Version;
@@ -192,6 +193,9 @@ public final class ServerMetrics {
     metrics.gauge(
         "quorate_netty_direct_bytes",
         "Direct memory used by network buffers, in bytes.",
-        PlatformDependent::usedDirectMemory);
+        () ->
+            ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider allocator
+                ? (double) allocator.metric().usedDirectMemory()
+                : 0);
   }
 }
