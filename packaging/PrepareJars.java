@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -20,19 +19,18 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 
-/// Changes jars of a package, so that a process starts faster and the package is smaller.
+/// Copies the jars into a package, and changes some libraries so that a process starts faster and
+/// the package is smaller. Quorate's own jars stay as they are.
 ///
 /// - The native libraries of RocksDB and Netty for x86-64 and arm64 are copied to files, which the
 ///   launcher names. A process that is started without it unpacks them from the jars. RocksDB's jar
 ///   loses the libraries of other systems.
 /// - picocli's classes get the version of Java 8. The JVM puts no class older than Java 6 into an
 ///   AOT cache.
-/// - Quorate's classes get [GeneratedMethods].
-/// - Manifests lose their attributes for OSGi. The JVM parses all manifests when it starts.
-/// - Signed jars lose their signatures, which cover their manifests. Only a JCE provider needs one,
-///   and Quorate installs none.
+/// - Signed jars lose their signatures, because the JVM would parse a digest of each class at every
+///   start. Only a JCE provider needs one, and Quorate installs none.
 ///
-/// Usage: `java PrepareJars.java LIB`. A jar that was changed before stays as it is.
+/// Usage: `java PrepareJars.java FROM TO`, with two directories.
 final class PrepareJars {
   private static final String NOTE = "META-INF/CHANGED-BY-QUORATE";
   private static final Map<String, String> LIBRARIES =
@@ -50,9 +48,6 @@ final class PrepareJars {
           "META-INF/native/libnetty_tcnative_linux_aarch_64.so",
           "aarch64/libnetty_tcnative_linux_aarch_64.so");
 
-  private static final Pattern OSGI =
-      Pattern.compile("(Bundle|Export|Import|Include|Private|Provide|Require)-.*|Originally-.*");
-
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*\\.(SF|RSA|DSA|EC)");
 
   private interface Change {
@@ -63,20 +58,23 @@ final class PrepareJars {
   private PrepareJars() {}
 
   public static void main(String[] arguments) throws IOException {
-    var lib = Path.of(arguments[0]);
-    try (var jars = Files.newDirectoryStream(lib, "*.jar");
-        var loader = loader(lib)) {
-      var classes = ClassHierarchyResolver.ofResourceParsing(loader).cached();
+    var from = Path.of(arguments[0]);
+    var lib = Path.of(arguments[1]);
+    try (var jars = Files.newDirectoryStream(from, "*.jar")) {
       for (var jar : jars) {
         var name = jar.getFileName().toString();
+        var copy = lib.resolve(name);
         if (name.startsWith("picocli")) {
-          change(jar, "Class files have the version of Java 8.", upgrade(classes));
-        } else if (name.startsWith("quorate")) {
-          change(jar, "Methods were generated.", addMethods(classes));
+          try (var loader = new URLClassLoader(new URL[] {jar.toUri().toURL()})) {
+            var classes = ClassHierarchyResolver.ofResourceParsing(loader).cached();
+            change(jar, copy, "Class files have the version of Java 8.", upgrade(classes));
+          }
         } else if (name.matches("(rocksdbjni|netty-transport-native|netty-tcnative-boringssl).*")) {
-          change(jar, "The libraries of other systems were removed.", copyLibraries(lib));
+          change(jar, copy, "The libraries of other systems were removed.", copyLibraries(lib));
+        } else if (isSigned(jar)) {
+          change(jar, copy, "The signature was removed.", PrepareJars::withoutSignature);
         } else {
-          change(jar, "Attributes for OSGi and signatures were removed.", (entry, content) -> content);
+          Files.copy(jar, copy, StandardCopyOption.COPY_ATTRIBUTES);
         }
       }
     }
@@ -95,23 +93,8 @@ final class PrepareJars {
     };
   }
 
-  private static URLClassLoader loader(Path lib) throws IOException {
-    var urls = new ArrayList<URL>();
-    try (var jars = Files.newDirectoryStream(lib, "*.jar")) {
-      for (var jar : jars) {
-        urls.add(jar.toUri().toURL());
-      }
-    }
-    return new URLClassLoader(urls.toArray(URL[]::new));
-  }
-
   private static boolean isClass(String name) {
     return name.endsWith(".class") && !name.endsWith("module-info.class");
-  }
-
-  private static Change addMethods(ClassHierarchyResolver classes) {
-    return (name, content) ->
-        isClass(name) ? GeneratedMethods.addTo(content, classes) : content;
   }
 
   private static Change upgrade(ClassHierarchyResolver classes) {
@@ -129,38 +112,32 @@ final class PrepareJars {
             : content;
   }
 
-  /// Keeps the jar's time, by which the build sees that nothing has changed.
-  private static void change(Path jar, String note, Change change) throws IOException {
+  private static void change(Path jar, Path copy, String note, Change change) throws IOException {
     FileTime time = Files.getLastModifiedTime(jar);
-    var changed = jar.resolveSibling(jar.getFileName() + ".new");
-    try (var from = new JarFile(jar.toFile())) {
-      if (from.getEntry(NOTE) != null) {
-        return;
-      }
-      try (var to = new JarOutputStream(Files.newOutputStream(changed))) {
-        for (var entry : (Iterable<JarEntry>) from.stream()::iterator) {
-          byte[] original = from.getInputStream(entry).readAllBytes();
-          byte[] content =
-              entry.getName().equals(JarFile.MANIFEST_NAME)
-                  ? withoutOsgi(original)
-                  : change.apply(entry.getName(), original);
-          if (content != null && !SIGNATURE.matcher(entry.getName()).matches()) {
-            add(to, entry.getName(), content, time);
-          }
+    try (var from = new JarFile(jar.toFile());
+        var to = new JarOutputStream(Files.newOutputStream(copy))) {
+      for (var entry : (Iterable<JarEntry>) from.stream()::iterator) {
+        byte[] content = change.apply(entry.getName(), from.getInputStream(entry).readAllBytes());
+        if (content != null && !entry.getName().equals(NOTE)) {
+          add(to, entry.getName(), content, time);
         }
-        add(to, NOTE, (note + "\n").getBytes(StandardCharsets.UTF_8), time);
       }
+      add(to, NOTE, (note + "\n").getBytes(StandardCharsets.UTF_8), time);
     }
-    Files.setLastModifiedTime(changed, time);
-    Files.move(changed, jar, StandardCopyOption.REPLACE_EXISTING);
+    Files.setLastModifiedTime(copy, time);
   }
 
-  private static byte[] withoutOsgi(byte[] content) throws IOException {
+  private static boolean isSigned(Path jar) throws IOException {
+    try (var file = new JarFile(jar.toFile())) {
+      return file.stream().anyMatch(entry -> SIGNATURE.matcher(entry.getName()).matches());
+    }
+  }
+
+  private static byte[] withoutSignature(String name, byte[] content) throws IOException {
+    if (!name.equals(JarFile.MANIFEST_NAME)) {
+      return SIGNATURE.matcher(name).matches() ? null : content;
+    }
     var manifest = new Manifest(new ByteArrayInputStream(content));
-    manifest
-        .getMainAttributes()
-        .keySet()
-        .removeIf(name -> OSGI.matcher(name.toString()).matches());
     // A signed jar has a digest for each of its files here.
     manifest.getEntries().values().removeIf(each -> each.getValue("SHA-256-Digest") != null);
     var out = new ByteArrayOutputStream();

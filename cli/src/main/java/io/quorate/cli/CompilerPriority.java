@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 /// the first half minute under load. The compiler still gets a tenth of a busy processor.
 ///
 /// `-XX:CompilerThreadPriority` would also slow the quick compiler, whose code is needed at once.
+///
+/// Only running threads are changed. So the launcher lets the JVM start all of them at once.
 final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");

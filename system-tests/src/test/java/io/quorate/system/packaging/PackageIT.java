@@ -13,11 +13,10 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -101,9 +100,6 @@ class PackageIT {
     var printed = serve("data", Map.of("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=" + log));
     assertThat(printed).noneMatch(line -> line.contains("[aot]") || line.contains("WARNING"));
     var loaded = Files.readAllLines(log);
-    assertThat(loaded)
-        .as("generated at run time, except by the JDK itself")
-        .noneMatch(line -> line.matches(".* io\\.quorate\\..*\\$\\$TypeSwitch.*"));
     var ours =
         loaded.stream().filter(line -> line.contains(" io.quorate.server.Server source:")).toList();
     assertThat(ours).hasSize(1).allMatch(line -> line.contains("shared objects file"));
@@ -126,9 +122,16 @@ class PackageIT {
 
   @Test
   void variableOverridesTheOptionsOfANode() throws Exception {
-    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal -XX:ArchiveRelocationMode=1");
+    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal -XX:TargetSurvivorRatio=80");
     assertThat(Cluster.run(launch(options, "server", "--version")).out())
         .containsPattern(" SurvivorRatio += 3 ")
+        .containsPattern(" TargetSurvivorRatio += 80 ");
+  }
+
+  @Test
+  void archiveIsMappedAtARandomAddress() throws Exception {
+    var options = Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintFlagsFinal");
+    assertThat(Cluster.run(launch(options, "server", "--version")).out())
         .containsPattern(" ArchiveRelocationMode += 1 ");
   }
 
@@ -147,14 +150,16 @@ class PackageIT {
     assertThat(printed).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
   }
 
+  /// With many cores, the JVM has several threads for each compiler.
   @Test
   void requestsGoBeforeTheOptimizingCompiler() throws Exception {
     var command = server("priority", FreePorts.next()).toArray(String[]::new);
-    try (var server = new Follow(launch(Map.of(), command))) {
+    var manyCores = Map.of("QUORATE_JAVA_OPTS", "-XX:ActiveProcessorCount=16");
+    try (var server = new Follow(launch(manyCores, command))) {
       server.await("ready to serve client requests");
       int normal = niceness(server.pid(), "quorate").getFirst();
       assertThat(niceness(server.pid(), "C1 ")).isNotEmpty().containsOnly(normal);
-      assertThat(niceness(server.pid(), "C2 ")).isNotEmpty().containsOnly(normal + 10);
+      assertThat(niceness(server.pid(), "C2 ")).hasSize(8).containsOnly(Math.min(normal + 10, 19));
     }
   }
 
@@ -200,21 +205,51 @@ class PackageIT {
     }
   }
 
-  /// In a checkout, the jars may be newer than the archive. The JVM itself would run its old
-  /// classes.
   @Test
-  void archiveOfAnEarlierBuildIsIgnored() throws Exception {
-    var built = Files.createFile(HOME.resolve("lib/.built"));
-    try {
-      Files.setLastModifiedTime(built, FileTime.from(Instant.now().plusSeconds(60)));
-      var log = PLACE.resolve("newer.log");
-      var options = Map.of("QUORATE_JAVA_OPTS", "-Xlog:class+load:file=" + log);
-      assertThat(Cluster.run(launch(options, "put", "--help")).exit()).isZero();
-      assertThat(Files.readString(log)).contains("io.quorate.cli.Main source: file:");
-    } finally {
-      Files.delete(built);
-      Files.deleteIfExists(HOME.resolve("lib/command.jsa"));
+  void jarsOfQuorateAreShippedAsBuilt() throws IOException {
+    var built = Built.ROOT.resolve("cli/target/lib");
+    var names = new ArrayList<Path>();
+    try (var jars = Files.newDirectoryStream(built, "quorate-*.jar")) {
+      jars.forEach(jar -> names.add(jar.getFileName()));
     }
+    assertThat(names).isNotEmpty();
+    for (var name : names) {
+      assertThat(HOME.resolve("lib").resolve(name)).hasSameBinaryContentAs(built.resolve(name));
+    }
+  }
+
+  /// The JDK of this test, with a `release` file that names another version.
+  private static Map<String, String> javaOfVersion(String version, String options)
+      throws IOException {
+    var real = Path.of(System.getProperty("java.home"));
+    var home = Files.createDirectories(PLACE.resolve("java-" + version));
+    Files.createSymbolicLink(home.resolve("bin"), real.resolve("bin"));
+    Files.writeString(
+        home.resolve("release"),
+        Files.readString(real.resolve("release"))
+            .replaceAll("(?m)^JAVA_VERSION=.*", "JAVA_VERSION=\"%s\"".formatted(version)));
+    return Map.of("QUORATE_JDK", home.toString(), "QUORATE_JAVA_OPTS", options);
+  }
+
+  @Test
+  void newerJavaRunsANodeWithPlainOptions() throws Exception {
+    var log = PLACE.resolve("plain.log");
+    var printed = serve("plain", javaOfVersion("26-ea", "-Xlog:arguments:file=" + log));
+
+    assertThat(printed).noneMatch(line -> line.contains("WARNING"));
+    assertThat(
+            Pattern.compile("-XX:\\S+")
+                .matcher(Files.readString(log))
+                .results()
+                .map(MatchResult::group))
+        .containsExactly("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
+  }
+
+  @Test
+  void olderJavaIsPassedOver() throws Exception {
+    var environment = javaOfVersion("21.0.4", "-XX:+PrintFlagsFinal");
+    assertThat(Cluster.run(launch(environment, "server", "--version")).out())
+        .containsPattern(" SurvivorRatio += 3 ");
   }
 
   /// The archive's header names the JVM that wrote it.
