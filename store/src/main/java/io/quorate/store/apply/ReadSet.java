@@ -12,6 +12,7 @@ import io.quorate.store.memtable.LayeredKeys;
 import io.quorate.store.request.Compare;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
+import io.quorate.store.txn.Transaction;
 import io.quorate.store.watch.WriteObserver;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -154,10 +155,31 @@ public final class ReadSet {
           keys(compare.keys(), compare.target() == Compare.Target.VALUE);
         }
         txn.success().forEach(this::op);
-        txn.failure().forEach(this::op);
+        boolean isUnlikely = !txn.failure().isEmpty() && willSucceed(txn);
+        for (var each : txn.failure()) {
+          if (isUnlikely && each instanceof Request.Range range && range.keys().isSingle()) {
+            key(range.key(), false);
+          } else {
+            op(each);
+          }
+        }
       }
       case Request.Nothing _ -> {}
     }
+  }
+
+  /// Whether a transaction would succeed now, as far as memory tells. A compare-and-swap reads the
+  /// key if it fails, and that value need not be fetched otherwise. If an earlier command makes it
+  /// fail after all, the value is in the memtable, or is read when it is needed.
+  private boolean willSucceed(Request.Txn txn) {
+    for (var compare : txn.compares()) {
+      if (!compare.keys().isSingle()
+          || !inMemory.isInMemory(
+              compare.keys().from(), compare.target() == Compare.Target.VALUE)) {
+        return false;
+      }
+    }
+    return Transaction.succeeds(txn, inMemory);
   }
 
   private boolean isObserved(Bytes key) {

@@ -58,6 +58,11 @@ public final class Transaction {
     return new Outcome.Done(write.revision(), body);
   }
 
+  /// Whether all compares of a transaction hold.
+  public static boolean succeeds(Request.Txn txn, Keys keys) {
+    return txn.compares().stream().allMatch(compare -> TxnPlan.holds(compare, keys));
+  }
+
   /// Answers a read-only transaction.
   public static Outcome read(
       Request.Txn txn, Keys keys, Meta.Revisions now, ResponseBudget budget) {

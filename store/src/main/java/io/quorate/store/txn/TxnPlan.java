@@ -39,7 +39,7 @@ record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
   ///
   /// For a missing key all numbers are 0, and a condition on its value is false. A condition on a
   /// range must hold for each of its keys; an empty range counts as a missing key (etcd-71, 72).
-  private static boolean holds(Compare compare, Keys keys) {
+  static boolean holds(Compare compare, Keys keys) {
     boolean found = false;
     try (var walk = keys.walk(compare.keys(), Keys.NEWEST)) {
       while (walk.next()) {

@@ -4,6 +4,7 @@ import static io.quorate.store.StoreHarness.putOf;
 import static io.quorate.store.StoreHarness.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.Compare;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeRequest.SortOrder;
 import io.quorate.api.RangeRequest.SortTarget;
@@ -170,6 +171,27 @@ class ReadCostTest {
         counted.store.txn(TxnRequest.newBuilder().addSuccess(put).addSuccess(count)).txn();
     assertThat(written.getResponses(1).getResponseRange().getCount()).isEqualTo(keys + 1);
     assertThat(counted.steps - before).isLessThan(FEW_SPANS + 4 * LIMITS.loopKeys());
+  }
+
+  @Test
+  void compareAndSwapReadsTheValueOnlyIfItFails() throws Exception {
+    var counted = new Counted(10, false);
+    counted.store.flush();
+    long before = counted.steps;
+    assertThat(counted.store.txn(swap("k000001", 1)).txn().getSucceeded()).isTrue();
+    assertThat(counted.steps).isEqualTo(before);
+
+    var failed = counted.store.txn(swap("k000002", 7)).txn();
+    assertThat(failed.getResponses(0).getResponseRange().getKvs(0).getValue().toStringUtf8())
+        .isEqualTo("value");
+    assertThat(counted.steps).isGreaterThan(before);
+  }
+
+  private static TxnRequest.Builder swap(String key, long version) {
+    return TxnRequest.newBuilder()
+        .addCompare(Compare.newBuilder().setKey(StoreHarness.bytes(key)).setVersion(version))
+        .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key, "new")))
+        .addFailure(RequestOp.newBuilder().setRequestRange(rangeOf(key, "")));
   }
 
   @Test
