@@ -60,7 +60,7 @@ public final class Transaction {
 
   /// Whether all compares of a transaction hold.
   public static boolean succeeds(Request.Txn txn, Keys keys) {
-    return txn.compares().stream().allMatch(compare -> TxnPlan.holds(compare, keys));
+    return TxnPlan.succeeds(txn, keys);
   }
 
   /// Answers a read-only transaction.

@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
 
   static TxnPlan choose(Request.Txn txn, Keys keys) {
-    boolean succeeded = true;
-    for (var compare : txn.compares()) {
-      succeeded = succeeded && holds(compare, keys);
-    }
+    boolean succeeded = succeeds(txn, keys);
     var ops = succeeded ? txn.success() : txn.failure();
     var inner = new ArrayList<TxnPlan>();
     for (var op : ops) {
@@ -35,11 +32,21 @@ record TxnPlan(boolean succeeded, List<Op> ops, List<TxnPlan> inner) {
     return new TxnPlan(succeeded, ops, inner);
   }
 
+  /// Whether all compares of a transaction hold.
+  static boolean succeeds(Request.Txn txn, Keys keys) {
+    for (var compare : txn.compares()) {
+      if (!holds(compare, keys)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Whether a condition holds.
   ///
   /// For a missing key all numbers are 0, and a condition on its value is false. A condition on a
   /// range must hold for each of its keys; an empty range counts as a missing key (etcd-71, 72).
-  static boolean holds(Compare compare, Keys keys) {
+  private static boolean holds(Compare compare, Keys keys) {
     boolean found = false;
     try (var walk = keys.walk(compare.keys(), Keys.NEWEST)) {
       while (walk.next()) {
