@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// Compares reads with the simple model, in stores with so many keys that their spans form a deep
-/// tree. Spans are split, tightened and merged at random moments.
+/// Compares reads with the simple model, in stores of up to 400 keys whose spans form a deep tree.
+/// Spans are split, tightened and merged at random moments.
 class SpanModelTest {
   private static final int KEYS = 400;
   private static final int STEPS = 1_500;

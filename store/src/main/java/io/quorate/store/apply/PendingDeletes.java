@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes the changes of large deletes to the engine, one slice after the other.
 ///
 /// The command is applied already. It has stored its revision together with a [PendingDelete] for
-/// each large delete. Each slice is a memtable that stores what is left of that record. So the work
+/// each large delete. Each slice is a memtable that records the remaining keys. So the work
 /// continues after a crash, without the log.
 ///
 /// Until the last slice is in the engine, no command is applied and reads of the keys wait.

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 /// fit into memory. Therefore the stored position consists of the last complete entry and the
 /// number of applied commands of the next one.
 ///
-/// The changes of a pending delete follow its command in further memtables, the *slices*. Whoever
-/// waits for a flush also waits for the last slice.
+/// The changes of a pending delete follow its command in further memtables, the *slices*. A caller
+/// that waits for a flush also waits for the last slice.
 public final class MemtableFlusher {
   /// Flush a memtable once it has reached one of these limits.
   ///

@@ -9,7 +9,7 @@ import io.quorate.store.request.KeyRange;
 import java.util.List;
 
 /// Keys that an applied write has deleted, and whose changes are not written yet. The engine still
-/// has them as live keys, so nobody may read them there.
+/// has them as live keys, so they must not be read there.
 ///
 /// @param revision that of the write
 /// @param sub position of the first key's change within the revision. The others follow in key
@@ -47,7 +47,7 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
     return lease == 0 ? keys.walk(range, Keys.NEWEST) : keys.attached(lease, range);
   }
 
-  /// What is left when some keys are written.
+  /// The delete of the keys that are not written yet.
   ///
   /// @param next the first key that is not written
   public PendingDelete after(int written, Bytes next) {

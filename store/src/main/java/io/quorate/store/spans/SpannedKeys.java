@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads keys from a snapshot of the engine, and skips the spans that need no scan.
 public final class SpannedKeys extends EngineKeys {
-  /// Reading this many spans is cheap enough that nothing is done to avoid it.
+  /// Scanning this many spans is cheaper than remembering a count or tightening bounds.
   private static final int FEW_SPANS = 3;
 
   /// Guides a walk to the keys that a read needs.
