@@ -61,6 +61,11 @@ public final class Group<R> {
     /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
     void onRequest(
         boolean renew, long lease, Authority authority, Consumer<@Nullable LeaseState> answer);
+
+    /// Whether this node is the lessor, and a lease has used more than half of its TTL.
+    default boolean hasLeaseRunningOut() {
+      return false;
+    }
   }
 
   /// Compares the data of replicas.
@@ -239,6 +244,10 @@ public final class Group<R> {
   /// Sets who answers lease requests on this node. Until then it is not the lessor.
   public void handleLeases(LeaseHandler handler) {
     leaseHandler = handler;
+  }
+
+  boolean hasLeaseRunningOut() {
+    return leaseHandler.hasLeaseRunningOut();
   }
 
   /// Sets who compares this replica with others.

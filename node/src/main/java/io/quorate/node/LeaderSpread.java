@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Groups that sleep are handed over, too. That wakes each of them once, for a few seconds. If they
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
 /// their clients wait.
+///
+/// A new leader gives each lease its full TTL again. So a group stays while one of its leases is
+/// running out.
 final class LeaderSpread<R> {
   /// Election timeouts that links have to last before leaders move. A node that has just returned
   /// may fail again, or be stopped for the next step of a rolling restart.
@@ -126,7 +129,10 @@ final class LeaderSpread<R> {
     boolean prefersAsleep = led(node.id(), true) <= led(to, true);
     Group<R> found = null;
     for (var each : node.groups()) {
-      if (each.number() != Node.DEFAULT_GROUP && each.isLeader() && canLead(each, to)) {
+      if (each.number() != Node.DEFAULT_GROUP
+          && each.isLeader()
+          && canLead(each, to)
+          && !each.hasLeaseRunningOut()) {
         if (each.replica().isAsleep() == prefersAsleep) {
           return each;
         }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.MoveLeaderResponse;
 import io.quorate.api.PutRequest;
@@ -20,10 +22,13 @@ import io.quorate.node.Node;
 import io.quorate.node.Rpc;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Leaders of groups spread over the nodes by themselves.
 @ParameterizedClass
@@ -48,18 +53,26 @@ class LeaderSpreadTest {
     return PendingCall.of(scenario, world.host(node), method, metadata, request, parser);
   }
 
-  private void createGroups() {
+  private void begin() {
     scenario.begin();
     scenario.serve();
     world.run(SECOND); // until all nodes support groups
+  }
+
+  private void createGroups() {
+    begin();
     for (int i = 0; i < GROUPS; i++) {
-      var request =
-          CreateGroupRequest.newBuilder().setName("g" + i).setProtocol(protocol.name()).build();
-      var created =
-          call(0, "default", "quorate.v1.Groups/Create", request, CreateGroupResponse.parser());
-      scenario.until(created::isAnswered, 20 * SECOND);
-      assertThat(created.response()).isNotNull();
+      create(i);
     }
+  }
+
+  private void create(int group) {
+    var request =
+        CreateGroupRequest.newBuilder().setName("g" + group).setProtocol(protocol.name()).build();
+    var created =
+        call(0, "default", "quorate.v1.Groups/Create", request, CreateGroupResponse.parser());
+    scenario.until(created::isAnswered, 20 * SECOND);
+    assertThat(created.response()).isNotNull();
   }
 
   private PendingCall<PutResponse> put(int node, int group) {
@@ -104,6 +117,45 @@ class LeaderSpreadTest {
     long changes = leaderChanges();
     world.run(60 * SECOND);
     assertThat(leaderChanges()).as("leaders do not move for nothing").isEqualTo(changes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void newGroupsNeedNoHandOver(int leaderOfDefault) {
+    begin();
+    var move = MoveLeaderRequest.newBuilder().setTargetID(world.host(leaderOfDefault).id()).build();
+    int from = world.hosts().indexOf(scenario.leader());
+    call(from, "default", "etcdserverpb.Maintenance/MoveLeader", move, MoveLeaderResponse.parser());
+    world.run(SECOND);
+    assertThat(led(leaderOfDefault)).isOne();
+    for (int group = 0; group < 5; group++) {
+      create(group);
+      world.run(SECOND);
+      assertThat(Collections.max(led()) - Collections.min(led())).as("%s", led()).isLessThan(2);
+    }
+  }
+
+  @Test
+  void handOverWaitsForLeasesThatAreRunningOut() {
+    createGroups();
+    restart(2);
+    var grant = LeaseGrantRequest.newBuilder().setTTL(4).build();
+    for (int group = 0; group < GROUPS; group++) {
+      call(0, "g" + group, "etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.parser());
+    }
+    world.run(SECOND);
+    assertThat(leases()).isEqualTo(GROUPS);
+    assertThat(led(2)).isZero();
+    world.run(3 * SECOND + SECOND / 2);
+    assertThat(leases()).as("leases that are overdue").isZero();
+    world.run(20 * SECOND);
+    assertThat(led()).containsOnly(3L);
+  }
+
+  private int leases() {
+    return node(0).groups().stream()
+        .mapToInt(each -> scenario.store(world.host(0), each.number()).leases().size())
+        .sum();
   }
 
   /// The writes of a client continue while the leader of its group moves.

@@ -84,14 +84,11 @@ final class GroupService {
         reply);
   }
 
-  /// The members are those of the group `default`. The named voter leads without an election, and
-  /// each new group names the next one, so the leaders are spread over the nodes.
+  /// The members are those of the group `default`. The named voter leads without an election.
   ///
   /// @param protocol empty for that of the group `default`, with the same options
   private Era firstEra(String protocol, Era own, List<ReplicaId> voters) {
     boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
-
-    int next = member.store().groups().lastNumber() % voters.size();
     var era =
         new Era(
             1,
@@ -99,12 +96,20 @@ final class GroupService {
             0,
             voters,
             staying(own.learners()),
-            voters.get(next),
+            firstLeader(voters),
             1,
             0,
             isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
     Protocols.named(era.protocol()).requireMayBegin(era);
     return era;
+  }
+
+  /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads
+  /// two groups more than another, which would cause a hand-over a few seconds later.
+  private ReplicaId firstLeader(List<ReplicaId> voters) {
+    var leader = member.group().leadership().leader();
+    int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));
+    return voters.get(Math.floorMod(place + member.store().groups().lastNumber(), voters.size()));
   }
 
   /// The first replicas of a new group on those nodes that are not leaving.

@@ -137,6 +137,14 @@ final class ActiveLessor {
     return order;
   }
 
+  /// Clients renew after a third of the TTL, so the holder of such a lease is probably gone.
+  boolean hasLeaseRunningOut() {
+    long now = node.now();
+    return expiriesInFlight > 0
+        || byDue.stream()
+            .anyMatch(lease -> lease.deadline - now < lease.ttlSeconds * (NANOS_PER_SECOND / 2));
+  }
+
   // Lease events
 
   void onGranted(long id, long ttlSeconds) {

@@ -186,6 +186,11 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
     }
   }
 
+  @Override
+  public boolean hasLeaseRunningOut() {
+    return active != null && active.hasLeaseRunningOut();
+  }
+
   // Lease events
 
   @Override
