@@ -23,7 +23,7 @@ import java.util.List;
 
 /// Three nodes and two real Java clients.
 abstract class ClientScenario {
-  final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
+  final Scenario scenario;
 
   /// The first endpoint of [#client]. It is a follower, and [#other] does not use it.
   final SimulatedHost<Outcome> first;
@@ -32,6 +32,11 @@ abstract class ClientScenario {
   final SimulatedClient other;
 
   ClientScenario() {
+    this(Scenario.ofThree(Raft.PROTOCOL));
+  }
+
+  ClientScenario(Scenario scenario) {
+    this.scenario = scenario;
     scenario.begin();
     scenario.serve();
     scenario.world.run(SECOND);

@@ -1,6 +1,7 @@
 package io.quorate.client.core;
 
 import io.grpc.Status;
+import io.quorate.api.ResponseHeader;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -41,8 +42,7 @@ public final class ClientCore {
   /// The leases that may still exist in the cluster.
   private final Set<TrustedLease> leases = new LinkedHashSet<>();
 
-  /// 0 until a node has answered.
-  private long clusterId;
+  private final ClusterIdentity cluster = new ClusterIdentity();
 
   private Promise<Done> firstList = Promise.done();
   private boolean isExiting;
@@ -112,7 +112,7 @@ public final class ClientCore {
   }
 
   boolean wasAnswered() {
-    return clusterId != 0;
+    return cluster.isKnown();
   }
 
   public boolean mayHave(Service service) {
@@ -128,16 +128,13 @@ public final class ClientCore {
     return isMissing;
   }
 
-  void onClusterId(long id) {
-    long former = clusterId;
-    clusterId = id == 0 ? former : id;
-    if (former != 0 && former != clusterId) {
-      missing.clear();
-      var why =
-          "cluster %s has replaced cluster %s"
-              .formatted(Long.toHexString(id), Long.toHexString(former));
-      List.copyOf(groups.values()).forEach(each -> each.endHistory(why));
-    }
+  void onHeader(ResponseHeader header) {
+    cluster.observe(header).ifPresent(this::onOtherCluster);
+  }
+
+  private void onOtherCluster(String why) {
+    missing.clear();
+    List.copyOf(groups.values()).forEach(each -> each.endHistory(why));
   }
 
   void add(TrustedLease lease) {

@@ -78,7 +78,7 @@ public final class GroupState {
     if (header == null) {
       return true;
     }
-    core.onClusterId(header.getClusterId());
+    core.onHeader(header);
     if (header.getGroup() < number) {
       return false;
     } else if (number >= 0 && header.getGroup() > number) {
@@ -89,9 +89,8 @@ public final class GroupState {
     return true;
   }
 
-  /// Ends the history if the group is behind the revision or number that the client has seen. A
-  /// cluster that starts again with empty directories keeps its id, so only a linearizable read
-  /// shows this.
+  /// Ends the history if the group is behind the revision or number that the client has seen. Only
+  /// this reveals an older copy of a sole node's directory, or a new etcd with the same id.
   void verifyHistory(Task task) {
     verifyHistory(task, ByteString.EMPTY);
   }

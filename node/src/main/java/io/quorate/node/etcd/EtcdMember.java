@@ -1,5 +1,6 @@
 package io.quorate.node.etcd;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.ResponseHeader;
@@ -35,6 +36,7 @@ public final class EtcdMember {
   private static final int MEMBER_ID_TAG = 2 << 3;
   private static final int REVISION_TAG = 3 << 3;
   private static final int TERM_TAG = 4 << 3;
+  private static final int DISKS_TAG = 14 << 3 | 2;
   private static final int GROUP_TAG = 15 << 3;
   private static final int HEADER_TAG = 1 << 3 | 2;
 
@@ -56,6 +58,7 @@ public final class EtcdMember {
   private final int maxRequestBytes;
   private final SessionService sessions = new SessionService(this);
   private final LockWaits locks;
+  private final SeniorDisks disks;
 
   /// @param maxRequestBytes maximum size of a command
   EtcdMember(
@@ -71,6 +74,7 @@ public final class EtcdMember {
     this.store = store;
     this.maxRequestBytes = maxRequestBytes;
     this.locks = locks;
+    this.disks = new SeniorDisks(node);
   }
 
   public Node<Outcome> node() {
@@ -104,11 +108,12 @@ public final class EtcdMember {
 
   /// Encodes a response with a current header.
   public Bytes response(long revision, Bytes body) {
-    var header = new WireWriter(48);
+    var header = new WireWriter(64);
     field(header, CLUSTER_ID_TAG, node.members().cluster());
     field(header, MEMBER_ID_TAG, node.id());
     field(header, REVISION_TAG, revision);
     field(header, TERM_TAG, group().leadership().term());
+    field(header, DISKS_TAG, disks.encoded());
     field(header, GROUP_TAG, shownNumber());
     var out = new WireWriter(header.length() + 2 + body.length());
     out.u8(HEADER_TAG);
@@ -125,6 +130,12 @@ public final class EtcdMember {
     }
   }
 
+  private static void field(WireWriter out, int tag, Bytes value) {
+    out.u8(tag);
+    out.varint(value.length());
+    out.raw(value);
+  }
+
   /// A header for responses that use generated classes.
   ///
   /// @param revision 0 for a header without a revision
@@ -134,6 +145,7 @@ public final class EtcdMember {
         .setMemberId(node.id())
         .setRevision(revision)
         .setRaftTerm(group().leadership().term())
+        .setDisks(ByteString.copyFrom(disks.encoded().asByteBuffer()))
         .setGroup(shownNumber())
         .build();
   }

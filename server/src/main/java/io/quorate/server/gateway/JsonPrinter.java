@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.proto.ProtoReader;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// It relies on two properties of the node's responses: a single field occurs once, and the
 /// elements of a repeated field follow each other.
 final class JsonPrinter {
+  /// Clients of etcd that map JSON to classes may refuse a field that they do not know.
+  private static final FieldDescriptor DISKS =
+      ResponseHeader.getDescriptor().findFieldByNumber(ResponseHeader.DISKS_FIELD_NUMBER);
+
   /// A message that is being printed.
   private static final class Level {
     final Descriptor type;
@@ -72,7 +77,9 @@ final class JsonPrinter {
     boolean isNumber = reader.numberField() != 0;
     var field = level.type.findFieldByNumber(isNumber ? reader.numberField() : reader.bytesField());
     boolean isZero = isNumber ? reader.number() == 0 : reader.bytes().length() == 0;
-    if (field == null || (isZero && !field.hasPresence() && !field.isRepeated())) {
+    if (field == null
+        || field.equals(DISKS)
+        || (isZero && !field.hasPresence() && !field.isRepeated())) {
       return;
     }
     if (isNumber) {

@@ -3,11 +3,13 @@ package io.quorate.server.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import io.netty.buffer.Unpooled;
+import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.etcd.EtcdServices;
@@ -110,6 +112,16 @@ class JsonFuzzTest {
           .isEqualTo(com.google.gson.JsonParser.parseString(reference.print(message)));
       assertThat(parse(message.getDescriptorForType(), printed)).isEqualTo(message);
     }
+  }
+
+  @Test
+  void printerOmitsTheDisksOfHeaders() throws Exception {
+    var header =
+        ResponseHeader.newBuilder().setRevision(2).setDisks(ByteString.copyFromUtf8("disk"));
+    var out = Unpooled.buffer();
+    new JsonPrinter(ResponseHeader.getDescriptor(), Bytes.of(header.build().toByteArray()))
+        .print(out, 100);
+    assertThat(out.toString(UTF_8)).isEqualTo("{\"revision\":\"2\"}");
   }
 
   @Test

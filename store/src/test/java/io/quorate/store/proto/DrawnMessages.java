@@ -10,6 +10,7 @@ import java.util.Random;
 /// Draws messages of any type, with values at the edges of their ranges.
 public final class DrawnMessages {
   private static final int MAX_DEPTH = 5;
+  private static final String NOT_IN_JSON = "etcdserverpb.ResponseHeader.disks";
   private static final long[] EDGES = {
     0, 1, -1, 127, 128, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
   };
@@ -29,7 +30,7 @@ public final class DrawnMessages {
   private DynamicMessage message(Descriptor type, int depth) {
     var message = DynamicMessage.newBuilder(type);
     for (var field : type.getFields()) {
-      if (depth == MAX_DEPTH || random.nextBoolean()) {
+      if (depth == MAX_DEPTH || field.getFullName().equals(NOT_IN_JSON) || random.nextBoolean()) {
         continue;
       }
       if (field.isRepeated()) {
