@@ -21,7 +21,8 @@ final class StartupChecks {
 
   /// A node without data forms a new cluster with the members in its flags, or joins them.
   ///
-  /// @throws UsageException if it can do neither
+  /// @throws UsageException if it can do neither, or if it would take the place of an etcd without
+  ///   its data
   static void requireWayIntoCluster(ServerConfig config) {
     if (Files.exists(config.dataDir().resolve(Identity.FILE))) {
       return;
@@ -30,6 +31,15 @@ final class StartupChecks {
       throw new UsageException(
           "the restore of a snapshot into %s did not finish: run quorate snapshot restore again, or delete the directory"
               .formatted(config.dataDir().toAbsolutePath()));
+    }
+    var ofEtcd = EtcdData.find(config).orElse(null);
+    if (ofEtcd != null) {
+      throw new UsageException(
+          ("%s holds etcd's data, which Quorate cannot open, so this node would start empty. To"
+               + " keep the data, run quorate snapshot restore with a snapshot of etcd and a new"
+               + " --data-dir: see \"Move from etcd\" in docs/operations.md. To start empty, move"
+               + " etcd's data away, or give an empty --data-dir and no --wal-dir")
+              .formatted(ofEtcd));
     }
     if (config.forceNewCluster()) {
       throw new UsageException(

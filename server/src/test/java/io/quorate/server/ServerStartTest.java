@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.journal.DiskException;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UsageException;
 import io.quorate.server.net.FreePorts;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -76,6 +77,48 @@ class ServerStartTest {
     } finally {
       server.stop();
     }
+    assertThat(failures).isEmpty();
+  }
+
+  /// @param file one of etcd's, from the parent of the data directory
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "data/member/snap/db",
+        "data/member/wal/0000000000000000-0000000000000000.wal",
+        "data/snap/db",
+        "log/0000000000000003-00000000000004d2.wal"
+      })
+  void emptyNodeRefusesToTakeThePlaceOfEtcd(String file) throws Exception {
+    Files.createDirectories(directory.resolve(file).getParent());
+    Files.createFile(directory.resolve(file));
+    var config =
+        ServerConfig.parse(
+            List.of("--data-dir=" + directory.resolve("data")),
+            Map.of("ETCD_WAL_DIR", directory.resolve("log").toString()));
+    assertThatThrownBy(() -> Claim.take(config))
+        .isInstanceOf(UsageException.class)
+        .hasMessageContainingAll(directory.toString(), "etcd's data", "quorate snapshot restore");
+    try (var files = Files.walk(directory)) {
+      assertThat(files.filter(Files::isRegularFile)).containsExactly(directory.resolve(file));
+    }
+  }
+
+  @Test
+  void defaultDirectoryOfEtcdCountsUnlessADirectoryIsGiven() {
+    assertThat(ServerConfig.parse(List.of("--name=n1"), Map.of()).etcdDirs())
+        .containsExactly(Path.of("n1.etcd"));
+    assertThat(ServerConfig.parse(List.of("--data-dir=" + directory), Map.of()).etcdDirs())
+        .isEmpty();
+  }
+
+  /// Version 0.3.0 founded clusters in such directories.
+  @Test
+  void nodeWithDataStartsBesideEtcdsData() throws Exception {
+    var config = config(freeUrl(), freeUrl());
+    Server.start(config, failures::add).stop();
+    Files.createFile(Files.createDirectories(directory.resolve("member/snap")).resolve("db"));
+    Server.start(config, failures::add).stop();
     assertThat(failures).isEmpty();
   }
 

@@ -91,6 +91,10 @@ final class Flags {
   private final Map<String, Flag> known = new LinkedHashMap<>();
   private final Map<String, Given> given = new TreeMap<>();
   private final Map<String, Given> defaults = new TreeMap<>();
+
+  /// The values of the flags that only etcd uses, from all sources.
+  private final Map<String, List<String>> unused = new TreeMap<>();
+
   private final List<String> warnings = new ArrayList<>();
 
   Flags(List<Flag> flags) {
@@ -192,6 +196,7 @@ final class Flags {
               "--%s%s requests a feature that is not supported yet: %s"
                   .formatted(name, origin, lacking));
         });
+    unused.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
     warnings.add(
         "%s that has no effect here%s"
             .formatted(what, EtcdFlags.instead(name).map(": "::concat).orElse("")));
@@ -328,6 +333,11 @@ final class Flags {
   /// Whether a flag has another value than its default.
   boolean isChanged(String name) {
     return !text(name).equals(flag(name).fallback);
+  }
+
+  /// The values of a flag that only etcd uses.
+  List<String> unused(String name) {
+    return unused.getOrDefault(name, List.of());
   }
 
   boolean isGiven(String name) {

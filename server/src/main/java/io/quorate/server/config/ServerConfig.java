@@ -7,8 +7,10 @@ import io.quorate.node.Members;
 import io.quorate.node.Network;
 import io.quorate.node.Protocols;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Optional;
 /// The configuration of a node.
 ///
 /// @param name the node's name, also in `cluster`
+/// @param etcdDirs where etcd would keep data with the same flags, apart from `dataDir`
 /// @param advertiseClient URLs under which clients reach the node
 /// @param cluster the peer URLs of the initial members by name
 /// @param saysMembers whether the members were configured; otherwise a node with data uses the
@@ -46,6 +49,7 @@ import java.util.Optional;
 public record ServerConfig(
     String name,
     Path dataDir,
+    List<Path> etcdDirs,
     List<Endpoint> listenClient,
     List<Endpoint> advertiseClient,
     List<Endpoint> listenPeer,
@@ -244,6 +248,7 @@ public record ServerConfig(
         new ServerConfig(
             name,
             directory,
+            etcdDirs(flags, name),
             listenClient,
             flags.as("advertise-client-urls", Endpoint::list),
             flags.as("listen-peer-urls", Endpoint::listToBind),
@@ -285,6 +290,24 @@ public record ServerConfig(
       config.requirePossible();
     }
     return config;
+  }
+
+  private static List<Path> etcdDirs(Flags flags, String name) {
+    var texts = new ArrayList<>(flags.unused("wal-dir"));
+    if (!flags.isGiven("data-dir") || flags.text("data-dir").isEmpty()) {
+      texts.add(name + ".etcd");
+    }
+    var directories = new ArrayList<Path>();
+    for (var text : texts) {
+      try {
+        if (!text.isEmpty()) {
+          directories.add(Path.of(text));
+        }
+      } catch (InvalidPathException e) {
+        // No such directory can exist.
+      }
+    }
+    return List.copyOf(directories);
   }
 
   private static Path dataDir(String text) {
