@@ -6,6 +6,7 @@ import io.quorate.consensus.Era;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
+import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// cluster to let it join, and starts again with the ids in the answer.
 final class Enrolment {
   private static final long RETRY_NANOS = 250_000_000;
+
+  /// The nodes of the flags may have left. After this silence of theirs, the nodes that connect to
+  /// this one are asked, too. Those may belong to another cluster, so the flags go first.
+  private static final long SILENCE_NANOS = 2_000_000_000;
 
   private final Node.Settings settings;
   private final Node.Ports ports;
@@ -29,6 +34,10 @@ final class Enrolment {
   private boolean isWithoutIds;
   private boolean isAsking;
   private boolean isOver;
+
+  /// When the node began to ask, or a member at a known address last answered.
+  private long silentSince;
+
   private String lastAnswer = "no node has answered yet: check --initial-cluster";
 
   /// @param onJoined runs when the new ids are durable
@@ -119,6 +128,7 @@ final class Enrolment {
   void ask(DiskId disk, BooleanSupplier isEmpty) {
     if (!isAsking) {
       isAsking = true;
+      silentSince = scheduler.now();
       repeat(new Join(peers.ownName(), peers.ownUrls(), disk, Era.UNDERSTOOD), isEmpty);
     }
   }
@@ -128,7 +138,11 @@ final class Enrolment {
       isAsking = isOver;
       return;
     }
-    for (var url : peers.urls()) {
+    var urls = new ArrayList<>(peers.urls());
+    if (urls.isEmpty() || scheduler.now() - silentSince >= SILENCE_NANOS) {
+      urls.addAll(peers.invitingUrls());
+    }
+    for (var url : urls) {
       ports
           .network()
           .ask(
@@ -156,7 +170,12 @@ final class Enrolment {
 
           onJoined.run();
         }
-        case Join.NotYet(var reason) -> note(reason);
+        case Join.NotYet(var reason) -> {
+          if (!reason.isEmpty() && peers.urls().contains(url)) {
+            silentSince = scheduler.now();
+          }
+          note(reason);
+        }
       }
     } catch (MalformedException e) {
       note("cannot join through %s: %s".formatted(url, e.getMessage()));

@@ -44,6 +44,12 @@ final class Handshake {
     long featureLevel();
 
     Join.Answer onJoin(Join join);
+
+    /// See [FoundingGuard#isExpectedElsewhere].
+    boolean isExpectedElsewhere(Hello hello);
+
+    /// Another node has welcomed this one.
+    void onWelcome(Hello hello);
   }
 
   private record PendingWelcome(long frame, long from, Network.Greeting greeting) {}
@@ -65,7 +71,6 @@ final class Handshake {
   private final Set<String> logged = new TreeSet<>();
 
   private @Nullable String outdatedReason;
-  private @Nullable String disownedReason;
 
   /// @param version the software version, for people
   Handshake(
@@ -86,12 +91,6 @@ final class Handshake {
   /// Why another node says that this data directory is an older copy; null if none does.
   @Nullable String outdatedReason() {
     return outdatedReason;
-  }
-
-  /// Why a hello has shown that the cluster runs with another data directory in this node's place;
-  /// null if none has.
-  @Nullable String disownedReason() {
-    return disownedReason;
   }
 
   /// Whether another node supports a message, as its last hello said.
@@ -169,14 +168,8 @@ final class Handshake {
   /// @return the journal frame that holds the node's disk and its latest start
   private long learn(Hello hello) {
     hellos.put(hello.from(), hello);
-    learnAddresses(hello);
+    peers.onHello(hello.from(), hello.peerUrls());
     return disks.learn(hello);
-  }
-
-  private void learnAddresses(Hello hello) {
-    if (hello.situation() != null) {
-      peers.onHello(hello.from(), hello.situation().peerUrls());
-    }
   }
 
   /// Journal frames up to this one are durable. Sends the welcomes that waited for them.
@@ -210,40 +203,19 @@ final class Handshake {
     return objection;
   }
 
-  /// Whether a running cluster expects another node here, which this empty one may become. A sole
-  /// founder learns only in this way that its cluster exists already.
+  /// Whether a running cluster expects another node here, which this one may become.
   private boolean isWaitingFor(Hello hello) {
     if (node.isWithoutIds()) {
+      if (hello.hasBegun()) {
+        peers.onInvitation(hello.peerUrls());
+      }
       return true;
     }
-    var situation = hello.situation();
-    if (situation == null
-        || !situation.hasBegun()
-        || hello.cluster() != peers.cluster()
-        || peers.isRemoved(hello.from())) {
-      return false;
-    }
-    boolean isOtherId = hello.to() != peers.self();
-    boolean isOtherDisk =
-        !isOtherId
-            && situation.receiverDisk() != null
-            && !situation.receiverDisk().equals(disks.disk());
     boolean isEmptyFounder = node.isFounder() && !node.hasBegun();
-    // A cluster that has only ever had this node has no other node that could have begun.
-    boolean isAlone =
-        node.isFounder() && node.era().number() == 1 && node.era().members().size() == 1;
-    if (isOtherDisk || isAlone) {
-      disownedReason =
-          "node %x belongs to a running cluster that had another data directory in this node's place: %s%s"
-              .formatted(
-                  hello.from(),
-                  node.hasBegun() ? "empty the data directory, start the node again, and " : "",
-                  cure(peers.self()));
-      logOnce(disownedReason);
-      learnAddresses(hello);
-      return true;
-    }
-    return isOtherId && isEmptyFounder && admission.isExcluded();
+    boolean isForSuccessor =
+        hello.hasBegun() && hello.cluster() == peers.cluster() && hello.to() != peers.self();
+    return node.isExpectedElsewhere(hello)
+        || (isForSuccessor && isEmptyFounder && admission.isExcluded());
   }
 
   private Hello.@Nullable Answer objectionToIds(Hello hello) {
@@ -377,6 +349,7 @@ final class Handshake {
       return false;
     }
     learn(hello);
+    node.onWelcome(hello);
     if (admission.onWelcome(from, hello.replaces())) {
       logged.clear();
     }

@@ -128,6 +128,21 @@ record Hello(
         }
       };
 
+  /// Whether the sender says that it belongs to a running cluster.
+  boolean hasBegun() {
+    return situation != null && situation.hasBegun();
+  }
+
+  /// Whether the sender's data come from a snapshot.
+  boolean isRestored() {
+    return !originOf(agreement).isEmpty();
+  }
+
+  /// The sender's addresses; empty if it does not name them.
+  List<String> peerUrls() {
+    return situation == null ? List.of() : situation.peerUrls();
+  }
+
   /// The sender's latest starts.
   StartHistory history() {
     return new StartHistory(incarnation, starts);

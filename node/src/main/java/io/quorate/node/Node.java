@@ -128,6 +128,7 @@ public final class Node<R> implements Scheduler {
   private final FailureDetector detector;
   private final Peers peers;
   private final Enrolment enrolment;
+  private final FoundingGuard guard;
   private final Handshake handshake;
   private final PeerTransport transport;
   private final GroupTable<R> groups;
@@ -148,9 +149,10 @@ public final class Node<R> implements Scheduler {
     this.detector = new FailureDetector(settings.timing(), this::sendsHeartbeats, this::onLiveness);
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
     this.enrolment = new Enrolment(settings, ports, peers, this, () -> end(End.JOINED));
+    var subject = new ForHandshake();
+    this.guard = new FoundingGuard(subject, peers, ports.disk(), ports.clock(), ports.log());
     this.handshake =
-        new Handshake(
-            new ForHandshake(), peers, peerDisks, admission, settings.version(), ports.log());
+        new Handshake(subject, peers, peerDisks, admission, settings.version(), ports.log());
     this.transport =
         new PeerTransport(
             peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
@@ -159,7 +161,7 @@ public final class Node<R> implements Scheduler {
         new Startup(
             settings,
             groups,
-            new Startup.Contacts(peers, enrolment, handshake, admission, peerDisks),
+            new Startup.Contacts(peers, enrolment, handshake, admission, guard, peerDisks),
             () -> end(End.REMOVED));
   }
 
@@ -290,6 +292,16 @@ public final class Node<R> implements Scheduler {
     @Override
     public Join.Answer onJoin(Join join) {
       return hasBegun() && outOfService() == null ? joinHandler.onJoin(join) : new Join.NotYet("");
+    }
+
+    @Override
+    public boolean isExpectedElsewhere(Hello hello) {
+      return guard.isExpectedElsewhere(hello, disk());
+    }
+
+    @Override
+    public void onWelcome(Hello hello) {
+      guard.onWelcome(hello);
     }
   }
 

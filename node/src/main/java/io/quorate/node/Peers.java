@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.journal.DiskId;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ final class Peers {
   private final List<String> ownUrls;
   private final String ownName;
   private final Map<Long, List<String>> fromHellos = new TreeMap<>();
+
+  /// The addresses of running nodes that expect a member where this empty node is.
+  private final Set<String> inviting = new LinkedHashSet<>();
 
   /// The addresses that the network has for each node.
   private final Map<Long, List<String>> linked = new TreeMap<>();
@@ -121,6 +125,23 @@ final class Peers {
     if (!urls.isEmpty() && hasRoom && !urls.equals(fromHellos.put(node, urls))) {
       relink();
     }
+  }
+
+  /// A node of a running cluster has connected, and expects a member at this empty node's address.
+  void onInvitation(List<String> urls) {
+    urls.stream().limit(MAX_STRANGERS - inviting.size()).forEach(inviting::add);
+  }
+
+  /// The addresses from [#onInvitation] that [#urls] lacks.
+  List<String> invitingUrls() {
+    var known = urls();
+    return inviting.stream().filter(url -> !known.contains(url) && !ownUrls.contains(url)).toList();
+  }
+
+  /// Whether the flags name one of these addresses for another node.
+  boolean isConfigured(List<String> urls) {
+    return first.others(self).stream()
+        .anyMatch(other -> !Collections.disjoint(other.peerUrls(), urls));
   }
 
   boolean isRemoved(long node) {

@@ -19,14 +19,19 @@ final class Startup {
   private final Enrolment enrolment;
   private final Handshake handshake;
   private final Admission admission;
+  private final FoundingGuard guard;
   private final PeerDisks disks;
   private final Runnable onRemoved;
   private boolean isAwaitingAdmission;
   private boolean isRemoved;
+
+  /// The time of the first turn. Other nodes can connect from then on, so the waits begin there.
   private long startedAt;
 
-  /// Until then a node with data waits for these voters.
-  private long listensUntil = Long.MAX_VALUE;
+  private boolean hasTurned;
+
+  /// Whether a node with data still waits for the other voters, at most for an election timeout.
+  private boolean isListening;
 
   private Set<Long> otherVoters = new TreeSet<>();
 
@@ -36,6 +41,7 @@ final class Startup {
       Enrolment enrolment,
       Handshake handshake,
       Admission admission,
+      FoundingGuard guard,
       PeerDisks disks) {}
 
   /// @param onRemoved runs once, when a node of the cluster says that this one is removed
@@ -46,6 +52,7 @@ final class Startup {
     this.enrolment = contacts.enrolment();
     this.handshake = contacts.handshake();
     this.admission = contacts.admission();
+    this.guard = contacts.guard();
     this.disks = contacts.disks();
     this.onRemoved = onRemoved;
   }
@@ -57,6 +64,7 @@ final class Startup {
   /// The groups of the journal are open.
   void begin(long now) {
     startedAt = now;
+    guard.open();
     otherVoters = new TreeSet<>();
     groups
         .all()
@@ -71,7 +79,7 @@ final class Startup {
     if (replica().hasBegun()) {
       if (!hasHeardVoters()) {
         groups.withhold(true);
-        listensUntil = now + settings.timing().electionNanos();
+        isListening = true;
       }
     } else if (enrolment.isFounder()) {
       isAwaitingAdmission = true;
@@ -95,6 +103,10 @@ final class Startup {
 
   /// Acts on the latest answers of other nodes.
   void turn(long now) {
+    if (!hasTurned) {
+      hasTurned = true;
+      startedAt = now;
+    }
     if (isAwaitingAdmission) {
       found(now);
     } else if (!isRemoved
@@ -102,11 +114,11 @@ final class Startup {
       isRemoved = true;
       onRemoved.run();
     }
-    if (isRemoved || handshake.outdatedReason() != null || handshake.disownedReason() != null) {
-      listensUntil = Long.MAX_VALUE;
+    if (isRemoved || handshake.outdatedReason() != null || guard.disownedReason() != null) {
+      isListening = false;
       groups.withhold(true);
-    } else if (listensUntil != Long.MAX_VALUE && (now >= listensUntil || hasHeardVoters())) {
-      listensUntil = Long.MAX_VALUE;
+    } else if (isListening && (now >= listensUntil() || hasHeardVoters())) {
+      isListening = false;
       groups.withhold(false);
     }
   }
@@ -115,11 +127,12 @@ final class Startup {
   private void found(long now) {
     // A restored node has data, and may meet the cluster that it is to replace.
     boolean isEmpty = replica().era().origin() == 0;
-    if (isEmpty && (admission.isExcluded() || handshake.disownedReason() != null)) {
+    boolean isExpected = guard.disownedReason() != null || guard.sign() != null;
+    if (isEmpty && (admission.isExcluded() || isExpected)) {
       askToJoin();
     }
     boolean hasMetCluster =
-        handshake.disownedReason() != null
+        isExpected
             || admission.exclusion(Cause.REMOVED) != null
             || (isEmpty && admission.exclusion(Cause.OTHER_CLUSTER) != null);
     if (!hasMetCluster
@@ -127,6 +140,7 @@ final class Startup {
         && admission.isAdmittedBy(otherVoters)
         && now >= foundsAt()) {
       isAwaitingAdmission = false;
+      guard.onFounded();
       replica().begin();
     }
   }
@@ -140,8 +154,12 @@ final class Startup {
     return hasHeardVoters() ? startedAt : startedAt + settings.timing().electionNanos();
   }
 
+  private long listensUntil() {
+    return isListening ? startedAt + settings.timing().electionNanos() : Long.MAX_VALUE;
+  }
+
   long nextDeadline(long now) {
-    return isAwaitingAdmission && foundsAt() > now ? foundsAt() : listensUntil;
+    return isAwaitingAdmission && foundsAt() > now ? foundsAt() : listensUntil();
   }
 
   boolean isAwaitingAdmission() {
@@ -151,11 +169,13 @@ final class Startup {
   /// See [Node#outOfService].
   @Nullable String outOfService() {
     var obstacle = enrolment.obstacle();
-    if (obstacle != null && !replica().hasBegun()) {
+    if (guard.sign() != null && !replica().hasBegun()) {
+      return guard.sign();
+    } else if (obstacle != null && !replica().hasBegun()) {
       var wiped = admission.exclusion(Cause.OTHER_DISK);
       return wiped != null ? wiped : "it waits to join the cluster: " + obstacle;
-    } else if (handshake.disownedReason() != null) {
-      return handshake.disownedReason();
+    } else if (guard.disownedReason() != null) {
+      return guard.disownedReason();
     } else if (isRemoved || replica().hasLeft()) {
       return "it is leaving the cluster: use another node";
     }

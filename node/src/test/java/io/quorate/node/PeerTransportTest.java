@@ -189,5 +189,13 @@ class PeerTransportTest {
     public Join.Answer onJoin(Join join) {
       return new Join.NotYet("");
     }
+
+    @Override
+    public boolean isExpectedElsewhere(Hello hello) {
+      return false;
+    }
+
+    @Override
+    public void onWelcome(Hello hello) {}
   }
 }

@@ -125,7 +125,6 @@ final class Life {
         case REMOVED -> owner.onRemoved();
       }
     });
-    parts.loop.start();
     return groups;
   }
 
@@ -146,6 +145,8 @@ final class Life {
         metrics()::text);
     if (started.isInService()) {
       openPeerPort();
+      // The node's waits for other nodes begin with its first turn.
+      parts.loop.submit(parts.loop::start);
       parts.loop.submit(this::awaitService);
     }
   }

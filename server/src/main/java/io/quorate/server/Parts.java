@@ -9,6 +9,7 @@ import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.groups.KvStores;
 import io.quorate.server.auth.ServerAuth;
+import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.DiskThread;
 import io.quorate.server.disk.FileDisk;
@@ -34,7 +35,7 @@ final class Parts {
   private static final long MILLISECOND = 1_000_000;
   private static final int HELLO_MILLIS = 5_000;
 
-  /// How long a sole founder listens for its cluster. Other nodes dial it at least this often.
+  /// How long a sole founder listens for its cluster. Other nodes dial it at least every second.
   private static final long SOLE_FOUNDER_MILLIS = 2_000;
 
   final Tls tls;
@@ -125,8 +126,14 @@ final class Parts {
         new Journal.Options(config.segmentBytes()),
         config.snapshotBytes(),
         new Node.Start(
-            config.existing(), config.hasInitialCluster() ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
+            config.existing(), mayHaveGrown(config) ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
         config.catchUpRate());
+  }
+
+  /// A single node for development or tests starts without the wait.
+  private static boolean mayHaveGrown(ServerConfig config) {
+    return config.hasInitialCluster()
+        || !config.listenPeer().stream().allMatch(Endpoint::isLoopback);
   }
 
   private final class NodeTurns implements NodeLoop.Turns {

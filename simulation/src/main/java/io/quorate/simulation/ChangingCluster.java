@@ -123,7 +123,7 @@ final class ChangingCluster {
     startEmpty(site, new World.Flags(site.host.id(), world.founders(), false));
   }
 
-  private void startEmpty(Site site, World.Flags flags) {
+  void startEmpty(Site site, World.Flags flags) {
     world.trace().line(() -> "the operator starts an empty node on " + site);
     site.host.switchOff();
     site.host.renew();
@@ -183,7 +183,7 @@ final class ChangingCluster {
     nodes.putAll(flags.members().nodes());
     nodes.put(flags.self(), new Members.Member(flags.self(), site.name, List.of(site.nextUrl())));
     var members = new Members(flags.members().cluster(), nodes);
-    world.setFlags(site.host, new World.Flags(flags.self(), members, flags.joins()));
+    world.setFlags(site.host, new World.Flags(flags.self(), members, flags.start()));
   }
 
   /// A host releases its address, and restarts its node.

@@ -142,8 +142,12 @@ final class World<R> {
   ///
   /// @param self the node's id in `members`
   /// @param members the value of `--initial-cluster`
-  /// @param joins whether `--initial-cluster-state` is `existing`
-  record Flags(long self, Members members, boolean joins) {}
+  record Flags(long self, Members members, Node.Start start) {
+    /// @param joins whether `--initial-cluster-state` is `existing`
+    Flags(long self, Members members, boolean joins) {
+      this(self, members, new Node.Start(joins, 0));
+    }
+  }
 
   static final String TOKEN = "simulation";
 
@@ -313,7 +317,7 @@ final class World<R> {
                 settings.limits,
                 settings.journal,
                 settings.snapshotBytes,
-                new Node.Start(its.joins, 0),
+                its.start,
                 watch instanceof ClusterWatch ? CATCH_UP_BYTES_PER_SECOND : Long.MAX_VALUE),
             new Node.Ports(
                 host.disk(),

@@ -28,7 +28,9 @@ import org.slf4j.LoggerFactory;
 final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long FIRST_DELAY_MILLIS = 5;
-  private static final long LAST_DELAY_MILLIS = 1_000;
+
+  /// A wait takes up to twice the delay. An empty founder must get a hello while it listens.
+  private static final long LAST_DELAY_MILLIS = 500;
 
   /// Interval between measurements of the round trip.
   private static final long PING_MILLIS = 1_000;

@@ -8,6 +8,7 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
+import io.quorate.node.FoundingGuard;
 import io.quorate.node.Members;
 import io.quorate.node.groups.KvStores;
 import io.quorate.node.recovery.MissingReplicaException;
@@ -123,6 +124,7 @@ public final class ForcedCluster {
       var complete = place.resolve(COMPLETE);
       if (Files.exists(complete)) {
         Files.deleteIfExists(place.resolve(JOIN));
+        Files.deleteIfExists(place.resolve(FoundingGuard.FILE));
       }
       for (var name : toMove(complete)) {
         var next = complete.resolve(name);

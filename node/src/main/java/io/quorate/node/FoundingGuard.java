@@ -1,0 +1,168 @@
+package io.quorate.node;
+
+import io.quorate.journal.Disk;
+import io.quorate.journal.DiskId;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps an empty founder from serving a second cluster in the place of a lost member.
+///
+/// The nodes that know an address keep connecting to it, so their hellos are the sign of a running
+/// cluster. Its id need not be that of the flags: it may have been forced or restored, or the node
+/// may have moved.
+public final class FoundingGuard {
+  /// This empty file says that the node has founded a cluster where another one expects a member.
+  /// It keeps the node out of service, also after a restart.
+  public static final String FILE = "contested";
+
+  /// Several founders do not wait for hellos before they begin. The nodes of a cluster that ran at
+  /// that moment connect within this time.
+  private static final long CONTESTABLE_NANOS = 5_000_000_000L;
+
+  private static final String END_OLD_CLUSTER =
+      "stop the nodes of the other cluster, or take this address out of it with quorate member"
+          + " remove";
+
+  private final Handshake.Subject node;
+  private final Peers peers;
+  private final Disk disk;
+  private final LongSupplier clock;
+  private final Consumer<String> log;
+
+  private @Nullable String sign;
+  private @Nullable String disownedReason;
+
+  /// Whether a node of this node's own cluster had begun when it welcomed this one.
+  private boolean isLate;
+
+  /// When the node began its first era; null unless that was in this life.
+  private @Nullable Long foundedAt;
+
+  FoundingGuard(
+      Handshake.Subject node, Peers peers, Disk disk, LongSupplier clock, Consumer<String> log) {
+    this.node = node;
+    this.peers = peers;
+    this.disk = disk;
+    this.clock = clock;
+    this.log = log;
+  }
+
+  /// Reads what an earlier life has found.
+  void open() {
+    if (disk.list("").contains(FILE)) {
+      disown(contested("another cluster expects a member at this address"));
+    }
+  }
+
+  /// Why this empty node must not found a cluster, and what to do; null if no hello forbids it.
+  @Nullable String sign() {
+    return isLate ? null : sign;
+  }
+
+  /// Why a cluster runs with another data directory in this node's place; null if no hello has
+  /// shown that.
+  @Nullable String disownedReason() {
+    return disownedReason;
+  }
+
+  void onWelcome(Hello hello) {
+    isLate |= !node.hasBegun() && hello.hasBegun();
+  }
+
+  void onFounded() {
+    foundedAt = clock.getAsLong();
+  }
+
+  /// Takes note of a hello.
+  ///
+  /// @param own the data directory of this node
+  /// @return whether the sender's cluster expects another node here, which this one may become
+  boolean isExpectedElsewhere(Hello hello, DiskId own) {
+    if (peers.isRemoved(hello.from())) {
+      return false;
+    } else if (hello.cluster() == peers.cluster() && hello.hasBegun() && hasLostData(hello, own)) {
+      disown(
+          "node %x belongs to a running cluster that had another data directory in this node's place: %s%s"
+              .formatted(
+                  hello.from(),
+                  node.hasBegun() ? "empty the data directory, start the node again, and " : "",
+                  cure()));
+      peers.onHello(hello.from(), hello.peerUrls());
+      return true;
+    }
+    // A restored node has data, and may meet the cluster that it is to replace. An address in the
+    // flags answers this node's own hello, also after a new founder has taken it over.
+    if (!node.isFounder() || node.era().origin() != 0 || peers.isConfigured(hello.peerUrls())) {
+      return false;
+    }
+    return node.hasBegun() ? contests(hello) : forbidsFounding(hello);
+  }
+
+  private boolean hasLostData(Hello hello, DiskId own) {
+    var bound = hello.situation() == null ? null : hello.situation().receiverDisk();
+    // A cluster that has only ever had this node has no other node that could have begun.
+    return (hello.to() == peers.self() && bound != null && !bound.equals(own)) || isAlone();
+  }
+
+  private boolean isAlone() {
+    return node.isFounder() && node.era().number() == 1 && node.era().members().size() == 1;
+  }
+
+  private boolean forbidsFounding(Hello hello) {
+    boolean isForAnother = hello.cluster() != peers.cluster() || hello.to() != peers.self();
+    // Versions before 0.3.0 say neither whether they have data nor where they are.
+    boolean hasData =
+        hello.situation() == null ? isAlone() : hello.hasBegun() || hello.isRestored();
+    if (!isForAnother || !hasData || isLate) {
+      return false;
+    }
+    peers.onInvitation(hello.peerUrls());
+    if (sign == null) {
+      sign =
+          ("%s, so this empty node founds no new cluster. If the member's data are lost, %s. To"
+                  + " found a new cluster here, %s, and start this node again")
+              .formatted(expectation(hello), cure(), END_OLD_CLUSTER);
+      log.accept(sign);
+    }
+    return true;
+  }
+
+  /// A cluster of an earlier life may have served for long, so no other cluster can stop it.
+  private boolean contests(Hello hello) {
+    boolean isNew =
+        foundedAt != null && (isAlone() || clock.getAsLong() - foundedAt < CONTESTABLE_NANOS);
+    if (!isNew || hello.cluster() == peers.cluster() || !hello.hasBegun()) {
+      return false;
+    }
+    disown(contested(expectation(hello)));
+    return true;
+  }
+
+  private static String expectation(Hello hello) {
+    return "node %x of the cluster %x expects a member at this address"
+        .formatted(hello.from(), hello.cluster());
+  }
+
+  private String contested(String finding) {
+    return ("this node has founded a new cluster, but %s. If the member's data are lost, empty the"
+            + " data directory, start the node again, and %s. To keep the new cluster, %s, delete"
+            + " the file \"%s\" in the data directory, and start this node again")
+        .formatted(finding, cure(), END_OLD_CLUSTER, FILE);
+  }
+
+  private String cure() {
+    return "run quorate member replace " + peers.ownName();
+  }
+
+  private void disown(String reason) {
+    if (disownedReason == null) {
+      disownedReason = reason;
+      log.accept(reason);
+      if (foundedAt != null) {
+        disk.open(FILE).close();
+        disk.forceDirectory("");
+      }
+    }
+  }
+}
