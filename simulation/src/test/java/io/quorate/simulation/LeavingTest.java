@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static io.quorate.simulation.ChangeScenario.GROUP_A;
 import static io.quorate.simulation.ChangeScenario.GROUP_B;
 import static io.quorate.simulation.ChangeScenario.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.LeaseGrantRequest;
@@ -72,6 +73,38 @@ class LeavingTest {
     scenario.verify();
     assertThat(scenario.keys(first, "a")).contains("committed");
     assertThat(scenario.keys(first, "b")).contains("committed");
+  }
+
+  /// The second node leads `b`, and has no replica of the coordinator `a` yet.
+  @Test
+  void transactionEndsWhileTheLeaderLacksItsCoordinator() {
+    var scenario = ChangeScenario.of(1, RAFT);
+    var first = scenario.site(1);
+    var joining = scenario.site(2);
+    long session = openSession(scenario, first);
+    scenario.calls.await(scenario.calls.add(first, joining, false));
+    scenario.withhold(first, GROUP_A);
+    scenario.join(joining);
+    scenario.until("it votes in `b`", () -> scenario.voters(GROUP_B).size() == 2);
+    scenario.world.run(SECOND);
+    joining.host.hangStorage(15 * SECOND); // so that it installs no further image
+    scenario.restart(first);
+    scenario.world.run(3 * SECOND);
+    scenario.lead(joining, GROUP_B);
+    var part = TransactionScenario.part(TransactionScenario.writing("any", "orphan", ""));
+    var prepare = new Prepare(new TransactionId(GROUP_A, session, 1), 0, part);
+    scenario.propose(
+        first,
+        GROUP_B,
+        Command.of(Command.Type.TXN_PREPARE, Prepare.CODEC.encode(prepare)).encode());
+    var store = requireNonNull(scenario.cluster.machines.all(first.host).get(GROUP_B));
+    assertThat(store.transactions().holding()).hasSize(1);
+
+    scenario.world.run(5 * SECOND);
+    assertThat(scenario.group(joining, GROUP_A).replica().hasBegun()).isFalse();
+    assertThat(scenario.group(joining, GROUP_B).isLeader()).isTrue();
+    assertThat(store.transactions().holding()).isEmpty();
+    scenario.verify();
   }
 
   private static long openSession(ChangeScenario scenario, Site at) {

@@ -23,6 +23,9 @@ import java.util.function.Consumer;
 
 /// Ends the transactions across groups whose node no longer drives them, and forgets decisions that
 /// no group needs. The leader of each group does this for the group.
+///
+/// A node that joins or leaves may lead a group while it lacks the replica of a coordinator. The
+/// followers then end the transactions of that coordinator.
 public final class TransactionResolver {
   private static final long INTERVAL_NANOS = 500_000_000;
 
@@ -47,7 +50,9 @@ public final class TransactionResolver {
   }
 
   private void plan() {
-    if (!isPlanned && !own.store().transactions().isIdle() && own.group().isLeader()) {
+    if (!isPlanned
+        && !own.store().transactions().isIdle()
+        && (own.group().isLeader() || groups.hasPlan())) {
       isPlanned = true;
       node.after(own.group(), INTERVAL_NANOS, this::check);
     }
@@ -55,25 +60,30 @@ public final class TransactionResolver {
 
   private void check() {
     isPlanned = false;
-    if (!own.group().isLeader()) {
-      since.clear();
-      return;
-    }
     var transactions = own.store().transactions();
     var present = new TreeSet<TransactionId>();
     for (var held : List.copyOf(transactions.holding())) {
-      present.add(held.id());
-      if (isOverdue(held.id())) {
-        resolve(held);
+      if (isInCharge(held.id())) {
+        present.add(held.id());
+        if (isOverdue(held.id())) {
+          resolve(held);
+        }
       }
     }
-    var decisions = List.copyOf(transactions.decisions());
+    List<Committed> decisions =
+        own.group().isLeader() ? List.copyOf(transactions.decisions()) : List.of();
     decisions.forEach(each -> present.add(each.id()));
     since.keySet().retainAll(present);
     if (!decisions.isEmpty()) {
       follow(decisions);
     }
     plan();
+  }
+
+  private boolean isInCharge(TransactionId id) {
+    var leader = own.group().leadership().leader();
+    return own.group().isLeader()
+        || (leader != null && !groups.isSurelyOn(id.coordinator(), leader.node()));
   }
 
   private boolean isOverdue(TransactionId id) {

@@ -172,6 +172,17 @@ public final class GroupKeeper {
     return served.size() > directory.groups().size();
   }
 
+  /// Whether nodes have joined or left, or may. Until then, each node has all groups.
+  public boolean hasPlan() {
+    return plan.hasBegun();
+  }
+
+  /// Whether a node is known to have its replica of a group, because it votes there.
+  public boolean isSurelyOn(int number, long other) {
+    var its = plan.groups().get(number);
+    return its == null || its.confirmed().hasVoterOn(other);
+  }
+
   /// Whether this node's directory has a group, with or without a replica here.
   public boolean exists(int number) {
     return served.containsKey(number)
