@@ -69,10 +69,11 @@ final class StartupChecks {
   }
 
   /// The flags for protocol and options describe the first era of a cluster. They are ignored once
-  /// that era has ended or a new cluster was forced, because they stay in manifests.
+  /// that era has ended or a new cluster was forced, because they stay in manifests. The era may
+  /// have ended while this node was down, unless the node is its only member.
   ///
   /// @param kept the stored era
-  /// @throws DiskException if the flags differ from the first era
+  /// @throws DiskException if the flags differ from the first era of a cluster of one node
   static void requireSameOptions(ServerConfig config, Era kept) {
     var protocol = config.protocol().orElse(kept.protocol());
     var options = config.options().orElse(kept.options());
@@ -82,6 +83,11 @@ final class StartupChecks {
       LOG.info(
           "ignored the flags for protocol, quorums, leases and reads, which describe a new cluster:"
               + " this one uses {}; quorate protocol switch changes that",
+          kept.agreement());
+    } else if (kept.members().size() > 1) {
+      LOG.warn(
+          "ignored the flags for protocol, quorums, leases and reads, which describe a new cluster:"
+              + " this one used {} when this node last ran; quorate protocol switch changes that",
           kept.agreement());
     } else if (!protocol.equals(kept.protocol())) {
       throw new DiskException(
