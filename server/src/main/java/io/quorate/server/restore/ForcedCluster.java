@@ -109,8 +109,9 @@ public final class ForcedCluster {
     }
     if (has(SPENT)) {
       LOG.warn(
-          "ignored --force-new-cluster, because it has acted at an earlier start: remove the flag;"
-              + " it acts again after a start without it");
+          "ignored --force-new-cluster, because it has acted at an earlier start: remove the flag."
+              + " If the quorum is lost again, delete {} and start the node with the flag",
+          place.resolve(SPENT));
       return;
     }
     build();

@@ -247,6 +247,17 @@ class ForcedClusterTest {
     assertThat(cluster()).isNotEqualTo(first);
   }
 
+  /// The steps for a lost quorum in docs/operations.md name this file.
+  @Test
+  void flagActsAgainWithoutItsFile() throws Exception {
+    journal("raft", 1, log(put(1, "a")));
+    ForcedCluster.prepare(config(true));
+    long first = cluster();
+    Files.delete(data().resolve("forced.flag"));
+    assertThat(forced()).containsExactly("a2");
+    assertThat(cluster()).isNotEqualTo(first);
+  }
+
   @Test
   void unfinishedBuildIsDeleted() throws Exception {
     journal("raft", 1, log(put(1, "a")));
