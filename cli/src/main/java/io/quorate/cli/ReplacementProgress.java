@@ -49,7 +49,11 @@ record ReplacementProgress(Step step, List<String> lines, List<String> advice) {
     List<String> advice =
         switch (step) {
           case AWAITING_NODE -> JoinFlags.advice(flags(added, changes));
-          case NODE_DOWN -> List.of("If its process has ended, start it again with its data.");
+          case NODE_DOWN ->
+              List.of(
+                  "If its process has ended, start it again with its data. If those are lost, run"
+                      + " quorate member replace "
+                      + Text.id(replacement.newNodeId()));
           case UNKNOWN, CATCHING_UP, OLD_LEAVING, DONE -> List.of();
         };
     return new ReplacementProgress(step, List.copyOf(lines), advice);

@@ -67,7 +67,11 @@ final class AdminCalls {
   }
 
   AdminCall<ReplaceMemberResponse> replace(Site at, long node) {
-    var request = ReplaceMemberRequest.newBuilder().setMember(Long.toHexString(node));
+    return replace(at, Long.toHexString(node));
+  }
+
+  AdminCall<ReplaceMemberResponse> replace(Site at, String member) {
+    var request = ReplaceMemberRequest.newBuilder().setMember(member);
     return call(at, "quorate.v1.Members/Replace", request, ReplaceMemberResponse.parser());
   }
 

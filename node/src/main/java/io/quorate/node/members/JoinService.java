@@ -15,7 +15,9 @@ import io.quorate.store.directory.PlanChange;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.Collections;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,10 @@ final class JoinService implements Join.Handler {
   private final KvStore store;
   private final Planner planner;
   private final boolean isAutomatic;
+
+  /// The members for whose place another data directory has asked.
+  private final Set<Long> withOtherDisk = new TreeSet<>();
+
   private boolean isBusy;
 
   /// Why the last step has failed, and for which data directory.
@@ -113,11 +119,21 @@ final class JoinService implements Join.Handler {
                           check,
                           result)));
     }
-    var name =
-        planner.nameOf(entry).isEmpty() ? Long.toHexString(entry.id()) : planner.nameOf(entry);
+    withOtherDisk.retainAll(plan.seats().keySet());
+    if (isHere) {
+      withOtherDisk.add(entry.id());
+    }
+    // At a node that has not got this request, the name would repeat an unfinished replacement.
+    boolean isClear = !planner.nameOf(entry).isEmpty() && plan.hasItsRole(entry.id());
+    var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
     return new Join.NotYet(
         "member %s has another data directory than this node: if its data are lost, run quorate member replace %s%s"
             .formatted(name, name, isHere ? "" : " --peer-urls " + String.join(",", urls)));
+  }
+
+  /// Whether an empty node has asked at the address of a member, whose data are therefore lost.
+  boolean hasOtherDisk(long member) {
+    return withOtherDisk.contains(member);
   }
 
   private Join.Answer welcome(NodeEntry entry, Join join, ClusterPlan plan) {

@@ -31,6 +31,7 @@ public final class MemberServices {
   private final Consumer<String> info;
   private final Planner planner;
   private final Steering steering;
+  private final JoinService joins;
   private ClusterPlan plan = ClusterPlan.NONE;
   private List<NodeEntry> nodes = List.of();
   private boolean isRemoved;
@@ -51,7 +52,8 @@ public final class MemberServices {
     this.info = info;
     this.planner = new Planner(ofDefault, new Reports(node, storedBytes));
     this.steering = new Steering(node, store);
-    node.handleJoins(new JoinService(node, store, planner, settings.autoJoin()));
+    this.joins = new JoinService(node, store, planner, settings.autoJoin());
+    node.handleJoins(joins);
     node.onEnd(why -> {
       isRemoved = why == Node.End.REMOVED;
       planner.onChange();
@@ -62,7 +64,7 @@ public final class MemberServices {
 
   /// Adds the methods that concern the whole cluster.
   public void addTo(Map<String, Rpc> rpcs) {
-    new MembersService(ofDefault, planner).addTo(rpcs);
+    new MembersService(ofDefault, planner, joins).addTo(rpcs);
     new SwitchService(ofDefault, planner).addTo(rpcs);
   }
 

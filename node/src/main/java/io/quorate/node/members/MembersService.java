@@ -25,11 +25,13 @@ import java.util.Map;
 final class MembersService {
   private final EtcdMember member;
   private final Planner planner;
+  private final JoinService joins;
 
   /// @param member that of the group `default`
-  MembersService(EtcdMember member, Planner planner) {
+  MembersService(EtcdMember member, Planner planner, JoinService joins) {
     this.member = member;
     this.planner = planner;
+    this.joins = joins;
   }
 
   void addTo(Map<String, Rpc> rpcs) {
@@ -69,17 +71,11 @@ final class MembersService {
       return;
     }
     var old = staying.getFirst();
-    var seat = seatOf(old, check);
     var urls =
         request.getPeerUrlsCount() == 0
             ? old.peerUrls()
             : PeerUrls.sorted(request.getPeerUrlsList());
-    boolean isUnderWay =
-        !seat.formerName().isEmpty()
-            && urls.equals(old.peerUrls())
-            && (!seat.hasJoined()
-                || (check.isUp(old.id()) && stageOf(old, check) == NodeState.Stage.CATCHING_UP));
-    if (isUnderWay) {
+    if (urls.equals(old.peerUrls()) && isUnderWay(old, request.getMember(), check)) {
       long predecessor =
           named.stream().mapToLong(NodeEntry::id).filter(id -> id != old.id()).findAny().orElse(0);
       answer(predecessor, old.id(), reply);
@@ -95,6 +91,19 @@ final class MembersService {
     } else {
       result.onRefused(taken);
     }
+  }
+
+  /// Whether a node is the successor of an unfinished replacement. It is silent while it starts
+  /// again with its new id. So it counts as lost only if the request names that id, or if another
+  /// data directory has asked for its place.
+  private boolean isUnderWay(NodeEntry entry, String named, QuorumCheck check) {
+    var seat = seatOf(entry, check);
+    if (seat.formerName().isEmpty() || !seat.hasJoined()) {
+      return !seat.formerName().isEmpty();
+    }
+    boolean mayBeStarting = planner.nameOf(entry).equals(named) && !joins.hasOtherDisk(entry.id());
+    return stageOf(entry, check) == NodeState.Stage.CATCHING_UP
+        && (check.isUp(entry.id()) || mayBeStarting);
   }
 
   /// Replaces a node, unless it is up or the others cannot go on without it.

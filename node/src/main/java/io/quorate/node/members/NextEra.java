@@ -10,17 +10,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the next era of a group on the way to its plan.
 ///
 /// It adds missing nodes as learners, promotes those that are in step, and drops surplus learners.
-/// Surplus voters go once all voters of the plan vote, so a move keeps the redundancy.
+/// A surplus voter goes once all voters of the plan vote, so a move keeps the redundancy. One that
+/// is down adds none, and goes at once.
 final class NextEra {
   private NextEra() {}
 
   /// @param inStep the members that have just answered the leader and lack few entries, with the
   ///   leader
+  /// @param isReachable whether a node is linked, and not known to be down
   /// @param successor chooses the first leader among voters, if the present one does not stay a
   ///   voter
   /// @return null if the era has to stay for now
@@ -30,6 +33,7 @@ final class NextEra {
       Placement wanted,
       ReplicaId leader,
       Set<ReplicaId> inStep,
+      LongPredicate isReachable,
       Function<List<ReplicaId>, ReplicaId> successor) {
     var voters = new TreeSet<>(era.voters());
     era.learners().stream()
@@ -37,8 +41,11 @@ final class NextEra {
         .forEach(voters::add);
     var staying = voters.stream().filter(voter -> wanted.voters().contains(voter.node())).toList();
     boolean doAllVote = staying.size() == wanted.voters().size();
+    var useful = new ArrayList<>(voters);
+    useful.removeIf(voter ->
+        !staying.contains(voter) && !inStep.contains(voter) && !isReachable.test(voter.node()));
     // If the voters cannot change yet, the learners and the protocol may.
-    for (var chosen : List.of(doAllVote ? staying : List.copyOf(voters), era.voters())) {
+    for (var chosen : List.of(doAllVote ? staying : useful, era.voters())) {
       var answering = chosen.stream().filter(inStep::contains).toList();
       if (answering.isEmpty()) {
         continue;

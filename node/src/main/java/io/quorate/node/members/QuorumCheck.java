@@ -87,8 +87,15 @@ record QuorumCheck(
   /// Whether all groups can go on without a node (etcd-C8).
   @Nullable Objection ofRemoval(long node) {
     var left = plan.nodes(Seat::isVoter);
-    boolean votes = left.remove(node);
-    if (left.isEmpty()) {
+    boolean votes = left.remove(node) && hasVotes(node);
+    var stalled = left.stream().filter(each -> !isUp(each) && !plan.hasItsRole(each)).toList();
+    // A new node without a vote counts in no quorum while it is down.
+    left.removeIf(each -> !isUp(each) && !hasVotes(each));
+    if (votes && isUp(node) && !stalled.isEmpty()) {
+      return unhealthy(
+          "%s keeps its vote until all new nodes have theirs, and %s did not answer: start, replace or remove what is down first"
+              .formatted(members.label(node), members.labels(stalled)));
+    } else if (left.isEmpty()) {
       return new Objection(
           Failure.NOT_ENOUGH_STARTED,
           "%s is the only voter: add another node first".formatted(members.label(node)));
@@ -105,6 +112,10 @@ record QuorumCheck(
       }
     }
     return null;
+  }
+
+  private boolean hasVotes(long node) {
+    return plan.groups().values().stream().anyMatch(each -> each.confirmed().hasVoterOn(node));
   }
 
   /// Whether all replicas of a learner are in step (etcd-C13).

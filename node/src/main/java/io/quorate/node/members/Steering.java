@@ -159,6 +159,7 @@ final class Steering {
               wanted,
               replica.id(),
               replica.membersInStep(),
+              node::isReachable,
               voters -> mostComplete(group, voters));
       if (next != null) {
         stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
@@ -191,7 +192,8 @@ final class Steering {
     var era = group.replica().era();
     var up = new TreeSet<>(era.members());
     up.removeIf(member -> !node.isReachable(member.node()));
-    return NextEra.after(era, plan.target(), wanted, group.replica().id(), up, List::getFirst)
+    return NextEra.after(
+            era, plan.target(), wanted, group.replica().id(), up, node::isReachable, List::getFirst)
         == null;
   }
 

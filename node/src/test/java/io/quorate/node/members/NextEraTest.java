@@ -28,12 +28,18 @@ class NextEraTest {
   }
 
   private static @Nullable Era next(String members, String wanted, String inStep, Target target) {
+    return next(members, wanted, inStep, "", target);
+  }
+
+  private static @Nullable Era next(
+      String members, String wanted, String inStep, String down, Target target) {
     return NextEra.after(
         era(members),
         target,
         Placement.of(era(wanted)),
         new ReplicaId(1, 1),
         new TreeSet<>(replicas(inStep)),
+        node -> !down.contains(String.valueOf(node)),
         List::getLast);
   }
 
@@ -65,6 +71,18 @@ class NextEraTest {
   })
   void membersChange(String members, String wanted, String inStep, String expected, String rule) {
     assertThat(text(next(members, wanted, inStep, RAFT))).as(rule).isEqualTo(expected);
+  }
+
+  @ParameterizedTest(name = "{5}")
+  @CsvSource({
+    "123+4, 124, 12, 34, 12+4, a surplus voter that is down waits for no successor",
+    "123+45, 1245, 125, 34, 125+4, also while another successor gets its vote",
+    "123+4, 124, 12, 4, stays, a surplus voter that only lags stays",
+    "123+4, 124, 13, 24, stays, a voter of the plan stays while it is down",
+  })
+  void votersAreDown(
+      String members, String wanted, String inStep, String down, String expected, String rule) {
+    assertThat(text(next(members, wanted, inStep, down, RAFT))).as(rule).isEqualTo(expected);
   }
 
   @Test
