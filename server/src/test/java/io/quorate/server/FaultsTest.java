@@ -246,7 +246,10 @@ class FaultsTest {
       socket.setSoTimeout(10_000);
       socket
           .getOutputStream()
-          .write("GET %s HTTP/1.1\r\nConnection: close\r\n\r\n".formatted(url).getBytes(UTF_8));
+          .write(
+              "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                  .formatted(url)
+                  .getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
   }

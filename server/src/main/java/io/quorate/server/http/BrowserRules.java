@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Browsers send `Origin` with each POST and each WebSocket, so a foreign origin is refused. A page
 /// can also point its own DNS name at the node, and then is no longer foreign. So a plaintext
-/// request with an origin must use a name that no stranger controls. With TLS, the certificate
+/// request of a browser must use a name that no stranger controls. With TLS, the certificate
 /// prevents this.
 public final class BrowserRules {
   private static final String ALL = "*";
@@ -79,7 +79,7 @@ public final class BrowserRules {
   /// @return null if the request may be served
   HttpPages.@Nullable Answer refusal(HttpHeaders request, String host, boolean isTls) {
     var origin = request.get(HttpHeaderNames.ORIGIN);
-    if (!isTls && !allowsHost(hostName(host), origin != null)) {
+    if (!isTls && !allowsHost(hostName(host), origin != null || isPlainGetOfBrowser(request))) {
       return UNKNOWN_HOST;
     }
     if (origin == null || isListed(origin)) {
@@ -87,6 +87,13 @@ public final class BrowserRules {
     }
     var own = origin((isTls ? "https://" : "http://") + host);
     return own.equals(origin(origin)) ? null : FOREIGN_ORIGIN;
+  }
+
+  /// A GET to the page's own host has no origin. But browsers add `Accept-Language`, which a page
+  /// cannot remove. Node.js adds it too, together with `Sec-Fetch-Mode`. A page cannot set that
+  /// header, and browsers send it only with TLS or to loopback.
+  private static boolean isPlainGetOfBrowser(HttpHeaders request) {
+    return request.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !request.contains("Sec-Fetch-Mode");
   }
 
   private boolean allowsHost(String name, boolean isFromBrowser) {

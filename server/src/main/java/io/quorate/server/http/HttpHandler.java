@@ -218,10 +218,12 @@ public final class HttpHandler extends ChannelDuplexHandler {
         new PlainExchange(
             context, request, path == null ? "" : path, headers, () -> advance(context));
     exchange = started;
-    hasWholeRequest = request.decoderResult().isFailure();
-    if (request.decoderResult().isFailure()) {
+    var violation = request.decoderResult().isFailure() ? MALFORMED : MessageRules.refusal(request);
+    // The end of such a request is unknown, so nothing after it is handled.
+    hasWholeRequest = violation != null;
+    if (violation != null) {
       started.closeAfterResponse();
-      answer(started, MALFORMED);
+      answer(started, violation);
       return;
     }
     if (HttpUtil.is100ContinueExpected(request)) {
@@ -269,10 +271,11 @@ public final class HttpHandler extends ChannelDuplexHandler {
       return;
     }
     var page = pages.at(started.path());
+    var method = started.request().method(); // the codec omits the body of a response to HEAD
     if (page == null) {
       answer(started, text(HttpResponseStatus.NOT_FOUND, "404 page not found\n"));
-    } else if (!started.request().method().equals(HttpMethod.GET)) {
-      started.headers().set(HttpHeaderNames.ALLOW, HttpMethod.GET.name());
+    } else if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
+      started.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
       answer(started, text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n"));
     } else {
       var reader = new PageReader(started);

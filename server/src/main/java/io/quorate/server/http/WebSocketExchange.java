@@ -95,8 +95,12 @@ final class WebSocketExchange extends SimpleChannelInboundHandler<WebSocketFrame
     pipeline.addBefore(context.name(), null, new WebSocket13FrameEncoder(false));
     pipeline.addBefore(context.name(), null, new Decoder(api.maxFrameBytes()));
     pipeline.addBefore(context.name(), null, this);
+    // The start may already answer, so the encoder goes before it. The decoder goes after it,
+    // because it hands the frames that it has buffered to the listener.
+    var codec = pipeline.get(HttpServerCodec.class);
+    codec.removeOutboundHandler();
     listener = api.start(this);
-    pipeline.remove(HttpServerCodec.class);
+    pipeline.remove(codec);
   }
 
   private String acceptance() {

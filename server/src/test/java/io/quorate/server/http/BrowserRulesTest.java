@@ -62,6 +62,23 @@ class BrowserRulesTest {
     assertThat(refusal == null ? 200 : refusal.status().code()).isEqualTo(status);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // is served, TLS, Host, headers
+    "false, false, page.test, Accept-Language",
+    "true, false, db.test, Accept-Language",
+    "true, false, 10.0.0.1, Accept-Language",
+    "true, true, page.test, Accept-Language",
+    "true, false, page.test, Accept-Language Sec-Fetch-Mode",
+    "true, false, page.test, User-Agent",
+  })
+  void browserWithoutOriginNeedsAKnownHost(
+      boolean isServed, boolean isTls, String host, String names) {
+    var headers = new DefaultHttpHeaders();
+    List.of(names.split(" ", -1)).forEach(name -> headers.set(name, "any"));
+    assertThat(rules(null, null).refusal(headers, host, isTls) == null).isEqualTo(isServed);
+  }
+
   @Test
   void onlyListedOriginsMayReadResponses() {
     var allow = "Access-Control-Allow-Origin";

@@ -460,6 +460,14 @@ class GatewayConnectionTest {
   }
 
   @Test
+  void webSocketAtAnUnknownPathGetsTheError() throws Exception {
+    var messages = new Messages();
+    client.newWebSocketBuilder().buildAsync(uri("ws", "/v3/wacth"), messages).get(20, SECONDS);
+    assertThat(next(messages.all)).contains("\"code\":5");
+    assertThat(next(messages.all)).isEqualTo("closed 1000");
+  }
+
+  @Test
   void webSocketCarriesAStream() throws Exception {
     var messages = new Messages();
     var socket =

@@ -13,8 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests clients that pipeline requests.
+/// Tests the framing of requests, and clients that pipeline them.
 class HttpHandlerTest {
   private final List<HttpPages.Reader> slow = new ArrayList<>();
   private int quick;
@@ -41,7 +44,12 @@ class HttpHandlerTest {
     for (var request : requests) {
       all.append("GET ").append(request).append(" HTTP/1.1\r\nHost: a\r\n\r\n");
     }
-    client.writeInbound(Unpooled.copiedBuffer(all, US_ASCII));
+    write(all.toString());
+  }
+
+  /// `;` stands for the end of a line.
+  private void write(String text) {
+    client.writeInbound(Unpooled.copiedBuffer(text.replace(";", "\r\n"), US_ASCII));
     client.runPendingTasks();
   }
 
@@ -77,9 +85,61 @@ class HttpHandlerTest {
     assertThat(quick).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          400 | GET /quick HTTP/1.1;;
+          400 | GET http://a/quick HTTP/1.1;;
+          400 | GET /quick HTTP/1.1;Host: a;Host: a;;
+          400 | GET /quick HTTP/1.0;Host: a;Host: b;Connection: keep-alive;;
+          400 | GET /quick HTTP/1.1;Host: a b;;
+          400 | GET /quick HTTP/1.1;Host: a@b;;
+          400 | GET /quick HTTP/1.1;Host: a;Content-Length: 0;Content-Length: 1;;
+          400 | GET /quick HTTP/1.1;Host: a;Content-Length: 1;Transfer-Encoding: chunked;;0;;
+          400 | GET /quick HTTP/1.0;Connection: keep-alive;Transfer-Encoding: chunked;;0;;
+          400 | GET /quick HTTP/1.1;Host: a;Transfer-Encoding: chunked, gzip;;0;;
+          501 | GET /quick HTTP/1.1;Host: a;Transfer-Encoding: gzip;;
+          501 | GET /quick HTTP/1.1;Host: a;Transfer-Encoding: identity;;
+          501 | GET /quick HTTP/1.1;Host: a;Transfer-Encoding: gzip, chunked;;0;;
+          501 | GET /quick HTTP/1.1;Host: a;Transfer-Encoding: gzip;Transfer-Encoding: chunked;;0;;
+          505 | GET /quick HTTP/3.0;Host: a;;
+          """)
+  void ambiguousRequestEndsTheConnection(int status, String request) {
+    write(request + "GET /quick HTTP/1.1;Host: a;;");
+    assertThat(received()).startsWith("HTTP/1.1 " + status).doesNotContain("200 OK");
+    assertThat(quick).isZero();
+    assertThat(client.isOpen()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "GET /quick HTTP/1.0;;",
+        "GET /quick HTTP/1.1;Host: ;;",
+        "GET /quick HTTP/1.1;Host: [fe80::1%25a]:1;;",
+        "GET /quick HTTP/1.1;Host: shop_1;Transfer-Encoding: Chunked;;0;;"
+      })
+  void unusualRequestIsServed(String request) {
+    write(request);
+    assertThat(received()).startsWith("HTTP/1.1 200").endsWith("quick");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Expect: 100-continue;"})
+  void headGetsOnlyTheHeaders(String header) {
+    write("HEAD /quick HTTP/1.1;Host: a;" + header + ";GET /quick HTTP/1.1;Host: a;;");
+    assertThat(received())
+        .containsSubsequence("200 OK", "content-length: 5", "\r\n\r\nHTTP/1.1 200 OK")
+        .containsOnlyOnce("quick")
+        .endsWith("quick");
+  }
+
   @Test
   void manyRequestsAtOnceAreAnswered() {
     send("/quick ".repeat(2_000).strip().split(" "));
     assertThat(quick).isEqualTo(2_000);
+    client.releaseOutbound();
   }
 }
