@@ -26,7 +26,6 @@ import java.util.Optional;
 /// [TlsFileException] if the file lacks what they return.
 public final class TlsFile {
   private static final int MOST_BYTES = 32 << 20;
-  private static final int DER_SEQUENCE = 0x30;
 
   /// `-----BEGIN` in Base64, as in the secrets of Kubernetes.
   private static final String ENCODED_TWICE = "LS0tLS1CRUdJT";
@@ -131,11 +130,15 @@ public final class TlsFile {
     return List.copyOf(found);
   }
 
-  private static <T> Optional<T> decode(byte[] bytes, Decoder<T> decoder) {
+  private <T> Optional<T> decode(byte[] bytes, Decoder<T> decoder) {
     try {
       var factory = CertificateFactory.getInstance("X.509");
       return Optional.of(decoder.decode(factory, new ByteArrayInputStream(bytes)));
     } catch (GeneralSecurityException | RuntimeException e) {
+      var missingName = Certificates.missingName(e);
+      if (missingName.isPresent()) {
+        throw new TlsFileException("%s contains %s".formatted(name, missingName.get()));
+      }
       return Optional.empty();
     }
   }
@@ -149,7 +152,7 @@ public final class TlsFile {
   }
 
   private boolean isDer() {
-    return content.length > 0 && content[0] == DER_SEQUENCE;
+    return content.length > 0 && content[0] == Der.SEQUENCE;
   }
 
   private TlsFileException damaged(String what) {

@@ -144,10 +144,12 @@ public final class GrpcTransport implements Transport {
       var name = Addresses.withoutScheme(address);
       int colon = name.lastIndexOf(':');
       try {
-        var all = InetAddress.getAllByName(name.substring(0, colon));
-        var host = all[0].getHostAddress();
-        var literal = (host.contains(":") ? "[" + host + "]" : host) + name.substring(colon);
-        loop.execute(() -> dial(channel(literal)));
+        var host = name.substring(0, colon);
+        var ip = InetAddress.getByName(host).getHostAddress();
+        var literal = (ip.contains(":") ? "[" + ip + "]" : ip) + name.substring(colon);
+        // TLS verifies the authority. It has no port, which gRPC would take as part of such a name.
+        loop.execute(() ->
+            dial(context == null ? channel(literal) : channel(literal).overrideAuthority(host)));
       } catch (UnknownHostException e) {
         loop.execute(
             () -> onFailure.accept(Failures.describe(Status.UNAVAILABLE.withCause(e), address)));

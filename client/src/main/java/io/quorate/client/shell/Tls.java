@@ -6,9 +6,11 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.quorate.api.tls.Authorities;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.api.tls.TlsFileException;
+import io.quorate.api.tls.Verifier;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -61,7 +63,8 @@ public final class Tls {
     return context;
   }
 
-  /// BoringSSL cannot verify some keys, such as Ed25519. A node shows its key only in a handshake.
+  /// BoringSSL refuses some certificates, such as those with Ed25519 or without `digitalSignature`.
+  /// A node shows its certificate only in a handshake.
   synchronized void switchToJdk() {
     needsJdk = true;
   }
@@ -82,7 +85,12 @@ public final class Tls {
       if (settings.skipsVerification()) {
         builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
       } else {
-        builder.trustManager(new ServerTrust(authorities, settings.authorities()));
+        var advice =
+            from.authorities == null
+                ? "name the file of that CA"
+                : "check %s, and that the certificate comes with its chain"
+                    .formatted(from.authorities);
+        builder.trustManager(new Verifier(new Authorities(authorities, advice)));
       }
       if (own != null) {
         builder.keyManager(own.key(), own.chain());

@@ -2,6 +2,8 @@ package io.quorate.client.shell;
 
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.quorate.api.tls.Certificates;
+import io.quorate.api.tls.Refusal;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -29,12 +31,13 @@ final class TlsFailures {
         || root instanceof UnknownHostException);
   }
 
-  /// Whether the two sides found no algorithm that both support.
+  /// Whether the JDK's engine may succeed where BoringSSL has failed.
   static boolean isMismatch(Status failure) {
     var text = alertOf(failure);
     return text.contains("handshake_failure")
         || text.contains("signature")
-        || text.contains("curve");
+        || text.contains("curve")
+        || text.contains("key_usage");
   }
 
   /// Not for the loop.
@@ -58,10 +61,13 @@ final class TlsFailures {
   }
 
   private Optional<Cause> ofTls(Status failure, String address, @Nullable X509Certificate own) {
-    var refusal = find(failure, ServerTrust.Refusal.class);
+    var refusal = find(failure, Refusal.class);
     var alert = alertOf(failure);
+    var missingName = find(failure, SSLException.class).flatMap(Certificates::missingName);
     if (refusal.isPresent()) {
       return certain(String.valueOf(refusal.get().getMessage()));
+    } else if (missingName.isPresent()) {
+      return certain("it sent " + missingName.get());
     } else if (find(failure, NotSslRecordException.class).isPresent()) {
       return certain(NO_TLS);
     } else if (alert.contains("certificate") || alert.contains("unknown_ca")) {
@@ -95,13 +101,22 @@ final class TlsFailures {
     if (own == null) {
       return "it requires a client certificate, and none is set";
     }
-    var why =
-        alert.contains("revoked")
-            ? "is revoked"
-            : "must be for clients, not revoked, and from a CA that the node trusts; its issuer is "
-                + own.getIssuerX500Principal();
+    var outdated = Certificates.outdated(own);
+    if (outdated.isPresent()) {
+      return "it refuses the client, because %s: renew it".formatted(outdated.get());
+    }
+    String why;
+    if (alert.contains("revoked")) {
+      why = "is revoked";
+    } else if (Certificates.lacksDigitalSignature(own)) {
+      why = "lacks the key usage digitalSignature. The node's log names the cause";
+    } else {
+      why =
+          "must be for clients, not revoked, and from a CA that the node trusts; its issuer is %s. The node's log names the cause"
+              .formatted(own.getIssuerX500Principal());
+    }
     return "it refuses the client certificate %s, which %s"
-        .formatted(own.getSubjectX500Principal(), ServerTrust.outOfDate(own).orElse(why));
+        .formatted(own.getSubjectX500Principal(), why);
   }
 
   /// The engine's own words; empty if it has not failed.

@@ -3,7 +3,7 @@ package io.quorate.server.rpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
-import io.quorate.server.tls.Certificates;
+import io.quorate.api.tls.Certificates;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;

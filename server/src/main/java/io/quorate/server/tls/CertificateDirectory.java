@@ -1,5 +1,6 @@
 package io.quorate.server.tls;
 
+import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.server.config.UsageException;

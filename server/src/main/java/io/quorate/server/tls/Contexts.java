@@ -8,9 +8,12 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.quorate.api.tls.Authorities;
+import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.api.tls.TlsFileException;
+import io.quorate.api.tls.Verifier;
 import io.quorate.server.config.TlsConfig;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 record Contexts(
     @Nullable SslContext serving,
     @Nullable SslContext dialing,
-    @Nullable CertificateCheck check,
+    @Nullable Verifier check,
     Optional<X509Certificate> own,
     SslProvider provider,
     List<Expiry> expiries) {
@@ -111,11 +114,11 @@ record Contexts(
     side.trusted().ifPresent(file -> expiries.add(Expiry.ofBundle(file, trusted)));
 
     var own = Stream.concat(serving.stream(), separate.stream()).map(KeyAndChain::certificate);
-    var provider = provider(config.engine(), own.toList(), trusted);
+    var provider = provider(config.engine(), side, own.toList(), trusted);
     var suites = CipherSuites.of(config.cipherSuites(), provider);
     // Without a CA, a dialer relies on those of the JDK, unless all nodes sign for themselves.
     boolean verifies = !trusted.isEmpty() || (side.isForPeers() && !side.selfSigned());
-    var check = verifies ? new CertificateCheck(side, trusted, revoked) : null;
+    var check = verifies ? verifier(side, trusted, revoked) : null;
 
     SslContext server = null;
     if (serving.isPresent()) {
@@ -137,8 +140,17 @@ record Contexts(
         server, client, check, serving.map(KeyAndChain::certificate), provider, expiries);
   }
 
-  private static SslContextBuilder dialer(
-      Optional<KeyAndChain> own, @Nullable CertificateCheck check) {
+  private static Verifier verifier(
+      TlsConfig.Side side, List<X509Certificate> trusted, List<X509CRL> revoked)
+      throws GeneralSecurityException {
+    var advice =
+        "check --%strusted-ca-file, and that the certificate comes with its chain"
+            .formatted(side.prefix());
+    return new Verifier(
+        new Authorities(trusted, advice), revoked, side.allowedNames(), side.allowedHosts());
+  }
+
+  private static SslContextBuilder dialer(Optional<KeyAndChain> own, @Nullable Verifier check) {
     // The check compares the host itself, by the same rules as for incoming links.
     var builder = SslContextBuilder.forClient().endpointIdentificationAlgorithm(null);
     own.ifPresent(pair -> builder.keyManager(pair.key(), pair.chain()));
@@ -148,15 +160,21 @@ record Contexts(
   }
 
   /// A CA with a key that BoringSSL lacks suggests that the certificates of others have such keys.
+  /// A peer certificate without `digitalSignature` suggests that those of the other nodes lack it
+  /// too.
   private static SslProvider provider(
-      TlsConfig.Engine engine, List<X509Certificate> own, List<X509Certificate> trusted) {
+      TlsConfig.Engine engine,
+      TlsConfig.Side side,
+      List<X509Certificate> own,
+      List<X509Certificate> trusted) {
     boolean needsJdk = own.stream().anyMatch(KeyAndChain::needsJdk);
+    boolean suggestsJdk =
+        trusted.stream().anyMatch(KeyAndChain::needsJdk)
+            || (side.isForPeers() && own.stream().anyMatch(Certificates::lacksDigitalSignature));
     return switch (engine) {
       case JDK -> SslProvider.JDK;
       case AUTO ->
-          needsJdk || trusted.stream().anyMatch(KeyAndChain::needsJdk) || !OpenSsl.isAvailable()
-              ? SslProvider.JDK
-              : SslProvider.OPENSSL;
+          needsJdk || suggestsJdk || !OpenSsl.isAvailable() ? SslProvider.JDK : SslProvider.OPENSSL;
       case BORINGSSL -> {
         if (needsJdk || !OpenSsl.isAvailable()) {
           throw new UsageException(

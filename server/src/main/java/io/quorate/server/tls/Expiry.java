@@ -1,5 +1,6 @@
 package io.quorate.server.tls;
 
+import io.quorate.api.tls.Certificates;
 import io.quorate.server.config.TlsConfig;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -36,7 +37,7 @@ public record Expiry(TlsConfig.File file, X509Certificate certificate) {
 
   /// A sentence for the operator if the certificate is not valid, or expires within 30 days.
   Optional<String> warning() {
-    return CertificateCheck.outdated(certificate)
+    return Certificates.outdated(certificate)
         .or(() ->
             Instant.now().plus(NOTICE).isAfter(end())
                 ? Optional.of(

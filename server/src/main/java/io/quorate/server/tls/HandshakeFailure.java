@@ -3,6 +3,8 @@ package io.quorate.server.tls;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.ssl.SslProvider;
+import io.quorate.api.tls.Certificates;
+import io.quorate.api.tls.Refusal;
 import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
@@ -16,7 +18,7 @@ final class HandshakeFailure {
   static String explain(Throwable failure, Contexts contexts) {
     for (var cause = failure; cause != null; cause = cause.getCause()) {
       switch (cause) {
-        case CertificateCheck.Refusal refusal -> {
+        case Refusal refusal -> {
           return String.valueOf(refusal.getMessage());
         }
         case NotSslRecordException _ -> {
@@ -31,7 +33,9 @@ final class HandshakeFailure {
         default -> {}
       }
     }
-    return explain(rootMessage(failure), contexts);
+    return Certificates.missingName(failure)
+        .map(what -> "it sent " + what)
+        .orElseGet(() -> explain(rootMessage(failure), contexts));
   }
 
   private static String explain(String message, Contexts contexts) {
@@ -43,6 +47,12 @@ final class HandshakeFailure {
           + (contexts.provider() == SslProvider.JDK
               ? ""
               : " (Ed25519 and P-521 keys need --tls-engine jdk)");
+    } else if (has(words, "key usage bit incorrect")) {
+      return "its certificate lacks the key usage digitalSignature, which BoringSSL demands: issue"
+          + " it with that usage, or set --tls-engine jdk";
+    } else if (has(words, "non-ldh ascii characters")) {
+      return "it names a host that the JDK's engine refuses, such as one with \"_\": connect by"
+          + " another name, or set --tls-engine boringssl";
     } else if (has(words, "protocol version", "unsupported protocol")) {
       return "there is no common version of TLS: check --tls-min-version and --tls-max-version";
     } else if (has(words, "no shared cipher", "no cipher suites in common", "wrong curve")) {
@@ -59,12 +69,18 @@ final class HandshakeFailure {
     return isFromOtherEnd ? "it ended the handshake, and its log may say why: " + message : message;
   }
 
+  /// Whether the failure of an open connection is the refusal of a second handshake.
+  static boolean isRenegotiation(Throwable failure) {
+    return has(
+        rootMessage(failure).toLowerCase(Locale.ROOT), "renegotiation", "no appropriate protocol");
+  }
+
   /// The other end does not report what is wrong with the certificate.
   private static String suspicion(Contexts contexts) {
     return contexts
         .own()
         .map(own ->
-            CertificateCheck.outdated(own)
+            Certificates.outdated(own)
                 .orElseGet(() ->
                     "check that it trusts the CA \"%s\", has not revoked the certificate, and expects one of %s"
                         .formatted(own.getIssuerX500Principal(), Certificates.hosts(own))))

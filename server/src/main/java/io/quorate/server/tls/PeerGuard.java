@@ -2,6 +2,7 @@ package io.quorate.server.tls;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import io.quorate.api.tls.Certificates;
 import io.quorate.base.Bytes;
 import io.quorate.node.PeerClaim;
 import io.quorate.server.config.Endpoint;

@@ -4,21 +4,24 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.quorate.api.tls.Certificates;
+import io.quorate.api.tls.Refusal;
+import io.quorate.api.tls.Verifier;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.X509Certificate;
-import java.util.List;
-import java.util.Optional;
+import java.time.Instant;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// Follows the [SslHandler] of a connection. It lets data pass once the other end is accepted, and
 /// logs one line if it is not.
 ///
-/// A resumed session skips the [CertificateCheck], and the files may change during a handshake. So
-/// expiry and revocation are checked again at its end.
+/// A resumed session skips the [Verifier], and the files may change during a handshake. So the
+/// certificate is verified again at its end.
 final class Secured extends ChannelInboundHandlerAdapter {
   private enum State {
     HANDSHAKE,
@@ -35,7 +38,9 @@ final class Secured extends ChannelInboundHandlerAdapter {
 
   private boolean wasConnected;
   private State state = State.HANDSHAKE;
-  private List<X509Certificate> chain = List.of();
+
+  /// Null until the other end is verified, and if it needs no certificate.
+  private volatile Verifier.@Nullable Acceptance acceptance;
 
   Secured(TlsSide side, Channel channel, SslHandler tls, String subject) {
     this.side = side;
@@ -66,21 +71,62 @@ final class Secured extends ChannelInboundHandlerAdapter {
     if (state != State.HANDSHAKE) {
       return;
     }
-    chain = Certificates.chainOf(tls.engine().getSession());
+    state = State.OPEN;
+    forbidRenegotiation();
     side.register(this);
-    var check = side.current().check();
-    Optional<String> objection = Optional.empty();
-    if (check != null && !chain.isEmpty()) {
-      objection = check.lapse(chain);
-    } else if (side.verifiesOthers()) {
-      objection = Optional.of(HandshakeFailure.NO_CERTIFICATE);
+    verify();
+  }
+
+  /// BoringSSL refuses a second handshake by itself. The JDK has a setting only for the whole
+  /// process, but it cannot begin a handshake without a protocol.
+  private void forbidRenegotiation() {
+    if (!(tls.engine() instanceof ReferenceCountedOpenSslEngine)) {
+      tls.engine().setEnabledProtocols(new String[0]);
     }
-    objection.ifPresentOrElse(this::refuse, () -> state = State.OPEN);
+  }
+
+  private void verify() {
+    var chain = Certificates.chainOf(tls.engine().getSession());
+    var check = side.current().check();
+    if (check != null && !chain.isEmpty()) {
+      try {
+        acceptance = check.verify(chain, tls.engine());
+      } catch (Refusal e) {
+        refuse(String.valueOf(e.getMessage()));
+      }
+    } else if (side.verifiesOthers()) {
+      refuse(HandshakeFailure.NO_CERTIFICATE);
+    }
   }
 
   /// Closes the connection if its certificate is revoked now. May be called on any thread.
-  void closeIfRevoked(CertificateCheck check) {
-    check.revocation(chain).ifPresent(why -> channel.eventLoop().execute(() -> refuse(why)));
+  void closeIfRevoked(Verifier check) {
+    // On the loop, so that a verification with the earlier files has ended.
+    whileOpen(() -> {
+      var accepted = acceptance;
+      if (accepted != null) {
+        check.revocation(accepted.certificates()).ifPresent(this::refuse);
+      }
+    });
+  }
+
+  /// Closes the connection if its path has expired, unless a renewed CA gives it another. May be
+  /// called on any thread.
+  void closeIfExpired(Instant now) {
+    var accepted = acceptance;
+    if (accepted != null && now.isAfter(accepted.end())) {
+      whileOpen(this::verify);
+    }
+  }
+
+  private void whileOpen(Runnable step) {
+    channel
+        .eventLoop()
+        .execute(() -> {
+          if (state == State.OPEN && channel.isActive()) {
+            step.run();
+          }
+        });
   }
 
   @Override
@@ -114,6 +160,8 @@ final class Secured extends ChannelInboundHandlerAdapter {
             || (cause instanceof IOException && !(cause instanceof SSLException));
     if (!wasConnected) {
       close();
+    } else if (state == State.OPEN && HandshakeFailure.isRenegotiation(cause)) {
+      refuse("it asked for a second handshake, which is not supported: turn off renegotiation");
     } else if (!hasLeft) {
       refuse(HandshakeFailure.explain(cause, side.current()));
     } else if (tls.engine().getUseClientMode()) {

@@ -63,6 +63,8 @@ public final class Tls {
         for (var side : List.of(clients, peers)) {
           reload(side);
         }
+        // A client's certificate is a login. Links between nodes stay, to keep the quorum.
+        clients.closeExpired();
         logExpiries();
       }
     } catch (InterruptedException e) {

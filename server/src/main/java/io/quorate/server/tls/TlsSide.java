@@ -11,6 +11,7 @@ import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.TlsConfig;
 import io.quorate.server.config.UsageException;
 import java.net.SocketAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -198,6 +199,12 @@ public final class TlsSide {
     if (check != null) {
       open.forEach(connection -> connection.closeIfRevoked(check));
     }
+  }
+
+  /// Closes the connections whose certificates have expired.
+  void closeExpired() {
+    var now = Instant.now();
+    open.forEach(connection -> connection.closeIfExpired(now));
   }
 
   List<Expiry> expiries() {

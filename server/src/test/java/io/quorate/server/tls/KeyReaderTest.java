@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.api.tls.TlsFileException;
@@ -107,6 +108,7 @@ class KeyReaderTest {
     refused(certificate, text("encrypted-sec1.key"), "the key in KEY is encrypted");
     refused(key, certificate, "CERT contains no certificate: its first block is PRIVATE KEY");
     refused(certificate, certificate, "KEY contains no private key");
+    refused(text("nameless.crt"), key, "CERT contains a certificate with an empty issuer");
     refused("\n", key, "it is empty");
     refused(certificate + certificate.substring(0, 100), key, "without its BEGIN or END line");
     refused(certificate + "-----BEGIN CERT", key, "cut off");

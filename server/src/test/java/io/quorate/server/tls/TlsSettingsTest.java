@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.SslProvider;
+import io.quorate.api.tls.Certificates;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import java.nio.file.Files;
@@ -61,6 +62,14 @@ class TlsSettingsTest {
             "--cert-file=@%s.crt --key-file=@%s.key --trusted-ca-file=@%s.crt"
                 .formatted(own, own, ca));
     assertThat(tls.clients().current().provider()).isEqualTo(SslProvider.JDK);
+  }
+
+  @Test
+  void peerCertificateWithoutDigitalSignatureSelectsTheJdkUnlessTheEngineIsSet() {
+    var files = "--peer-cert-file=@encipherment.crt --peer-key-file=@pkcs1.key";
+    assertThat(load(files).peers().current().provider()).isEqualTo(SslProvider.JDK);
+    assertThat(load(files + " --tls-engine=boringssl").peers().current().provider())
+        .isEqualTo(SslProvider.OPENSSL);
   }
 
   @Test

@@ -99,16 +99,14 @@ class TlsCommandsIT {
   void eachMistakeGetsOneLineWithItsCause() throws Exception {
     var app = " --cert=@app.crt --key=@app.key";
     fails(endpoint, "lock a", "it expects TLS");
-    fails(endpoint, "watch a --cacert=@other-ca.crt" + app, "unknown CA CN=test CA");
+    fails(endpoint, "watch a --cacert=@other-ca.crt" + app, "unknown CA, \"CN=test CA\"");
     fails(
         endpoint.replace("127.0.0.1", "localhost"),
         "lock a --cacert=@ca.crt" + app,
-        "valid for 127.0.0.1, not for localhost");
+        "valid for 127.0.0.1, but not for localhost");
     fails(endpoint, "get a --cacert=@ca.crt", "requires a client certificate");
     fails(
-        endpoint,
-        "get a --cacert=@ca.crt --cert=@old.crt --key=@old.key",
-        "CN=old, which expired on");
+        endpoint, "get a --cacert=@ca.crt --cert=@old.crt --key=@old.key", "\"CN=old\" expired at");
     fails(endpoint, "get a --cacert=@ca.crt --cert=@app.crt --key=@old.key", "does not belong to");
     try (var plain = EmbeddedCluster.start()) {
       fails(plain.addresses().getFirst(), "get a --cacert=@ca.crt", "does not answer with TLS");
@@ -127,7 +125,7 @@ class TlsCommandsIT {
             .build()
             .start();
     try {
-      fails("127.0.0.1:" + server.getPort(), "get a --cacert=@ca.crt", "CN=expired expired on");
+      fails("127.0.0.1:" + server.getPort(), "get a --cacert=@ca.crt", "\"CN=expired\" expired at");
     } finally {
       server.shutdownNow();
     }

@@ -1,0 +1,119 @@
+package io.quorate.api.tls;
+
+import static io.quorate.api.tls.Certificates.describe;
+import static io.quorate.api.tls.Certificates.printable;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/// The trusted certificates, and the search for paths that lead to them. Safe for threads.
+public final class Authorities {
+  /// Bounds the work for a stranger whose certificates all name each other as issuers.
+  private static final int MOST_STEPS = 32;
+
+  private static final int MOST_REMEMBERED = 1_024;
+
+  private record Link(X509Certificate certificate, X509Certificate issuer) {}
+
+  private final List<X509Certificate> trusted;
+  private final String advice;
+
+  /// Signatures that were correct. A node verifies each chain again on its loop, and this makes the
+  /// second time cheap.
+  private final Set<Link> verified = ConcurrentHashMap.newKeySet();
+
+  /// @param trusted empty for the CAs of the JDK
+  /// @param advice what to do about a certificate from another CA
+  public Authorities(List<X509Certificate> trusted, String advice) throws GeneralSecurityException {
+    this.trusted = trusted.isEmpty() ? ofJdk() : List.copyOf(trusted);
+    this.advice = advice;
+  }
+
+  private static List<X509Certificate> ofJdk() throws GeneralSecurityException {
+    var factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init((KeyStore) null);
+    return List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers());
+  }
+
+  List<X509Certificate> trusted() {
+    return trusted;
+  }
+
+  /// The paths with correct signatures from the first certificate to a trusted one, shortest first.
+  ///
+  /// @param sent the certificates of the other end: its own, and then others in any order
+  /// @throws Refusal if there is none
+  List<List<X509Certificate>> paths(List<X509Certificate> sent) throws Refusal {
+    var own = sent.get(0);
+    if (trusted.contains(own)) {
+      return List.of(List.of(own));
+    }
+    var named = new ArrayList<List<X509Certificate>>();
+    var waiting = new ArrayDeque<>(List.of(List.of(own)));
+    var last = own;
+    for (int step = 0; step < MOST_STEPS && !waiting.isEmpty(); step++) {
+      var path = waiting.remove();
+      last = path.get(path.size() - 1);
+      extensions(path, trusted).forEach(named::add);
+      extensions(path, sent).limit(MOST_STEPS).forEach(waiting::add);
+    }
+    var paths = named.stream().filter(this::isSigned).toList();
+    if (paths.isEmpty()) {
+      throw new Refusal(
+          "%s is from an unknown CA, \"%s\"%s: %s",
+          describe(own),
+          printable(last.getIssuerX500Principal()),
+          named.isEmpty() ? "" : " (the name is known, but a signature does not match)",
+          advice);
+    }
+    return paths;
+  }
+
+  /// The trusted certificates that have signed this trusted one. A root has none.
+  List<X509Certificate> issuersOf(X509Certificate certificate) {
+    if (certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return List.of();
+    }
+    return extensions(List.of(certificate), trusted)
+        .filter(this::isSigned)
+        .map(path -> path.get(1))
+        .toList();
+  }
+
+  /// The path, continued by each candidate that has the name of the next issuer.
+  private static Stream<List<X509Certificate>> extensions(
+      List<X509Certificate> path, List<X509Certificate> candidates) {
+    var issuer = path.get(path.size() - 1).getIssuerX500Principal();
+    return candidates.stream()
+        .filter(each -> each.getSubjectX500Principal().equals(issuer) && !path.contains(each))
+        .map(each -> Stream.concat(path.stream(), Stream.of(each)).toList());
+  }
+
+  /// Begins at the trusted end, so that no work is done with a key that a stranger has chosen.
+  private boolean isSigned(List<X509Certificate> path) {
+    for (int i = path.size() - 1; i > 0; i--) {
+      var link = new Link(path.get(i - 1), path.get(i));
+      if (!verified.contains(link)) {
+        try {
+          link.certificate.verify(link.issuer.getPublicKey());
+        } catch (GeneralSecurityException e) {
+          return false;
+        }
+        if (verified.size() >= MOST_REMEMBERED) {
+          verified.clear();
+        }
+        verified.add(link);
+      }
+    }
+    return true;
+  }
+}

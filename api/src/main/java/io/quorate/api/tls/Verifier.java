@@ -1,0 +1,185 @@
+package io.quorate.api.tls;
+
+import static io.quorate.api.tls.Certificates.describe;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the certificate of the other end is accepted, and says why not. Nodes and
+/// clients use it at both ends of all connections. Safe for threads.
+///
+/// One path to a trusted certificate must meet the [PathRules], and have no revoked certificate.
+public final class Verifier extends X509ExtendedTrustManager {
+  /// What a verdict rests on.
+  ///
+  /// @param certificates those whose revocation ends it
+  /// @param end when the first certificate of the path expires
+  public record Acceptance(Set<X509Certificate> certificates, Instant end) {}
+
+  private final Authorities authorities;
+  private final List<X509CRL> revoked;
+  private final List<String> allowedNames;
+  private final List<String> allowedHosts;
+
+  /// A verifier without revocation lists, which allows all names.
+  public Verifier(Authorities authorities) {
+    this(authorities, List.of(), List.of(), List.of());
+  }
+
+  /// @param allowedNames common names of which a certificate needs one; empty for any
+  /// @param allowedHosts hosts of which a certificate must be valid for one; empty for any
+  public Verifier(
+      Authorities authorities,
+      List<X509CRL> revoked,
+      List<String> allowedNames,
+      List<String> allowedHosts) {
+    this.authorities = authorities;
+    this.revoked = revoked;
+    this.allowedNames = allowedNames;
+    this.allowedHosts = allowedHosts;
+  }
+
+  /// @param sent the certificates of the other end, its own first; at least one
+  /// @param engine tells which end this is, and the host that it has dialed
+  public Acceptance verify(List<X509Certificate> sent, SSLEngine engine) throws Refusal {
+    boolean hasDialed = engine.getUseClientMode();
+    try {
+      var own = sent.get(0);
+      PathRules.checkAlone(own);
+      var acceptance = firstValidPath(sent, hasDialed ? Purpose.SERVER : Purpose.CLIENT);
+      if (hasDialed) {
+        checkHost(own, engine.getPeerHost());
+      }
+      checkAllowed(own);
+      return acceptance;
+    } catch (RuntimeException e) {
+      // With BoringSSL, a certificate is decoded only when it is first used.
+      throw new Refusal("%s", Certificates.unreadable(e));
+    }
+  }
+
+  private Acceptance firstValidPath(List<X509Certificate> sent, Purpose purpose) throws Refusal {
+    var refusals = new ArrayDeque<Refusal>();
+    for (var path : authorities.paths(sent)) {
+      try {
+        PathRules.check(path, purpose);
+        return accept(sent, path);
+      } catch (Refusal e) {
+        refusals.add(e);
+      }
+    }
+    throw refusals.element();
+  }
+
+  /// A path ends at the first trusted certificate. The revocation of a CA above it counts too.
+  private Acceptance accept(List<X509Certificate> sent, List<X509Certificate> path) throws Refusal {
+    var all = new LinkedHashSet<>(path);
+    var top = Optional.of(path.get(path.size() - 1));
+    do {
+      top = authorities.issuersOf(top.get()).stream().min(Comparator.comparing(this::isRevoked));
+    } while (top.isPresent() && all.add(top.get()));
+    all.addAll(sent);
+    var revocation = revocation(all);
+    if (revocation.isPresent()) {
+      throw new Refusal("%s", revocation.get());
+    }
+    var end = path.stream().map(each -> each.getNotAfter().toInstant()).min(Instant::compareTo);
+    return new Acceptance(all, end.orElseThrow());
+  }
+
+  /// Names the first of these certificates that is revoked, if any.
+  public Optional<String> revocation(Collection<X509Certificate> certificates) {
+    return certificates.stream()
+        .filter(this::isRevoked)
+        .findFirst()
+        .map(each ->
+            "%s with the serial number %X is revoked"
+                .formatted(describe(each), each.getSerialNumber()));
+  }
+
+  private boolean isRevoked(X509Certificate certificate) {
+    return revoked.stream().anyMatch(list -> list.isRevoked(certificate));
+  }
+
+  private static void checkHost(X509Certificate own, String host) throws Refusal {
+    if (!Certificates.isValidFor(own, host)) {
+      throw new Refusal(
+          "%s is valid for %s, but not for %s: connect by one of its subject alternative names, or"
+              + " issue a new certificate",
+          describe(own), Certificates.hosts(own), host);
+    }
+  }
+
+  private void checkAllowed(X509Certificate own) throws Refusal {
+    if (!allowedNames.isEmpty()
+        && allowedNames.stream().noneMatch(name -> name.equals(Certificates.commonName(own)))) {
+      throw new Refusal(
+          "%s has none of the allowed common names (%s)",
+          describe(own), String.join(", ", allowedNames));
+    }
+    if (!allowedHosts.isEmpty()
+        && allowedHosts.stream().noneMatch(host -> Certificates.isValidFor(own, host))) {
+      throw new Refusal(
+          "%s is valid for %s, but for none of the allowed hosts (%s)",
+          describe(own), Certificates.hosts(own), String.join(", ", allowedHosts));
+    }
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws Refusal {
+    verify(List.of(chain), engine);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws Refusal {
+    verify(List.of(chain), engine);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return authorities.trusted().toArray(X509Certificate[]::new);
+  }
+
+  // Netty calls only the methods with an engine.
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    throw withoutEngine();
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    throw withoutEngine();
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
+      throws CertificateException {
+    throw withoutEngine();
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
+      throws CertificateException {
+    throw withoutEngine();
+  }
+
+  private static CertificateException withoutEngine() {
+    return new CertificateException("a certificate is checked only for an SSLEngine");
+  }
+}
