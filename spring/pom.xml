@@ -20,8 +20,6 @@
     <spring-integration.version>6.5.10</spring-integration.version>
     <micrometer.version>1.15.12</micrometer.version>
     <shedlock.version>6.10.0</shedlock.version>
-    <!-- The tests end before the optimizing compiler pays off. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
 
   <dependencies>
@@ -144,6 +142,24 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- compat/released/PublicApi.java needs these libraries to load the starter's classes. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.quorate</excludeGroupIds>
+              <outputFile>${project.build.directory}/libraries</outputFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,8 +1,11 @@
+import com.google.gson.JsonParser;
+import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
@@ -13,7 +16,9 @@ import java.util.stream.Stream;
 /// at least the same lines. A type lists its inherited members too, so they may move to a
 /// supertype.
 public final class PublicApi {
-  private static final String API_CLASS = "io/quorate/(client|embedded|junit)/[\\w$]+\\.class";
+  private static final String API_CLASS =
+      "io/quorate/(client|embedded|junit|spring)/[\\w$]+\\.class";
+  private static final String PROPERTIES = "META-INF/spring-configuration-metadata.json";
 
   private PublicApi() {}
 
@@ -21,6 +26,7 @@ public final class PublicApi {
     var lines = new TreeSet<String>();
     for (var path : jars) {
       try (var jar = new JarFile(path)) {
+        lines.addAll(properties(jar));
         for (var entry : jar.stream().filter(each -> each.getName().matches(API_CLASS)).toList()) {
           var name = entry.getName().replace(".class", "").replace('/', '.');
           var type = Class.forName(name, false, ClassLoader.getSystemClassLoader());
@@ -32,6 +38,25 @@ public final class PublicApi {
     }
     lines.forEach(
         line -> System.out.println(line.replaceAll("io\\.quorate\\.|java\\.lang\\.", "")));
+  }
+
+  /// The name, type and default of each property of a starter for Spring Boot.
+  private static Set<String> properties(JarFile jar) throws IOException {
+    var facts = new TreeSet<String>();
+    var entry = jar.getEntry(PROPERTIES);
+    if (entry != null) {
+      var text = new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8);
+      for (var each : JsonParser.parseString(text).getAsJsonObject().getAsJsonArray("properties")) {
+        var property = each.getAsJsonObject();
+        facts.add(
+            "property %s: %s, default %s"
+                .formatted(
+                    property.get("name").getAsString(),
+                    property.get("type").getAsString(),
+                    property.has("defaultValue") ? property.get("defaultValue") : "none"));
+      }
+    }
+    return facts;
   }
 
   private static boolean isPublic(Class<?> type) {

@@ -9,6 +9,7 @@ import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,12 +43,15 @@ class ReleasedDataIT {
     }
   }
 
+  /// At least one for each release and protocol.
   static Stream<Path> dataDirectories() throws IOException {
-    return Stream.concat(files("-TERM.tar.gz").stream(), files("-KILL.tar.gz").stream());
+    return Suite.isFull()
+        ? Stream.concat(files("-TERM.tar.gz").stream(), files("-KILL.tar.gz").stream())
+        : files("-1-KILL.tar.gz").stream();
   }
 
   static Stream<Path> snapshots() throws IOException {
-    return files(".snapshot.gz").stream();
+    return files(Suite.isFull() ? ".snapshot.gz" : "raft.snapshot.gz").stream();
   }
 
   private static String run(String... command) throws Exception {
@@ -179,6 +183,31 @@ class ReleasedDataIT {
     }
   }
 
+  @Test
+  void erasAndUsersAreKeptAndALargeDeleteIsFinished() throws Exception {
+    for (var archive : files("changed-3-deleting.tar.gz")) {
+      try (var cluster = Cluster.of(3, "released/changed")) {
+        var endpoints = start(cluster, unpack(archive));
+        try (var root = RecordedChanges.connect(endpoints, "root")) {
+          RecordedChanges.checkLargeDelete(root);
+          RecordedChanges.checkEras(root);
+        }
+        cluster.kill(1); // the quorum now needs the successor of the first n3
+        RecordedChanges.checkKeysAndRights(endpoints.subList(1, 3));
+      }
+    }
+  }
+
+  @Test
+  void backupWithUsersIsRestored() throws Exception {
+    for (var archive : files("users-backup.tar.gz")) {
+      try (var cluster = Cluster.of(1, "released/restored-users")) {
+        restore(cluster, unpack(archive));
+        RecordedChanges.checkKeysAndRights(List.of(cluster.endpoint(1)));
+      }
+    }
+  }
+
   private static List<String> strip(List<String> lines) {
     return String.join("\n", lines).strip().lines().toList();
   }
@@ -225,15 +254,19 @@ class ReleasedDataIT {
 
   @Test
   void artifactsKeepTheirPublicApi() throws Exception {
+    var starter = Built.jar("spring/target", "spring-boot-starter");
     var today =
         run(
             JAVA,
             "-cp",
-            System.getProperty("java.class.path"),
+            System.getProperty("java.class.path")
+                + ":%s:%s"
+                    .formatted(starter, Files.readString(starter.resolveSibling("libraries"))),
             SCRIPTS.resolve("PublicApi.java").toString(),
             Built.jar("client/target", "client-core").toString(),
             Built.jar("embedded/target", "embedded").toString(),
-            Built.jar("junit/target", "junit").toString());
+            Built.jar("junit/target", "junit").toString(),
+            starter.toString());
     for (var released : files("public-api.txt")) {
       var missing = new ArrayList<>(Files.readAllLines(released));
       assertThat(missing).isNotEmpty();

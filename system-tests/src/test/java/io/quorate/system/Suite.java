@@ -1,0 +1,31 @@
+package io.quorate.system;
+
+import io.quorate.node.Protocols;
+import java.util.List;
+
+/// The tags that assign a system test to a command, and the size of the run. A test without a tag
+/// runs in `.ci/run`, beside another one.
+public final class Suite {
+  /// Runs in `mvn verify`. It may need nothing but the JDK.
+  public static final String SMOKE = "smoke";
+
+  /// Runs in `.ci/run` while no other test runs, because a busy machine would fail it.
+  public static final String ALONE = "alone";
+
+  /// Runs only in `.ci/full`.
+  public static final String FULL = "full";
+
+  /// The source of arguments for tests of an API.
+  public static final String PROTOCOLS = "io.quorate.system.Suite#protocols";
+
+  private Suite() {}
+
+  /// Whether tests run with all their variants, as in `.ci/full`.
+  public static boolean isFull() {
+    return Boolean.getBoolean("full");
+  }
+
+  static List<String> protocols() {
+    return isFull() ? Protocols.names() : List.of("raft");
+  }
+}
