@@ -65,6 +65,14 @@ class ClientThreadsTest {
     }
   }
 
+  /// Waits until a thread blocks. A wait that ignores interrupts clears the flag before that.
+  private static void awaitParked(Thread thread) throws InterruptedException {
+    while (thread.isAlive()
+        && (thread.isInterrupted() || thread.getState() != Thread.State.WAITING)) {
+      Thread.sleep(10);
+    }
+  }
+
   @Test
   void closeStopsALeaderBeforeItsSuccessorBegins() throws Exception {
     client
@@ -157,7 +165,7 @@ class ClientThreadsTest {
       awaitWaiters(threads.size());
     }
     threads.getFirst().interrupt();
-    Thread.sleep(200);
+    awaitParked(threads.getFirst());
     held.close();
     hears("first", "second");
   }
@@ -174,8 +182,7 @@ class ClientThreadsTest {
     var lock = client.lock("local");
     lock.lock();
     var waiting = new FutureTask<>(lock::lock, "locked");
-    Thread.ofPlatform().start(waiting);
-    Thread.sleep(200);
+    awaitParked(Thread.ofPlatform().start(waiting));
     client.close();
     assertThatThrownBy(waiting::get).hasMessageContaining("the client is closed");
     assertThatThrownBy(() -> lock.guarded().get("a")).isInstanceOf(QuorateException.LockLost.class);

@@ -34,7 +34,10 @@ abstract class Applications {
   static class Plain {}
 
   static ConditionFactory soon() {
-    return Awaitility.await().pollInterval(Duration.ofMillis(20)).atMost(PATIENCE);
+    return Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(PATIENCE);
   }
 
   static SpringApplicationBuilder application(Class<?> beans, String... properties) {

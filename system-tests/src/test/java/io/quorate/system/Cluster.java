@@ -317,8 +317,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   public int awaitLeader() {
-    Awaitility.await("a leader").atMost(PATIENCE).until(() -> leader() != 0);
-    return leader();
+    return Awaitility.await("a leader").atMost(PATIENCE).until(this::leader, node -> node != 0);
   }
 
   public int aFollower() {

@@ -17,6 +17,7 @@ import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,10 +32,30 @@ class JwtTokensTest {
 
   @TempDir Path folder;
 
+  /// Two pairs of each kind serve all tests, because making an RSA key takes long.
+  private static final Map<String, KeyPair> pairs = new HashMap<>();
+
   private static KeyPair pair(String kind) throws Exception {
+    return shared("own", kind);
+  }
+
+  private static KeyPair otherPair(String kind) throws Exception {
+    return shared("other", kind);
+  }
+
+  private static KeyPair shared(String whose, String kind) throws Exception {
+    if (!pairs.containsKey(whose + kind)) {
+      pairs.put(whose + kind, generate(kind));
+    }
+    return pairs.get(whose + kind);
+  }
+
+  private static KeyPair generate(String kind) throws Exception {
     var generator = KeyPairGenerator.getInstance(kind.startsWith("secp") ? "EC" : kind);
     if (kind.startsWith("secp")) {
       generator.initialize(new ECGenParameterSpec(kind));
+    } else if (kind.equals("RSA")) {
+      generator.initialize(2048);
     }
     return generator.generateKeyPair();
   }
@@ -66,7 +87,8 @@ class JwtTokensTest {
     assertThat(verifier.verify(token, NOW + 60_000)).isNull();
 
     var stranger =
-        new JwtTokens(Map.of("sign-method", method, "priv-key", file(pair(kind).getPrivate())));
+        new JwtTokens(
+            Map.of("sign-method", method, "priv-key", file(otherPair(kind).getPrivate())));
     assertThat(verifier.verify(stranger.sign("ann", 7, NOW), NOW)).isNull();
     var byPublicKey =
         new JwtTokens(Map.of("sign-method", "HS256", "priv-key", file(keys.getPublic())));
@@ -111,7 +133,7 @@ class JwtTokensTest {
             Map.entry(jwt + "priv-key=" + file("text"), "needs a private key"),
             Map.entry(jwt + "priv-key=" + rsa + ",ttl=5", "such as 10m"),
             Map.entry(
-                jwt + "priv-key=" + rsa + ",pub-key=" + file(pair("RSA").getPublic()),
+                jwt + "priv-key=" + rsa + ",pub-key=" + file(otherPair("RSA").getPublic()),
                 "does not belong to"),
             Map.entry("jwt,sign-method=ES256,priv-key=" + rsa, "do not suit the method ES256"),
             Map.entry(

@@ -2,6 +2,7 @@ package io.quorate.system.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Delete;
@@ -96,8 +97,8 @@ class LockIT {
           new DistributedLock[] {shared, shared, second.lock("count/er", LEASE, NOBODY)}) {
         counting.add(threads.submit(() -> count(lock, 20)));
       }
-      Thread.sleep(200);
-      int leader = cluster.leader();
+      await().atMost(Cluster.PATIENCE).until(() -> first.get("counter").isPresent());
+      int leader = cluster.awaitLeader();
       cluster.kill(leader);
       for (var each : counting) {
         each.get();
@@ -127,7 +128,11 @@ class LockIT {
         };
     try (var thread = Executors.newSingleThreadExecutor()) {
       var waits = thread.submit(waiting);
-      Thread.sleep(300);
+      await()
+          .atMost(Cluster.PATIENCE)
+          .until(() ->
+              first.locks().stream()
+                  .anyMatch(each -> each.name().equals("twice") && each.waiters() > 0));
       waits.cancel(true);
     }
     lock.unlock();
