@@ -67,6 +67,7 @@
     <tcnative.version>2.0.81.Final</tcnative.version>
 
     <skipTests>false</skipTests>
+    <skipUnitTests>${skipTests}</skipUnitTests>
     <dist.skip>false</dist.skip>
     <format.skip>true</format.skip>
     <format.mode>check</format.mode>
@@ -79,7 +80,11 @@
     <errorprone.options></errorprone.options>
     <!-- The number of processes that run the test classes of a module. -->
     <test.forks>1</test.forks>
-    <test.jit></test.jit>
+    <!-- Most tests end before the optimizing compiler pays off. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- JUnit's tag expressions for the unit tests and the system tests that run. Profiles change them. -->
+    <unit.tags>!slow &amp; !full</unit.tags>
+    <system.tags>smoke</system.tags>
     <!-- The limits for inlining are those of packaging/bin/quorate. -->
     <test.jvm>-XX:+UseSerialGC -XX:-UsePerfData -XX:MaxInlineLevel=6 -XX:InlineSmallCode=700 -XX:FreqInlineSize=160 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
   </properties>
@@ -176,6 +181,12 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
+            <compilerArgs>
+              <!-- For a compiler process. If Maven runs on JDK 25, there is none, and .mvn/jvm.config applies. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms512m</arg>
+            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -185,6 +196,8 @@
           <configuration>
             <argLine>${test.jit} ${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
+            <groups>${unit.tags}</groups>
+            <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -335,11 +348,8 @@
 
   <profiles>
     <profile>
-      <!-- The format check, compiler warnings and Error Prone. Any other profile of this file turns them off. -->
+      <!-- The format check, compiler warnings and Error Prone. -->
       <id>checks</id>
-      <activation>
-        <activeByDefault>true</activeByDefault>
-      </activation>
       <properties>
         <format.skip>false</format.skip>
         <errorprone.runs>true</errorprone.runs>
@@ -353,13 +363,12 @@
               <configuration>
                 <showWarnings>true</showWarnings>
                 <failOnWarning>true</failOnWarning>
-                <compilerArgs>
+                <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xlint:all,-processing,-serial,-this-escape,-options,-requires-automatic,-requires-transitive-automatic,-classfile</arg>
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:UnusedVariable:WARN -Xep:StringConcatToTextBlock:OFF ${errorprone.options} -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
-                  <!-- For a compiler process. If Maven runs on JDK 25, there is none, and .mvn/jvm.config applies. -->
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -370,13 +379,6 @@
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                   <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                   <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-Xms512m</arg>
-                  <!-- The first compiler process archives its classes, so that the others start faster. -->
-                  <arg>-J-XX:+AutoCreateSharedArchive</arg>
-                  <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/target/javac.jsa</arg>
-                  <arg>-J-Xlog:disable</arg>
                   <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
@@ -407,13 +409,54 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pquick: the tests without seed sweeps, mutants, real processes and packaging. -->
+      <!-- The tests that .ci/run adds to those of `mvn verify`. -->
+      <id>slow</id>
+      <properties>
+        <unit.tags>slow &amp; !full</unit.tags>
+        <system.tags>!smoke &amp; !full &amp; !consumers</system.tags>
+        <test.jit></test.jit>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests that install and start programs that use Quorate, which takes minutes. -->
+      <id>consumers</id>
+      <properties>
+        <skipUnitTests>true</skipUnitTests>
+        <system.tags>consumers</system.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Unit tests that -Dtest names run whatever their tags are, and without system tests. -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+        <system.tags>any() &amp; none()</system.tags>
+        <test.jit></test.jit>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same for the system tests that -Dit.test names. -->
+      <id>named-system-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <skipUnitTests>true</skipUnitTests>
+        <system.tags>any() | none()</system.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pquick: only the unit tests of `mvn verify`, without packaging. -->
       <id>quick</id>
       <properties>
-        <excludedGroups>slow</excludedGroups>
         <skipITs>true</skipITs>
-        <!-- These tests end before the optimizing compiler pays off. -->
-        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
         <dist.skip>true</dist.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>

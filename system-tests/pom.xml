@@ -95,14 +95,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
-          <!-- Tests with this tag have no short timeouts, so two of them can share the machine. -->
           <execution>
             <id>parallel</id>
             <goals>
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>parallel</groups>
+              <groups>(${system.tags}) &amp; !alone</groups>
               <forkCount>2</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/parallel.xml</summaryFile>
             </configuration>
@@ -113,7 +112,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <excludedGroups>parallel,consumers</excludedGroups>
+              <groups>(${system.tags}) &amp; alone</groups>
             </configuration>
           </execution>
           <execution>
@@ -129,36 +128,26 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>name-longer-commands</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../.build/longer-commands</executable>
+              <toolchain>none</toolchain>
+              <arguments>
+                <argument>${system.tags}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Runs only the tests with this tag. They install and start programs that use etcd, which takes minutes. -->
-      <id>consumers</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>parallel</id>
-                <configuration>
-                  <groups>parallel &amp; consumers</groups>
-                </configuration>
-              </execution>
-              <execution>
-                <id>sequential</id>
-                <configuration>
-                  <groups>consumers</groups>
-                  <excludedGroups>parallel</excludedGroups>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -2,9 +2,11 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `-Dusers.from=SEED` chooses other seeds, and `-Dusers.seeds=N` more of them.
+@Tag("slow")
 class AuthSimulationTest {
   @Test
   void lostRightsStayLostUnderFaults() {

@@ -6,15 +6,22 @@ import io.quorate.node.Protocols;
 import io.quorate.simulation.Simulation.Plan;
 import io.quorate.simulation.Simulation.Report;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Simulates changes of members and protocols with a fixed range of seeds. `-Dchanges.from` and
 /// `-Dchanges.seeds` choose other seeds.
-@Tag("slow")
 class ChangeSimulationTest {
+  private static final List<String> PROTOCOLS = List.of("raft", "paxos", "zab");
+  private static final int FIRST = 3;
+  private static final int FURTHER = 9;
+
+  /// The sweep runs at least this many seeds, unless their number is given.
   private static final int SEEDS = 48;
+
+  private static final int MOST = 600;
 
   /// Situations that the runs must reach.
   private static final List<String> MOMENTS =
@@ -60,33 +67,56 @@ class ChangeSimulationTest {
     return report;
   }
 
+  private static Report run(long seed) {
+    return run(PROTOCOLS.get(Math.floorMod(seed, PROTOCOLS.size())), seed);
+  }
+
+  @Test
+  void firstSeeds() {
+    Sweep.run(0, FIRST, ChangeSimulationTest::run);
+  }
+
+  @Tag("slow")
+  @Test
+  void furtherSeeds() {
+    Sweep.run(FIRST, FURTHER, ChangeSimulationTest::run);
+  }
+
+  @Tag("full")
   @Test
   void seedSweep() {
-    long from = Long.getLong("changes.from", 0);
-    var protocols = List.of("raft", "paxos", "zab");
-    var reports =
-        LongStream.range(from, from + Integer.getInteger("changes.seeds", SEEDS))
-            .parallel()
-            .mapToObj(seed -> run(protocols.get(Math.floorMod(seed, protocols.size())), seed))
-            .toList();
-    if (from == 0 && reports.size() >= SEEDS) {
-      assertThat(reports.stream().flatMap(report -> report.coverage().keySet().stream()))
-          .as("situations that the runs reached")
-          .containsAll(MOMENTS);
-      assertThat(reports.stream().mapToInt(Report::answered).sum()).isGreaterThan(100 * SEEDS);
+    var reached = ConcurrentHashMap.<String>newKeySet();
+    var answered = new AtomicInteger();
+    int least = Integer.getInteger("changes.seeds", SEEDS);
+    Sweep.runUntil(
+        () -> reached.containsAll(MOMENTS),
+        Long.getLong("changes.from", 0),
+        least,
+        least < SEEDS ? least : MOST,
+        seed -> {
+          var report = run(seed);
+          reached.addAll(report.coverage().keySet());
+          answered.addAndGet(report.answered());
+        });
+    if (least >= SEEDS) {
+      assertThat(reached).as("situations that the runs reached").containsAll(MOMENTS);
+      assertThat(answered.get()).isGreaterThan(100 * SEEDS);
     }
   }
 
+  @Tag("slow")
   @Test
   void operatorKnowsTheIdOfJoinedNodeWhoseStartFailed() {
     assertThat(run("raft", 39101976).answered()).isPositive();
   }
 
+  @Tag("slow")
   @Test
   void finalReadAvoidsNodeThatHasJustJoined() {
     assertThat(run("paxos", 39201732).answered()).isPositive();
   }
 
+  @Tag("slow")
   @Test
   void sameSeedGivesTheSameRun() {
     var first = run("raft", 1);

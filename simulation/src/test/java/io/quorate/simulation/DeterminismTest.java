@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 /// garbage collector.
 @Tag("slow")
 class DeterminismTest {
-  private static final List<Long> SEEDS = List.of(1L, 2L, 3L);
+  private static final boolean IS_FULL = Boolean.getBoolean("full");
+  private static final List<Long> SEEDS = IS_FULL ? List.of(1L, 2L, 3L) : List.of(1L);
 
   /// The fault phase of runs with transactions across groups, in nanoseconds.
   private static final long TRANSACTIONS = 3_000_000_000L;
@@ -109,6 +110,7 @@ class DeterminismTest {
       throws IOException, InterruptedException, NoSuchAlgorithmException {
     var process =
         anotherProcess(
+            "-Dfull=" + IS_FULL,
             "-Duser.language=ar",
             "-Duser.country=EG",
             "-Duser.timezone=Asia/Kathmandu",

@@ -13,6 +13,7 @@ import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.node.Rpc;
 import io.quorate.store.request.Outcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// image, clients write more than the journal usually keeps.
 @ParameterizedClass
 @MethodSource("io.quorate.simulation.Scenario#protocols")
+@Tag("slow")
 class LaggingFollowerTest {
   private static final int VALUE_BYTES = 20_000;
   private static final long PUT_INTERVAL = 5 * MILLISECOND;

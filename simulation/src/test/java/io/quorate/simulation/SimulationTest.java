@@ -6,13 +6,9 @@ import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.Simulation.Plan;
 import io.quorate.simulation.Simulation.Report;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,9 +16,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Simulates clusters with the faults of a fixed range of seeds, one per thread, and of all seeds
 /// that ever failed.
-@Tag("slow")
 class SimulationTest {
-  /// Minimum number of seeds, unless their number is given.
+  private static final long FIRST = 5;
+  private static final long FURTHER = 25;
+
+  /// Minimum number of seeds of the sweep, unless their number is given.
   private static final long LEAST = 120;
 
   /// Maximum number of seeds that look for a rare situation.
@@ -131,9 +129,9 @@ class SimulationTest {
     return Simulation.run(Plan.of(seed, protocol, Profile.SWARM), Trace.NONE);
   }
 
-  private static void keepsPromises(@Nullable Report report) {
-    var violation = report == null ? null : report.violation();
-    if (report != null && violation != null) {
+  private static void keepsPromises(Report report) {
+    var violation = report.violation();
+    if (violation != null) {
       long seed = report.plan().seed();
       throw new AssertionError(
           "./quorate sim --protocol %s --seed %d breaks %s at %.3f s: %s%s"
@@ -150,36 +148,33 @@ class SimulationTest {
 
   @ParameterizedTest
   @MethodSource("protocols")
-  void seedSweep(Protocol protocol) throws InterruptedException {
-    boolean given = Long.getLong("seeds") != null;
-    long from = Long.getLong("from", 0);
-    long most = Long.getLong("seeds", MOST);
+  void firstSeeds(Protocol protocol) {
+    Sweep.run(0, FIRST, seed -> keepsPromises(run(protocol, seed)));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("protocols")
+  void furtherSeeds(Protocol protocol) {
+    Sweep.run(FIRST, FURTHER, seed -> keepsPromises(run(protocol, seed)));
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("protocols")
+  void seedSweep(Protocol protocol) {
     long start = System.nanoTime();
     var totals = new Totals();
-    var next = new AtomicLong();
-    var failed = new AtomicReference<@Nullable Report>();
-    var threads = new ArrayList<Thread>();
-    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      threads.add(
-          Thread.ofPlatform()
-              .start(() -> {
-                while (failed.get() == null) {
-                  long number = next.getAndIncrement();
-                  boolean isEnough = !given && number >= LEAST && totals.isComplete(protocol);
-                  if (number >= most || isEnough) {
-                    return;
-                  }
-                  var report = run(protocol, from + number);
-                  totals.add(report);
-                  if (report.violation() != null) {
-                    failed.compareAndSet(null, report);
-                  }
-                }
-              }));
-    }
-    for (var thread : threads) {
-      thread.join();
-    }
+    Sweep.runUntil(
+        () -> totals.isComplete(protocol),
+        Long.getLong("from", 0),
+        Long.getLong("seeds", LEAST),
+        Long.getLong("seeds", MOST),
+        seed -> {
+          var report = run(protocol, seed);
+          keepsPromises(report);
+          totals.add(report);
+        });
     System.out.printf(
         "%d seeds, %d events, %.1f s, calls: %d answered, %d unknown; keys: %d explained, %d"
             + " undecided%n%s%n%s%n",
@@ -192,7 +187,6 @@ class SimulationTest {
         totals.undecided,
         totals.faults,
         totals.coverage);
-    keepsPromises(failed.get());
     if (totals.seeds >= LEAST) {
       assertThat(totals.coverage.keySet())
           .as("situations that the runs reached")
@@ -209,6 +203,7 @@ class SimulationTest {
   }
 
   /// Each of these seeds once violated an invariant.
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "raft, 100896",

@@ -3,7 +3,6 @@ package io.quorate.system;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdTools {
   private static final Path SERVER = Path.of("..", "compat", "etcd", "find").toAbsolutePath();
 
-  private static final Duration BUILD_TIME = Duration.ofMinutes(15);
+  private static final String CURRENT = "etcd 3.7";
+  private static final String REMEDY = "install Go, which builds it";
   private static final Pattern VERSION = Pattern.compile("etcd Version: 3\\.(\\d+)");
 
   private static @Nullable Path etcd;
@@ -49,7 +49,7 @@ public final class EtcdTools {
 
   private static Optional<Path> built() {
     try {
-      var found = Cluster.run(new ProcessBuilder(SERVER.toString()), BUILD_TIME);
+      var found = Cluster.run(new ProcessBuilder(SERVER.toString()), Programs.INSTALL_TIME);
       return found.exit() == 0 ? Optional.of(Path.of(found.out())) : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -59,8 +59,22 @@ public final class EtcdTools {
     }
   }
 
-  /// Whether the server is at least 3.MINOR. Differences of older versions are not compared.
-  public static boolean isAtLeast(int minor) {
+  /// Whether the server is at least 3.7. Tests compare less with older versions.
+  public static boolean isCurrent() {
+    boolean isCurrent = isAtLeast(7);
+    if (!isCurrent) {
+      Tools.doWithout(CURRENT, REMEDY);
+    }
+    return isCurrent;
+  }
+
+  public static void requireCurrent() {
+    if (!isCurrent()) {
+      throw Tools.missing(CURRENT, REMEDY);
+    }
+  }
+
+  private static boolean isAtLeast(int minor) {
     try {
       var version = Cluster.run(List.of(etcd().toString(), "--version")).out();
       var matcher = VERSION.matcher(version);

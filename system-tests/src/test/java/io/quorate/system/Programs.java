@@ -15,10 +15,10 @@ import java.util.List;
 /// The cache is in the temporary directory, so it survives `mvn clean`. `-Dconsumers.cache=PATH`
 /// moves it.
 public final class Programs {
-  /// The tag of tests that run only with `mvn verify -Pconsumers`.
+  /// The tag of tests that run only in `.ci/full consumers`.
   public static final String TAG = "consumers";
 
-  private static final Duration INSTALL_TIME = Duration.ofMinutes(15);
+  public static final Duration INSTALL_TIME = Duration.ofMinutes(15);
 
   /// Where downloads are kept.
   public static final Path CACHE =

@@ -6,10 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 
-/// A small separate file system that can be filled up. If mounting is not allowed, the test is
-/// skipped with a message.
+/// A small separate file system that can be filled up. It needs the right to mount.
 public record SmallDisk(Path directory) implements AutoCloseable {
   public static SmallDisk mount(Path directory, String size)
       throws IOException, InterruptedException {
@@ -18,8 +16,7 @@ public record SmallDisk(Path directory) implements AutoCloseable {
         Cluster.run(
             List.of("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", directory.toString()));
     if (mounted.exit() != 0) {
-      System.err.println("!!! NO FULL DISK: a tmpfs cannot be mounted here: " + mounted.err());
-      Assumptions.abort(mounted.err());
+      throw Tools.missing("FULL DISK", "run them with the right to mount: " + mounted.err());
     }
     return new SmallDisk(directory);
   }

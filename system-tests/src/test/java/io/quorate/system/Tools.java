@@ -31,13 +31,21 @@ public final class Tools {
   ///
   /// @param remedy how to install the program
   public static AssertionError missing(String program, String remedy) {
+    var line = doWithout(program, remedy);
+    Assumptions.abort(line);
+    return new AssertionError(line);
+  }
+
+  /// For a test that leaves out a part if the program is missing.
+  ///
+  /// @return the warning
+  public static String doWithout(String program, String remedy) {
     var line = "NO %s: tests against it cannot run; %s".formatted(program, remedy);
     if ("true".equals(System.getenv("CI"))) {
       fail(line);
     }
     tell(line);
-    Assumptions.abort(line);
-    return new AssertionError(line);
+    return line;
   }
 
   private static synchronized void tell(String line) {

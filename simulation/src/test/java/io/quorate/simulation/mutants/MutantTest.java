@@ -2,7 +2,6 @@ package io.quorate.simulation.mutants;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
@@ -19,11 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that the simulator detects deliberate bugs.
-@Tag("slow")
+@Tag("full")
 class MutantTest {
   private static final String OURS = "io.quorate.";
   private static final String ALL = "ALL";
@@ -43,7 +41,7 @@ class MutantTest {
   /// Distance between streams of seeds.
   private static final long STREAM = 1_000_000_000L;
 
-  private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
+  static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
 
   private final MutantCompiler compiler = new MutantCompiler(ROOT);
 
@@ -67,15 +65,6 @@ class MutantTest {
   @MethodSource("mutants")
   void fitsAndCompiles(Mutant mutant) throws Exception {
     assertThat(compiler.compile(mutant)).isNotEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"no such text, nowhere", "default void, more than once"})
-  void unmatchedPatchIsRefused(String text, String where) {
-    var file = "simulation/src/main/java/io/quorate/simulation/watch/Watch.java";
-    var patch = new Mutant.Patch(file, text, "");
-    var mutant = new Mutant("M00", "None.", "raft", 1, List.of(), List.of(patch));
-    assertThatThrownBy(() -> mutant.applied(ROOT)).hasMessageContaining("occurs " + where);
   }
 
   private static List<String> scripts() {

@@ -1,7 +1,6 @@
 package io.quorate.system.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -39,7 +38,7 @@ class AuthDifferentialIT {
 
   @Test
   void rightsMatchEtcds() throws Exception {
-    assumeTrue(EtcdTools.isAtLeast(7), "earlier versions of etcd have other rules");
+    EtcdTools.requireCurrent(); // earlier versions have other rules
     try (var etcd = new Etcd("differential-auth-etcd", QUICK_HASHES);
         var cluster = Cluster.of(1, "differential-auth", QUICK_HASHES).startAll();
         var theirs = new Contestant(etcd.endpoint());

@@ -16,6 +16,7 @@ import io.quorate.api.mvcc.Event;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Suite;
 import io.quorate.system.WatchCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,7 @@ class DifferentialIT {
 
   private final long seed = Long.getLong("differential.seed", 1);
   private final Random random = new Random(seed);
-  private final boolean asToday = EtcdTools.isAtLeast(7);
+  private final boolean asToday = EtcdTools.isCurrent();
   private final DrawnCalls calls = new DrawnCalls(random, asToday);
   private final List<Pair> watches = new ArrayList<>();
   private boolean someCatchUp;
@@ -69,7 +70,7 @@ class DifferentialIT {
   private record Pair(WatchCreateRequest request, WatchCall theirs, WatchCall ours) {}
 
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource(Suite.PROTOCOLS)
   void responsesMatchEtcds(String protocol) throws Exception {
     System.out.println("differential test by " + protocol + ": seed " + seed);
     try (var etcd = new Etcd("differential-etcd-" + protocol);

@@ -8,6 +8,7 @@ import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests a three-node cluster with Debian's `etcdctl` and each protocol.
 @ParameterizedClass
-@MethodSource("io.quorate.node.Protocols#names")
+@MethodSource(Suite.PROTOCOLS)
 class EtcdctlIT {
   @Parameter String protocol = "";
 

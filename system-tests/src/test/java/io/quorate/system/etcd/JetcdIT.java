@@ -17,6 +17,7 @@ import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests a three-node cluster with etcd's Java client and each protocol.
 @ParameterizedClass
-@MethodSource("io.quorate.node.Protocols#names")
+@MethodSource(Suite.PROTOCOLS)
 class JetcdIT {
   @Parameter String protocol = "";
 

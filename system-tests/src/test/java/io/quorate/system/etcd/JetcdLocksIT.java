@@ -19,6 +19,7 @@ import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests locks and elections of etcd's Java client, which the nodes provide as services, in a
 /// three-node cluster with each protocol.
 @ParameterizedClass
-@MethodSource("io.quorate.node.Protocols#names")
+@MethodSource(Suite.PROTOCOLS)
 class JetcdLocksIT {
   @Parameter String protocol = "";
 

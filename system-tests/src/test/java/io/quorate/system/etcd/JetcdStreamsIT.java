@@ -15,6 +15,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// jetcd's watches and snapshots, also while nodes restart, against three processes and with each
 /// protocol.
 @ParameterizedClass
-@MethodSource("io.quorate.node.Protocols#names")
+@MethodSource(Suite.PROTOCOLS)
 class JetcdStreamsIT {
   @Parameter String protocol = "";
 

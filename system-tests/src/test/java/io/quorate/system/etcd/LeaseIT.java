@@ -12,6 +12,7 @@ import io.etcd.jetcd.options.PutOption;
 import io.grpc.stub.StreamObserver;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Suite;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests leases, locks and elections in a three-node cluster with Debian's `etcdctl`, jetcd and
 /// each protocol.
 @ParameterizedClass
-@MethodSource("io.quorate.node.Protocols#names")
+@MethodSource(Suite.PROTOCOLS)
 class LeaseIT {
   @Parameter String protocol = "";
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
+import io.quorate.system.Programs;
+import io.quorate.system.Suite;
 import io.quorate.system.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +38,10 @@ class NodeClientIT {
       copy(".npmrc", ".npmrc");
       copy("package.json", "package.json");
       copy("package-lock.json", "package-lock.json");
-      var ran = Cluster.run(new ProcessBuilder(npm.toString(), "ci").directory(DIRECTORY.toFile()));
+      var ran =
+          Cluster.run(
+              new ProcessBuilder(npm.toString(), "ci").directory(DIRECTORY.toFile()),
+              Programs.INSTALL_TIME);
       if (ran.exit() != 0) {
         throw Tools.missing("etcd3", "npm ci says " + ran.err());
       }
@@ -50,7 +55,7 @@ class NodeClientIT {
   }
 
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource(Suite.PROTOCOLS)
   void nodeClientWorks(String protocol) throws Exception {
     try (var cluster = EmbeddedCluster.builder().nodes(3).protocol(protocol).start()) {
       var urls =

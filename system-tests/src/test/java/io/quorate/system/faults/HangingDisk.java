@@ -1,26 +1,27 @@
 package io.quorate.system.faults;
 
 import io.quorate.system.Cluster;
+import io.quorate.system.Tools;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 
 /// A separate file system that can hang: writes block until it is released. A blocked process
 /// cannot even be killed, so the file system must be released first.
 ///
-/// It is an image behind a loop device that is frozen with `FIFREEZE`. Where that is not allowed,
-/// the test is skipped with a message.
+/// It is an image behind a loop device that is frozen with `FIFREEZE`. It needs the right to mount.
 record HangingDisk(Path image, Path directory) implements AutoCloseable {
   private static final long BYTES = 1L << 30;
+  private static final String NAME = "HANGING DISK";
+  private static final String REMEDY = "run them with the right to mount an image";
 
   static HangingDisk mount(Path directory) throws IOException, InterruptedException {
     var disk = mountIfAllowed(directory);
     if (disk == null) {
-      Assumptions.abort("no image can be mounted here");
+      throw Tools.missing(NAME, REMEDY);
     }
     return disk;
   }
@@ -39,8 +40,8 @@ record HangingDisk(Path image, Path directory) implements AutoCloseable {
             List.of("mount", "-o", "loop", image.toString(), directory.toString()))) {
       var ran = Cluster.run(command);
       if (ran.exit() != 0) {
-        System.err.println("!!! NO HANGING DISK: an image cannot be mounted here: " + ran.err());
         Files.delete(image);
+        Tools.doWithout(NAME, REMEDY + ": " + ran.err());
         return null;
       }
     }

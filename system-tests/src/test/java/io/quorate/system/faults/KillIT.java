@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// `-Dkill.seconds=600` runs longer, and `-Dkill.seed=N` repeats the random choices of a run.
 class KillIT {
-  private static final int SECONDS = Integer.getInteger("kill.seconds", 30);
+  private static final int SECONDS = Integer.getInteger("kill.seconds", 10);
 
   /// Minimum number of kills and of each kind of call.
   private static final int KILLS = Math.max(5, SECONDS / 6);
@@ -57,7 +57,7 @@ class KillIT {
   /// A busy machine needs more time for the same numbers.
   private boolean goesOn(Ledger ledger, long seconds) {
     return ledger.violations().isEmpty()
-        && (seconds < SECONDS || (seconds < 4L * SECONDS && !isEnough(ledger)));
+        && (seconds < SECONDS || (seconds < Math.max(4L * SECONDS, 120) && !isEnough(ledger)));
   }
 
   private boolean isEnough(Ledger ledger) {

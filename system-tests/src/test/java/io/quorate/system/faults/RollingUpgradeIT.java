@@ -5,27 +5,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.Version;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
-import java.io.IOException;
+import io.quorate.system.Programs;
+import io.quorate.system.Suite;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Upgrades the nodes of version 0.2.0 one by one, under a [CheckedLoad].
-///
-/// It runs only with `-Dreleased.checkout=PATH`, a built checkout of commit `adb7fa1e`.
-@EnabledIfSystemProperty(named = "released.checkout", matches = ".+")
+/// Upgrades the nodes of a release one by one, under a [CheckedLoad]. It builds the releases.
+@Tag(Suite.FULL)
 class RollingUpgradeIT {
-  private static Cluster released(String name) throws IOException {
-    var cluster = Cluster.of(3, name);
+  private static final String VERSION_2 = "adb7fa1e";
+  private static final String LAST_RELEASE = "3f816535";
+
+  private static Path build(String commit) throws Exception {
+    var script = Built.ROOT.resolve("compat/released/build").toString();
+    return Path.of(
+        Cluster.run(new ProcessBuilder(script, commit), Programs.INSTALL_TIME).success());
+  }
+
+  private static Cluster released(String name, String commit, String... flags) throws Exception {
+    var checkout = build(commit);
+    var cluster = Cluster.of(3, name, flags);
     for (int node = 1; node <= 3; node++) {
-      cluster.useBuild(node, Path.of(System.getProperty("released.checkout")));
+      cluster.useBuild(node, checkout);
     }
     return cluster.startAll();
   }
 
   private static void upgrade(Cluster cluster, int node, CheckedLoad load) throws Exception {
+    restart(cluster, node, Built.ROOT, load);
+  }
+
+  private static void restart(Cluster cluster, int node, Path checkout, CheckedLoad load)
+      throws Exception {
     assertThat(cluster.terminate(node)).isZero();
-    cluster.useBuild(node, Built.ROOT);
+    cluster.useBuild(node, checkout);
     cluster.start(node);
     cluster.awaitReady(node);
     load.awaitProgress();
@@ -33,7 +50,7 @@ class RollingUpgradeIT {
 
   @Test
   void protocolIsSwitchedAfterTheUpgrade() throws Exception {
-    try (var cluster = released("upgrade");
+    try (var cluster = released("upgrade", VERSION_2);
         var load = new CheckedLoad(cluster, 4, 1)) {
       cluster.command("group", "create", "orders", "--protocol=paxos").success();
       cluster.command("put", "color", "blue", "--group=orders").success();
@@ -54,9 +71,32 @@ class RollingUpgradeIT {
     }
   }
 
-  @Test
-  void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
-    try (var cluster = released("upgrade-repair");
+  /// One node also goes back to the release, and the protocol is switched while versions are mixed.
+  @ParameterizedTest
+  @MethodSource("io.quorate.node.Protocols#names")
+  void lastReleaseIsUpgradedWhileALockIsHeld(String protocol) throws Exception {
+    try (var cluster = released("upgrade-last", LAST_RELEASE, "--protocol=" + protocol);
+        var load = new CheckedLoad(cluster, 4, 3);
+        var client = cluster.connect()) {
+      client.groups().create("orders", "paxos");
+      try (var held = client.inGroup("orders").lock("job").acquire()) {
+        upgrade(cluster, 1, load);
+        upgrade(cluster, 2, load);
+        assertThat(cluster.command("status").success()).contains("0.3.0", Version.QUORATE);
+        assertThat(client.groups().switchProtocol("orders", "zab").changed()).isTrue();
+        restart(cluster, 1, build(LAST_RELEASE), load);
+        upgrade(cluster, 3, load);
+        upgrade(cluster, 1, load);
+        held.guarded().put("owner", "first");
+      }
+      load.judge(1, 2, 3);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {VERSION_2, LAST_RELEASE})
+  void diskThatWasLostBeforeTheUpgradeIsReplaced(String commit) throws Exception {
+    try (var cluster = released("upgrade-repair", commit);
         var load = new CheckedLoad(cluster, 4, 2)) {
       cluster.command("group", "create", "orders", "--protocol=zab").success();
       cluster.command("put", "color", "blue", "--group=orders").success();

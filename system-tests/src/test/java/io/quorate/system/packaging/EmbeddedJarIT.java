@@ -2,12 +2,12 @@ package io.quorate.system.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.quorate.server.disk.Trees;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
+import io.quorate.system.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +102,9 @@ class EmbeddedJarIT {
   @Test
   void nodesRunInAChildProcessOnOlderJavaAndEndWithTheProgram() throws Exception {
     var older = olderJavas();
-    assumeFalse(older.isEmpty(), "no Java 17 to 24 is installed; OutsideProjectsIT fetches some");
+    if (older.isEmpty()) {
+      throw Tools.missing("Java 17 to 24", "install one, such as openjdk-17-jre-headless");
+    }
     var builder = program(older.getFirst());
     builder.environment().put("QUORATE_JDK", JDK.toString());
     List<ProcessHandle> children;

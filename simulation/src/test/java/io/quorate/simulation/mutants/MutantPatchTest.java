@@ -1,0 +1,28 @@
+package io.quorate.simulation.mutants;
+
+import static io.quorate.simulation.mutants.MutantTest.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Checks that the sources still contain the text that each mutant replaces.
+class MutantPatchTest {
+  @ParameterizedTest
+  @MethodSource("io.quorate.simulation.mutants.Mutant#all")
+  void fits(Mutant mutant) throws Exception {
+    assertThat(mutant.applied(ROOT)).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"no such text, nowhere", "default void, more than once"})
+  void unmatchedPatchIsRefused(String text, String where) {
+    var file = "simulation/src/main/java/io/quorate/simulation/watch/Watch.java";
+    var patch = new Mutant.Patch(file, text, "");
+    var mutant = new Mutant("M00", "None.", "raft", 1, List.of(), List.of(patch));
+    assertThatThrownBy(() -> mutant.applied(ROOT)).hasMessageContaining("occurs " + where);
+  }
+}
