@@ -58,11 +58,11 @@ final class LoginService {
           metadata,
           reply,
           () -> ports.passwords().matches(password, hash),
-          matches -> onChecked(metadata, user, matches, reply));
+          matches -> onChecked(user, matches, reply));
     }
   }
 
-  private void onChecked(Rpc.Metadata metadata, User user, boolean matches, Rpc.Reply reply) {
+  private void onChecked(User user, boolean matches, Rpc.Reply reply) {
     var policy = member.store().policy();
     var present = policy.user(user.name());
     var signed = ports.signedTokens();
@@ -73,11 +73,8 @@ final class LoginService {
     } else if (signed.canSign()) {
       long revision = policy.revision();
       long now = member.node().wallMillis();
-      queue.submit(
-          metadata,
-          reply,
-          () -> signed.sign(user.name(), revision, now),
-          token -> answer(token, reply));
+      queue.continueWith(
+          () -> signed.sign(user.name(), revision, now), token -> answer(token, reply));
     } else {
       EtcdMember.fail(Failure.VERIFY_ONLY_KEY, reply);
     }

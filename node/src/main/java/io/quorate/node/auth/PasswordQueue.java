@@ -1,5 +1,6 @@
 package io.quorate.node.auth;
 
+import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.node.CallFailure;
@@ -15,9 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs slow hashes off the loop, one at a time. The addresses of the callers take turns, so a
 /// flood of logins from one address delays others by only one hash each.
+///
+/// If many jobs of an address wait, the newest runs first. The callers of the oldest are about to
+/// give up, so nobody would get an answer in time.
 final class PasswordQueue {
   private static final int MAX_PER_ADDRESS = 256;
   private static final int MAX_WAITING = 4_096;
+
+  /// About half a second of work.
+  private static final int MAX_IN_ORDER = 8;
 
   private static final class Job<T> {
     final Supplier<T> work;
@@ -66,6 +73,12 @@ final class PasswordQueue {
     runNext();
   }
 
+  /// Runs the second job of a call before all that wait. Call it when the first job has ended.
+  <T> void continueWith(Supplier<T> work, Consumer<T> then) {
+    require(!isRunning, "a job of the password queue is still running");
+    run(new Job<>(work, then));
+  }
+
   private void drop(String address, Job<?> job, Rpc.Reply reply) {
     var own = waiting.get(address);
     if (own != null && own.remove(job)) {
@@ -82,11 +95,16 @@ final class PasswordQueue {
       return;
     }
     var next = waiting.pollFirstEntry();
-    var job = next.getValue().removeFirst();
+    var own = next.getValue();
+    var job = own.size() > MAX_IN_ORDER ? own.removeLast() : own.removeFirst();
     count--;
-    if (!next.getValue().isEmpty()) {
-      waiting.put(next.getKey(), next.getValue());
+    if (!own.isEmpty()) {
+      waiting.put(next.getKey(), own);
     }
+    run(job);
+  }
+
+  private void run(Job<?> job) {
     isRunning = true;
     worker.run(
         job::run,
