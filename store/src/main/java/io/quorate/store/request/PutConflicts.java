@@ -1,9 +1,7 @@
 package io.quorate.store.request;
 
 import io.quorate.base.Bytes;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// Clients may depend on etcd's two exceptions, so they apply here as well (etcd-79). First, of two
 /// transactions nested in the same branch, the earlier one may put what the later one deletes.
 /// Second, a delete never conflicts if its range is open-ended or ends before its start.
+///
+/// The smaller of two collections is always added to the larger one. So the work does not grow with
+/// the depth of nesting.
 final class PutConflicts {
   /// Deleted ranges, merged so that they do not touch: the start and the end of each.
   private final TreeMap<Bytes, Bytes> deleted = new TreeMap<>();
 
-  private final Set<Bytes> put = new TreeSet<>();
+  private final TreeSet<Bytes> put = new TreeSet<>();
 
   private PutConflicts() {}
 
@@ -36,8 +37,12 @@ final class PutConflicts {
       }
     }
     for (var op : branch) {
-      if (op instanceof Request.Txn txn && !found.merge(txn)) {
-        return null;
+      if (op instanceof Request.Txn txn) {
+        var nested = collect(txn);
+        if (nested == null || found.forbidsPutsOf(nested)) {
+          return null;
+        }
+        found = union(found, nested);
       }
     }
     for (var op : branch) {
@@ -48,35 +53,43 @@ final class PutConflicts {
     return found;
   }
 
-  /// Adds a nested transaction.
-  ///
-  /// @return false if it conflicts, within itself or with what was added before
-  private boolean merge(Request.Txn txn) {
+  /// Only one of the two branches will run, so they never conflict with each other.
+  private static @Nullable PutConflicts collect(Request.Txn txn) {
     var success = collect(txn.success());
     var failure = collect(txn.failure());
-    if (success == null || failure == null) {
-      return false;
+    return success == null || failure == null ? null : union(success, failure);
+  }
+
+  private int size() {
+    return put.size() + deleted.size();
+  }
+
+  /// Reuses one of the two.
+  private static PutConflicts union(PutConflicts one, PutConflicts other) {
+    if (one.size() < other.size()) {
+      return union(other, one);
     }
-    // Only one of the two branches will run, so both may put the same key.
-    var either = new ArrayList<>(success.put);
-    for (var key : failure.put) {
-      if (!success.put.contains(key)) {
-        either.add(key);
-      }
+    one.put.addAll(other.put);
+    other.deleted.forEach(one::delete);
+    return one;
+  }
+
+  private boolean forbidsPutsOf(PutConflicts later) {
+    if (later.put.size() <= size()) {
+      return later.put.stream().anyMatch(key -> put.contains(key) || isDeleted(key));
     }
-    for (var key : either) {
-      if (!put(key)) {
-        return false;
-      }
-    }
-    success.deleted.forEach(this::delete);
-    failure.deleted.forEach(this::delete);
-    return true;
+    return put.stream().anyMatch(later.put::contains)
+        || deleted.entrySet().stream()
+            .anyMatch(range -> !later.put.subSet(range.getKey(), range.getValue()).isEmpty());
+  }
+
+  private boolean isDeleted(Bytes key) {
+    var range = deleted.floorEntry(key);
+    return range != null && range.getValue().compareTo(key) > 0;
   }
 
   private boolean put(Bytes key) {
-    var range = deleted.floorEntry(key);
-    return (range == null || range.getValue().compareTo(key) <= 0) && put.add(key);
+    return !isDeleted(key) && put.add(key);
   }
 
   private void delete(KeyRange range) {
