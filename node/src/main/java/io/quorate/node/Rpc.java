@@ -103,6 +103,11 @@ public interface Rpc {
     /// stopping node can wait for what they clean up.
     default void whenCancelled(Runnable action) {}
 
+    /// Whether the client has cancelled the call or has disconnected. Any thread may ask.
+    default boolean isCancelled() {
+      return false;
+    }
+
     void complete(Bytes response);
 
     /// @param code the gRPC status code

@@ -20,6 +20,7 @@ final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   private StreamRpc.@Nullable Requests requests;
   private Runnable whenCancelled = () -> {};
   private boolean isOver;
+  private boolean isCancelled;
 
   ServedCall(
       String method, Rpc.Metadata metadata, Consumer<Bytes> onResponse, Consumer<Status> onClose) {
@@ -60,6 +61,7 @@ final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   void onCancel() {
     if (!isOver) {
       isOver = true;
+      isCancelled = true;
       whenCancelled.run();
     }
   }
@@ -67,6 +69,11 @@ final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   @Override
   public void whenCancelled(Runnable action) {
     whenCancelled = action;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isCancelled;
   }
 
   @Override

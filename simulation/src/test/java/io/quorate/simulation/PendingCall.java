@@ -18,6 +18,7 @@ final class PendingCall<T> implements Rpc.Reply {
   private final Parser<T> parser;
   private @Nullable Runnable whenCancelled;
   private Runnable whenAnswered = () -> {};
+  private boolean isCancelled;
   private @Nullable T response;
   private @Nullable String error;
 
@@ -51,6 +52,11 @@ final class PendingCall<T> implements Rpc.Reply {
   @Override
   public void whenCancelled(Runnable action) {
     whenCancelled = action;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isCancelled;
   }
 
   @Override
@@ -93,6 +99,11 @@ final class PendingCall<T> implements Rpc.Reply {
   /// Code and text; null if the call did not fail.
   @Nullable String error() {
     return error;
+  }
+
+  /// Cancels a call that does not wait for others.
+  void abandon() {
+    isCancelled = true;
   }
 
   void cancel() {

@@ -24,6 +24,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.txn.Transaction;
 import io.quorate.store.watch.History;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ final class KvReads {
   /// Limit of pending reads, because each holds its request in memory. Further reads are rejected.
   private static final int MAX_PENDING_READS = 10_000;
 
+  private static final Outcome REFUSED = new Outcome.Failed(Failure.TOO_MANY_REQUESTS);
   private static final Outcome DENIED = new Outcome.Failed(Failure.PERMISSION_DENIED);
 
   private final Layers layers;
@@ -74,33 +76,40 @@ final class KvReads {
   }
 
   private void begin(Consumer<Outcome> then, Consumer<Consumer<Outcome>> read) {
-    begin(then, new Outcome.Failed(Failure.TOO_MANY_REQUESTS), read);
+    begin(then, REFUSED, read);
   }
 
-  void range(Request.Range range, Consumer<Outcome> then) {
+  /// Starts a read of a snapshot.
+  private void submit(
+      Function<StoreView, Outcome> work, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    begin(then, last -> reads.submit(work, isAbandoned, REFUSED, last));
+  }
+
+  void range(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (range.revision() > revisions.get().newest()) {
       then.accept(new Outcome.Failed(Failure.FUTURE_REVISION));
     } else if (range.keys().isSingle()
         && (range.revision() <= 0 || range.revision() == revisions.get().newest())) {
-      newest(range, then);
+      newest(range, isAbandoned, then);
     } else {
-      begin(then, last -> reads.submit(state -> read(range, state), last));
+      submit(state -> read(range, state), isAbandoned, then);
     }
   }
 
   /// Reads the newest version of one key: at once if it is in memory, otherwise after fetching it.
-  private void newest(Request.Range range, Consumer<Outcome> then) {
+  private void newest(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (layers.keys().isInMemory(range.key(), true)) {
       layers.cache().onRead(range.key(), layers.memtables().newest(range.key()));
       then.accept(newest(range));
     } else if (layers.cache().canHold(range.key())) {
-      begin(then, last -> fetchNewest(range, last));
+      begin(then, last -> fetchNewest(range, isAbandoned, last));
     } else {
-      begin(then, last -> reads.submit(state -> read(range, state), last));
+      submit(state -> read(range, state), isAbandoned, then);
     }
   }
 
-  private void fetchNewest(Request.Range range, Consumer<Outcome> then) {
+  private void fetchNewest(
+      Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     layers
         .fetcher()
         .fetch(
@@ -109,7 +118,7 @@ final class KvReads {
               if (layers.keys().isInMemory(range.key(), true)) {
                 then.accept(newest(range));
               } else {
-                reads.submit(state -> read(range, state), then);
+                reads.submit(state -> read(range, state), isAbandoned, REFUSED, then);
               }
             });
   }
@@ -141,58 +150,51 @@ final class KvReads {
       Request.Range range,
       RangePart.@Nullable Place place,
       RangePart.Size size,
+      BooleanSupplier isAbandoned,
       Consumer<PartOutcome> then) {
+    PartOutcome refused = new PartOutcome.Failed(Failure.TOO_MANY_REQUESTS);
     begin(
         then,
-        new PartOutcome.Failed(Failure.TOO_MANY_REQUESTS),
-        last -> reads.submit(state -> RangePart.read(range, place, size, state), last));
-  }
-
-  void read(Request.Txn txn, Consumer<Outcome> then) {
-    begin(
-        then,
+        refused,
         last ->
             reads.submit(
-                state ->
-                    Transaction.read(
-                        txn, state.keys(), state.revisions(), new ResponseBudget(responseBytes)),
-                last));
+                state -> RangePart.read(range, place, size, state), isAbandoned, refused, last));
   }
 
-  void confirm(List<SeenRange> seen, Consumer<Outcome> then) {
-    begin(
-        then,
-        last ->
-            reads.submit(
-                state -> {
-                  long newest = state.revisions().newest();
-                  return ReadCheck.wasNeverChanged(seen, state)
-                      ? new Outcome.Done(newest, Bytes.EMPTY)
-                      : new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
-                },
-                last));
+  void read(Request.Txn txn, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state ->
+            Transaction.read(
+                txn, state.keys(), state.revisions(), new ResponseBudget(responseBytes)),
+        isAbandoned,
+        then);
   }
 
-  void leaseKeys(long id, KeySet readable, Consumer<Outcome> then) {
-    begin(
-        then,
-        last ->
-            reads.submit(
-                state ->
-                    isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
-                last));
+  void confirm(List<SeenRange> seen, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state ->
+            ReadCheck.wasNeverChanged(seen, state)
+                ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
+                : new Outcome.Failed(Failure.TRANSACTION_CONFLICT),
+        isAbandoned,
+        then);
   }
 
-  void checkLeasedKeys(KeySet readable, Consumer<Outcome> then) {
-    begin(
-        then,
-        last ->
-            reads.submit(
-                state ->
-                    isWithin(new EngineKeys(state.engine()).attachedToAny(), readable)
-                        ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
-                        : DENIED,
-                last));
+  void leaseKeys(long id, KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state -> isWithin(state.keys().attached(id), readable) ? leaseKeys(id, state) : DENIED,
+        isAbandoned,
+        then);
+  }
+
+  void checkLeasedKeys(KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
+    submit(
+        state ->
+            isWithin(new EngineKeys(state.engine()).attachedToAny(), readable)
+                ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
+                : DENIED,
+        isAbandoned,
+        then);
   }
 
   /// Closes the walk.

@@ -252,6 +252,10 @@ final class KvState {
     return transactions;
   }
 
+  Sessions sessions() {
+    return sessions;
+  }
+
   Policy policy() {
     return policy;
   }

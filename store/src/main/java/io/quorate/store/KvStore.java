@@ -27,6 +27,7 @@ import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
+import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.StoreInstallation;
 import io.quorate.store.snapshot.StoreSnapshot;
 import io.quorate.store.watch.History;
@@ -34,6 +35,7 @@ import io.quorate.store.watch.WriteObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -303,15 +305,21 @@ public final class KvStore implements StateMachine<Outcome> {
   }
 
   // Reads. They see what is applied on this node; the caller ensures that this is recent enough.
+  // Any thread may ask `isAbandoned`. Once it is true, the read stops and fails.
 
   /// Answers a range request. A read of the newest version of a single key is answered within this
   /// call if the key is in memory.
   ///
   /// @param then is called on the loop
-  public void range(Request.Range range, Consumer<Outcome> then) {
+  public void range(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (isReadable(then)) {
-      state.reads().range(range, then);
+      state.reads().range(range, isAbandoned, then);
     }
+  }
+
+  /// The same for a caller who waits to the end.
+  public void range(Request.Range range, Consumer<Outcome> then) {
+    range(range, () -> false, then);
   }
 
   /// Reads one part of a range that is in key order and has no filters.
@@ -322,23 +330,24 @@ public final class KvStore implements StateMachine<Outcome> {
       Request.Range range,
       RangePart.@Nullable Place place,
       RangePart.Size size,
+      BooleanSupplier isAbandoned,
       Consumer<PartOutcome> then) {
     if (isDeleted) {
       then.accept(new PartOutcome.Failed(Failure.GROUP_NOT_FOUND));
     } else {
-      state.reads().rangePart(range, place, size, then);
+      state.reads().rangePart(range, place, size, isAbandoned, then);
     }
   }
 
   /// Answers a read-only transaction at a single revision.
   ///
   /// @param then is called on the loop
-  public void read(Request.Txn txn, Consumer<Outcome> then) {
+  public void read(Request.Txn txn, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (!txn.isReadOnly()) {
       throw new IllegalArgumentException("a transaction that writes must be applied as a command");
     }
     if (isReadable(then)) {
-      state.reads().read(txn, then);
+      state.reads().read(txn, isAbandoned, then);
     }
   }
 
@@ -346,18 +355,20 @@ public final class KvStore implements StateMachine<Outcome> {
   ///
   /// @param readable the call is denied if the lease has another key
   /// @param then is called on the loop
-  public void leaseKeys(long lease, KeySet readable, Consumer<Outcome> then) {
+  public void leaseKeys(
+      long lease, KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (isReadable(then)) {
-      state.reads().leaseKeys(lease, readable, then);
+      state.reads().leaseKeys(lease, readable, isAbandoned, then);
     }
   }
 
   /// Checks that the keys of all leases are readable.
   ///
   /// @param then is called on the loop, with a denial if they are not
-  public void checkLeasedKeys(KeySet readable, Consumer<Outcome> then) {
+  public void checkLeasedKeys(
+      KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (isReadable(then)) {
-      state.reads().checkLeasedKeys(readable, then);
+      state.reads().checkLeasedKeys(readable, isAbandoned, then);
     }
   }
 
@@ -377,6 +388,11 @@ public final class KvStore implements StateMachine<Outcome> {
     floorObserver = by;
   }
 
+  /// The sessions with their stored answers.
+  public Sessions sessions() {
+    return state.sessions();
+  }
+
   /// The TTL of each lease in seconds, by lease id.
   public SortedMap<Long, Long> leases() {
     return state.leases().ttls();
@@ -390,9 +406,9 @@ public final class KvStore implements StateMachine<Outcome> {
   /// Checks whether the keys that a transaction has read were unchanged ever since.
   ///
   /// @param then is called on the loop
-  public void confirm(List<SeenRange> reads, Consumer<Outcome> then) {
+  public void confirm(List<SeenRange> reads, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (isReadable(then)) {
-      state.reads().confirm(reads, then);
+      state.reads().confirm(reads, isAbandoned, then);
     }
   }
 
@@ -470,6 +486,12 @@ public final class KvStore implements StateMachine<Outcome> {
   /// The maximum size of a response.
   public long responseBytes() {
     return limits.responseBytes();
+  }
+
+  /// The memory for one kind of things that clients make a node hold, such as watchers: a quarter
+  /// of the heap.
+  public long heldBytes() {
+    return 2 * Math.max(Limits.MIN_RESPONSE_BYTES, limits.responseBytes());
   }
 
   /// Adds an observer of writes. It is notified after those added before.

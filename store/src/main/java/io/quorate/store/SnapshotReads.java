@@ -11,6 +11,7 @@ import io.quorate.store.request.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -18,7 +19,8 @@ import java.util.function.Function;
 /// before the read was submitted.
 ///
 /// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
-/// on its work. If it reaches the limit, it starts again on a worker for long reads.
+/// on its work. If it reaches the limit, it starts again on a worker for long reads. A read whose
+/// caller has gone stops, whether it waits or runs.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
@@ -26,7 +28,9 @@ final class SnapshotReads {
   /// Once the answers reach this size, the remaining reads wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
-  private record Read<T>(Function<StoreView, T> work, Consumer<T> then) {
+  /// @param giveUp answers an abandoned read
+  private record Read<T>(
+      Function<StoreView, T> work, Consumer<T> then, BooleanSupplier isAbandoned, Runnable giveUp) {
     Answer answer(StoreView state) {
       var result = work.apply(state);
       long bytes = result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0;
@@ -57,13 +61,19 @@ final class SnapshotReads {
   /// Runs a read, and passes the result back on the loop.
   ///
   /// @param work has no side effects, because it may be aborted and run again
-  <T> void submit(Function<StoreView, T> work, Consumer<T> then) {
-    layers.flusher().whenFlushed(() -> lookups.add(new Read<>(work, then)));
+  /// @param isAbandoned is asked by the worker
+  /// @param otherwise the result of an abandoned read
+  <T> void submit(
+      Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
+    var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+    layers.flusher().whenFlushed(() -> lookups.add(read));
   }
 
   /// Runs a read exactly once, apart from the reads of keys.
   <T> void submitInBackground(Function<StoreView, T> work, Consumer<T> then) {
-    layers.flusher().whenFlushed(() -> background.add(new Read<>(work, then)));
+    layers
+        .flusher()
+        .whenFlushed(() -> background.add(new Read<>(work, then, () -> false, () -> {})));
   }
 
   /// Reads that wait for the same workers.
@@ -112,7 +122,7 @@ final class SnapshotReads {
         long bytes = 0;
         long done = 0;
         for (int i = 0; i < reads.size() && bytes < MAX_BATCH_BYTES && done < steps; i++) {
-          limited.allow(steps);
+          limited.allow(steps, reads.get(i).isAbandoned);
           var answer = attempt(reads.get(i), state);
           answers.add(answer);
           bytes += answer.bytes;
@@ -128,9 +138,9 @@ final class SnapshotReads {
 
     private Answer attempt(Read<?> read, StoreView state) {
       try {
-        return read.answer(state);
+        return read.isAbandoned.getAsBoolean() ? new Answer(0, read.giveUp) : read.answer(state);
       } catch (LimitedView.ExceededException e) {
-        return new Answer(0, () -> scans.add(read));
+        return new Answer(0, read.isAbandoned.getAsBoolean() ? read.giveUp : () -> scans.add(read));
       }
     }
 

@@ -267,7 +267,10 @@ public final class StoreHarness {
   public List<String> leaseKeys(long lease) {
     var slot = new Slot();
     store.leaseKeys(
-        lease, new KeySet(List.of(KeyRange.ALL)), outcome -> slot.answer = Answer.of(outcome));
+        lease,
+        new KeySet(List.of(KeyRange.ALL)),
+        () -> false,
+        outcome -> slot.answer = Answer.of(outcome));
     settle();
     try {
       var response = LeaseTimeToLiveResponse.parseFrom(slot.taken().bytes());
@@ -312,6 +315,7 @@ public final class StoreHarness {
     try {
       store.read(
           Request.Txn.read(Bytes.of(request.build().toByteArray())),
+          () -> false,
           outcome -> slot.answer = Answer.of(outcome));
     } catch (MalformedException e) {
       throw new AssertionError(e);

@@ -306,6 +306,7 @@ public abstract class StoreModelSuite {
       try {
         store.store.read(
             Request.Txn.read(Bytes.of(request.toByteArray())),
+            () -> false,
             outcome -> readAnswered(outcome, request, newest, compacted));
       } catch (MalformedException e) {
         throw new AssertionError(e);

@@ -10,6 +10,7 @@ import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Commits a transaction across groups that only reads. The groups confirm the reads in parallel,
@@ -17,18 +18,20 @@ import java.util.function.Consumer;
 /// locked, then all reads saw the state at the start of the commit.
 final class ReadConfirmation {
   private final Result result;
+  private final BooleanSupplier isAbandoned;
 
   /// By the number of the group.
   private final Map<Integer, Long> revisions = new TreeMap<>();
 
   private boolean hasFailed;
 
-  private ReadConfirmation(Result result) {
+  private ReadConfirmation(BooleanSupplier isAbandoned, Result result) {
+    this.isAbandoned = isAbandoned;
     this.result = result;
   }
 
-  static void begin(List<Share> shares, Result result) {
-    var confirmation = new ReadConfirmation(result);
+  static void begin(List<Share> shares, BooleanSupplier isAbandoned, Result result) {
+    var confirmation = new ReadConfirmation(isAbandoned, result);
     Countdown.forAll(shares, confirmation::begin, () -> result.onCommitted(confirmation.revisions));
   }
 
@@ -59,12 +62,13 @@ final class ReadConfirmation {
     }
   }
 
-  private static void confirm(Share share, Consumer<Outcome> then) {
+  private void confirm(Share share, Consumer<Outcome> then) {
     var store = share.group().store();
     var reads = share.part().reads();
     var guard = store.transactions().guard(SeenRange.keysOf(reads));
     store.confirm(
         reads,
+        isAbandoned,
         outcome -> {
           guard.close();
           var by = guard.lockedBy();

@@ -195,7 +195,7 @@ public final class TransactionService {
       if (isGone) {
         answer.onConflict();
       } else {
-        ReadConfirmation.begin(shares, answer);
+        ReadConfirmation.begin(shares, reply::isCancelled, answer);
       }
       return;
     }

@@ -89,7 +89,7 @@ final class KeyValueService {
                   metadata.consistency(),
                   txn.isSerializable(),
                   keysOf(txn),
-                  then -> member.store().read(txn, then),
+                  then -> member.store().read(txn, reply::isCancelled, then),
                   reply));
     }
   }
@@ -106,7 +106,7 @@ final class KeyValueService {
                   metadata.consistency(),
                   range.serializable(),
                   range.revision() > 0 ? List.of() : List.of(range.keys()),
-                  then -> member.store().range(range, then),
+                  then -> member.store().range(range, reply::isCancelled, then),
                   reply));
     }
   }

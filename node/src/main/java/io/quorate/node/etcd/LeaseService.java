@@ -147,6 +147,7 @@ final class LeaseService {
                     .leaseKeys(
                         lease,
                         readable,
+                        reply::isCancelled,
                         outcome -> {
                           switch (outcome) {
                             case Outcome.Done(long _, Bytes keys) -> timeToLive(lease, keys, reply);
@@ -230,6 +231,7 @@ final class LeaseService {
         .store()
         .checkLeasedKeys(
             readable(metadata),
+            reply::isCancelled,
             outcome -> {
               if (outcome instanceof Outcome.Done) {
                 list(reply);

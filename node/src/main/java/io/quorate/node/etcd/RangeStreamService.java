@@ -68,7 +68,7 @@ final class RangeStreamService {
     /// Whether the next part waits until the client reads again.
     private boolean waiting;
 
-    private boolean over;
+    private volatile boolean over;
 
     Stream(Rpc.Metadata metadata, StreamRpc.Responses responses) {
       this.metadata = metadata;
@@ -115,7 +115,8 @@ final class RangeStreamService {
     }
 
     private void readWhole(Request.Range asked) {
-      Consumer<Consumer<Outcome>> read = then -> member.store().range(asked, then);
+      Consumer<Consumer<Outcome>> read =
+          then -> member.store().range(asked, this::isCancelled, then);
       if (ignoresLocks(asked)) {
         read.accept(this::sendWhole);
       } else {
@@ -145,11 +146,11 @@ final class RangeStreamService {
             .locks()
             .readPart(
                 asked.keys(),
-                then -> member.store().rangePart(asked, null, size, then),
+                then -> member.store().rangePart(asked, null, size, this::isCancelled, then),
                 part -> read(asked, part));
       } else {
         // Further parts have the revision of the first one.
-        member.store().rangePart(asked, place, size, part -> read(asked, part));
+        member.store().rangePart(asked, place, size, this::isCancelled, part -> read(asked, part));
       }
     }
 
@@ -184,6 +185,11 @@ final class RangeStreamService {
       out.varint(rangeResponse.length());
       out.raw(rangeResponse);
       responses.send(Bytes.of(out.array(), 0, out.length()));
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return over;
     }
 
     @Override

@@ -28,6 +28,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
 
   private @Nullable Bytes request;
   private boolean over;
+  private volatile boolean isCancelled;
   private int unreadBytes;
   private @Nullable Metadata trailers;
   private @Nullable Runnable whenCancelled;
@@ -102,6 +103,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   public void onCancel() {
     taken();
     if (!over) {
+      isCancelled = true;
       var action = whenCancelled;
       over(Status.Code.CANCELLED);
       if (action != null) {
@@ -116,6 +118,11 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
     if (over || !open.addWaiting(this)) {
       cancel();
     }
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isCancelled;
   }
 
   /// Asks the handler to answer soon.

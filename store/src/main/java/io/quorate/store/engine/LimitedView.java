@@ -2,6 +2,7 @@ package io.quorate.store.engine;
 
 import io.quorate.base.Bytes;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A view that allows a limited amount of work, so that a read can be tried as a short one.
@@ -18,7 +19,7 @@ public final class LimitedView implements EngineView {
   /// Reading this many bytes takes as long as a step.
   private static final int STEP_BYTES = 512;
 
-  /// The limit is reached.
+  /// The limit is reached, or the read is abandoned.
   public static final class ExceededException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -29,14 +30,16 @@ public final class LimitedView implements EngineView {
 
   private final EngineView view;
   private long stepsLeft = Long.MAX_VALUE;
+  private BooleanSupplier isAbandoned = () -> false;
 
   /// A view without a limit, until [#allow] sets one.
   public LimitedView(EngineView view) {
     this.view = view;
   }
 
-  /// Allows this much work from now on.
-  public void allow(long steps) {
+  /// Allows this much work from now on, until the read is abandoned.
+  public void allow(long steps, BooleanSupplier isAbandoned) {
+    this.isAbandoned = isAbandoned;
     stepsLeft = steps;
   }
 
@@ -46,7 +49,7 @@ public final class LimitedView implements EngineView {
 
   private void take(long steps) {
     stepsLeft -= steps;
-    if (stepsLeft < 0) {
+    if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {
       throw new ExceededException();
     }
   }

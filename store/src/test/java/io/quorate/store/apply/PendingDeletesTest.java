@@ -145,7 +145,8 @@ class PendingDeletesTest {
     for (var range : List.of(rangeOf("k", "l"), rangeOf(key(0), ""), rangeOf(key(KEYS - 1), ""))) {
       reads.add(to -> in.store.range(StoreHarness.parsed(range), to::add));
     }
-    reads.add(to -> in.store.leaseKeys(LEASE, new KeySet(List.of(KeyRange.ALL)), to::add));
+    reads.add(
+        to -> in.store.leaseKeys(LEASE, new KeySet(List.of(KeyRange.ALL)), () -> false, to::add));
     reads.add(to -> in.store.hash(0, (HashOutcome hash) -> to.add(hash)));
     reads.add(to -> in.store.hashAll(to::add));
     reads.add(to ->

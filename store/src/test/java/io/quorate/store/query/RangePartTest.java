@@ -21,7 +21,7 @@ class RangePartTest {
   private PartOutcome part(
       RangeRequest.Builder range, RangePart.@Nullable Place place, RangePart.Size size) {
     var answers = new ArrayList<PartOutcome>();
-    store.store.rangePart(StoreHarness.parsed(range), place, size, answers::add);
+    store.store.rangePart(StoreHarness.parsed(range), place, size, () -> false, answers::add);
     store.settle();
     return answers.getFirst();
   }
