@@ -15,8 +15,10 @@ import io.quorate.store.request.KeyRange;
 import io.quorate.store.watch.Event;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -54,6 +56,10 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
 
   private final TreeMap<Long, OwnWatcher> watchers = new TreeMap<>();
   private final Map<Watcher, Long> ids = new LinkedHashMap<>();
+
+  /// All other watchers are synced. So a request for progress need not look at each watcher.
+  private final SequencedSet<Watcher> mayLag = new LinkedHashSet<>();
+
   private long nextId;
 
   /// Full ticks until the next progress notification.
@@ -140,7 +146,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       isPaused = false;
       responses.requestNext();
     }
-    hub.onReady(List.copyOf(ids.keySet()));
+    mayLag.removeIf(hub::isSynced);
+    hub.onReady(List.copyOf(mayLag));
   }
 
   /// Events are still sent (etcd-139).
@@ -155,6 +162,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   private void close() {
     ids.keySet().forEach(hub::close);
     ids.clear();
+    mayLag.clear();
     watchers.clear();
     closed.accept(this, responses);
   }
@@ -181,6 +189,10 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       refuse(
           "quorate: more than %s watchers on one stream: open another stream"
               .formatted(MAX_WATCHERS));
+    } else if (hub.isFull()) {
+      refuse(
+          "quorate: the watches of this group take up too much memory on this node: cancel some, or"
+              + " use another node");
     } else {
       accept(request, keys, asked == 0 ? freeId() : asked);
     }
@@ -208,6 +220,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     send(new WatchResponses(head(hub.revision()), id).created().done());
     var watcher = hub.watch(subject, request.getStartRevision(), this);
     ids.put(watcher, id);
+    mayLag.add(watcher);
     watchers.put(id, new OwnWatcher(watcher, request));
   }
 
@@ -222,6 +235,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       return;
     }
     ids.remove(own.watcher);
+    mayLag.remove(own.watcher);
     hub.close(own.watcher);
     send(new WatchResponses(head(hub.revision()), id).cancelled(0, reason).done());
   }
@@ -230,7 +244,10 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// 148).
   private void progress() {
     hub.flush();
-    if (!ids.isEmpty() && ids.keySet().stream().allMatch(hub::isSynced)) {
+    while (!mayLag.isEmpty() && hub.isSynced(mayLag.getFirst())) {
+      mayLag.removeFirst();
+    }
+    if (!ids.isEmpty() && mayLag.isEmpty()) {
       send(new WatchResponses(head(hub.revision()), NONE).done());
     }
   }
@@ -240,6 +257,11 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   @Override
   public boolean isReady() {
     return responses.isReady();
+  }
+
+  @Override
+  public void onUnsynced(Watcher watcher) {
+    mayLag.add(watcher);
   }
 
   @Override
@@ -282,6 +304,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// The header has no revision here (etcd-118).
   private void endAsCompacted(Watcher watcher, long revision, String reason) {
     var id = ids.remove(watcher);
+    mayLag.remove(watcher);
     if (id != null) {
       watchers.remove(id);
       send(new WatchResponses(head(0), id).cancelled(revision, reason).done());

@@ -8,6 +8,9 @@ public interface EventSink {
   /// Whether the client keeps up. If not, call [WatchHub#onReady] when it does again.
   boolean isReady();
 
+  /// A watcher that was synced has fallen behind.
+  default void onUnsynced(Watcher watcher) {}
+
   /// Takes consecutive events with whole revisions.
   ///
   /// @param revision the store's revision, at least that of the events; later events may still

@@ -24,9 +24,9 @@ final class Replay {
   /// The same limit for all batches of a pass.
   private static final long MAX_TOTAL_BYTES = 4 << 20;
 
-  /// Above this total size, events omit previous values. Only a single very large revision can
-  /// reach it.
-  private static final long MAX_EVENT_BYTES = 16 << 20;
+  /// Once a watcher has got previous values of this size, its further events of that revision have
+  /// none.
+  private static final long MAX_PREVIOUS_BYTES = 16 << 20;
 
   /// Maximum number of changes in a pass.
   private static final int MAX_CHANGES = 100_000;
@@ -59,6 +59,9 @@ final class Replay {
     private long lastRevision;
     private long bytes;
 
+    /// The size of the previous values in the last revision.
+    private long previousBytes;
+
     private Batch(Watcher watcher) {
       this.watcher = watcher;
       this.next = watcher.next;
@@ -75,11 +78,17 @@ final class Replay {
       return packed == null ? 0 : packed.packedBytes();
     }
 
+    private boolean wantsPrevious(long revision) {
+      return watcher.filter().withPrevious()
+          && (revision > lastRevision || previousBytes < MAX_PREVIOUS_BYTES);
+    }
+
     /// @param mustPack whether the pass has too many bytes in unpacked events
     private void add(Event event, Bytes encoded, boolean mustPack) {
       if (event.revision() > lastRevision) {
         lastRevision = event.revision();
         revisions++;
+        previousBytes = 0;
         earlierEvents = events.size();
       }
       if (packed == null && (mustPack || events.size() - earlierEvents >= MAX_UNPACKED_EVENTS)) {
@@ -90,6 +99,7 @@ final class Replay {
       } else {
         packed.pack(encoded);
       }
+      previousBytes += event.previousValueBytes();
       bytes += encoded.length();
     }
 
@@ -112,6 +122,8 @@ final class Replay {
   private final long maxPackedBytes;
   private long compacted = -1;
   private long bytes;
+
+  /// The size of the events that batches have got. Each counts once.
   private long made;
 
   /// The size of the packed events of the current revision.
@@ -185,10 +197,9 @@ final class Replay {
           if (change.revision < part.next || part.isCut) {
             return;
           }
-          var event = change.event(part.watcher.filter().withPrevious());
-          if (part.watcher.matches(event)) {
+          if (part.watcher.matches(change.event(false))) {
             boolean was = part.isFull();
-            add(part, event);
+            add(part, change.take(part.wantsPrevious(change.revision)));
             if (!was && part.isFull()) {
               full.add(part);
             }
@@ -199,7 +210,7 @@ final class Replay {
   private void add(Batch part, Event event) {
     var encoded = event.encoded(part.watcher.filter().withPrevious());
     packedBytes -= part.packedBytes();
-    part.add(event, encoded, made >= MAX_EVENT_BYTES);
+    part.add(event, encoded, made >= MAX_TOTAL_BYTES);
     bytes += encoded.length();
     if (packedBytes + part.packedBytes() > maxPackedBytes) {
       // The last watcher that remains has all the room. So each pass completes or ends a watch.
@@ -209,12 +220,13 @@ final class Replay {
     packedBytes += part.packedBytes();
   }
 
-  /// A change whose event is created when a watcher first needs it.
+  /// A change whose events are created when a watcher first needs them.
   private final class Change {
     private final History history;
     private final long revision;
-    private @Nullable Event event;
-    private boolean hasPrevious;
+    private @Nullable Event alone;
+    private @Nullable Event withPrevious;
+    private int counted;
 
     Change(History history) {
       this.history = history;
@@ -222,11 +234,19 @@ final class Replay {
     }
 
     Event event(boolean previousToo) {
-      if (event == null || (previousToo && !hasPrevious)) {
-        hasPrevious = previousToo;
-        event = history.event(previousToo && made < MAX_EVENT_BYTES);
-        made += event.size();
+      if (previousToo) {
+        withPrevious = withPrevious == null ? history.event(true) : withPrevious;
+        return withPrevious;
       }
+      alone = alone == null ? history.event(false) : alone;
+      return alone;
+    }
+
+    /// The event for a batch.
+    Event take(boolean previousToo) {
+      var event = event(previousToo);
+      made += Math.max(0, event.size() - counted);
+      counted = Math.max(counted, event.size());
       return event;
     }
   }

@@ -9,6 +9,7 @@ import io.quorate.store.watch.WriteObserver;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -39,8 +40,15 @@ public final class WatchHub {
   /// Estimated heap overhead of an event, rather too high.
   private static final int EVENT_OVERHEAD_BYTES = 100;
 
-  /// Even on a small heap, the events of a write that is within the limits of a command are sent.
-  private static final long MIN_REVISION_BYTES = 40 << 20;
+  /// Leaves room for keys beside all previous values of a revision. A heap of 128 MiB holds these
+  /// events three times: packed, as a response, and in an earlier response that is not read yet.
+  private static final long MIN_REVISION_BYTES = 24 << 20;
+
+  /// A write that gives all its watchers together more events is read from the history too.
+  private static final int MAX_EVENTS_PER_WRITE = 200_000;
+
+  /// Estimated heap use of a watcher, without its keys.
+  private static final int WATCHER_BYTES = 300;
 
   private final KvStore store;
   private final long maxRevisionBytes;
@@ -51,7 +59,7 @@ public final class WatchHub {
   private final List<Watcher> found = new ArrayList<>();
 
   /// Unsynced watchers whose clients keep up.
-  private final Set<Watcher> waiting = new LinkedHashSet<>();
+  private final SequencedSet<Watcher> waiting = new LinkedHashSet<>();
 
   private final Recording recording = new Recording();
 
@@ -62,6 +70,7 @@ public final class WatchHub {
   private long complete;
 
   private long pendingBytes;
+  private long watcherBytes;
   private boolean isReplaying;
   private int unsynced;
   private long sentEvents;
@@ -79,6 +88,18 @@ public final class WatchHub {
     store.observe(new Observer());
   }
 
+  /// Whether the watchers take up so much memory that clients must not add any.
+  public boolean isFull() {
+    return watcherBytes >= store.heldBytes();
+  }
+
+  private static long sizeOf(Watcher watcher) {
+    var keys = watcher.filter().keys();
+    return (long) WATCHER_BYTES
+        + keys.from().length()
+        + (keys.to() == null ? 0 : keys.to().length());
+  }
+
   /// Adds a watcher.
   ///
   /// @param from the first revision of interest, which may be an old or a future one; 0: the next
@@ -86,6 +107,7 @@ public final class WatchHub {
   public Watcher watch(Watcher.Filter filter, long from, EventSink sink) {
     var watcher = new Watcher(filter, from, from == 0 ? complete + 1 : from, sink);
     all.add(watcher);
+    watcherBytes += sizeOf(watcher);
     withPrevious += filter.withPrevious() ? 1 : 0;
     unsynced++;
     if (watcher.next > complete) {
@@ -101,6 +123,7 @@ public final class WatchHub {
     if (!all.remove(watcher)) {
       return;
     }
+    watcherBytes -= sizeOf(watcher);
     withPrevious -= watcher.filter().withPrevious() ? 1 : 0;
     if (watcher.state == Watcher.State.SYNCED) {
       synced.remove(watcher.filter().keys(), watcher);
@@ -208,7 +231,21 @@ public final class WatchHub {
     private boolean isLarge(WriteEvent write) {
       return !write.isComplete()
           || write.size() > MAX_KEYS_PER_WRITE
-          || (withPrevious > 0 && write.previousSize() > MAX_PENDING_BYTES);
+          || (withPrevious > 0 && write.previousSize() > MAX_PENDING_BYTES)
+          || hasTooManyEvents(write);
+    }
+
+    private boolean hasTooManyEvents(WriteEvent write) {
+      if (write.size() == 1 || (long) write.size() * all.size() <= MAX_EVENTS_PER_WRITE) {
+        return false;
+      }
+      long events = 0;
+      for (int i = 0; i < write.size() && events <= MAX_EVENTS_PER_WRITE; i++) {
+        find(write.key(i));
+        events += found.size();
+        found.clear();
+      }
+      return events > MAX_EVENTS_PER_WRITE;
     }
 
     @Override
@@ -269,6 +306,7 @@ public final class WatchHub {
     watcher.state = Watcher.State.UNSYNCED;
     watcher.next = Math.max(watcher.next, from);
     unsynced++;
+    watcher.sink().onUnsynced(watcher);
     if (watcher.next > complete) {
       sync(watcher);
     } else {
@@ -290,11 +328,18 @@ public final class WatchHub {
   }
 
   private void replay() {
-    if (isReplaying || waiting.isEmpty()) {
+    if (isReplaying) {
+      return;
+    }
+    // A large response may have gone out since they were queued. They return with `onReady`.
+    while (!waiting.isEmpty() && !waiting.getFirst().sink().isReady()) {
+      waiting.removeFirst();
+    }
+    if (waiting.isEmpty()) {
       return;
     }
     isReplaying = true;
-    long next = waiting.iterator().next().next;
+    long next = waiting.getFirst().next;
     var watchers =
         waiting.stream()
             .filter(watcher -> Math.abs(watcher.next - next) <= MAX_REVISIONS_APART)

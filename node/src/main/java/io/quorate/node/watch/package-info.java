@@ -9,9 +9,10 @@
 ///   events from the history. One walk serves up to 512 watchers and reads a limited part. Changes
 ///   that are applied meanwhile are recorded, so that no event is missing when the watcher is
 ///   synced again.
-/// - A write is also read from the history if it changes more than 1,000 keys, or if its previous
-///   values exceed 4 MiB. Its events would block the loop.
-/// - If the events of a single write exceed 16 MiB, the remaining ones have no previous value, as
+/// - A write is also read from the history if it changes more than 1,000 keys, if its previous
+///   values exceed 4 MiB, or if its watchers get more than 200,000 events. These would block the
+///   loop.
+/// - A watcher gets 16 MiB of previous values for one write. Its remaining events have none, as
 ///   after a compaction.
 /// - The events of a revision are sent together. If they exceed the limit of a response, the watch
 ///   ends as after a compaction.

@@ -496,6 +496,60 @@ class WatchHubTest {
     assertThat(previous).isEqualTo(Math.min(keys, 168));
   }
 
+  private void deleteAll(String from, String to) {
+    apply(
+        Command.Type.DELETE_RANGE,
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(from))
+            .setRangeEnd(ByteString.copyFromUtf8(to))
+            .build());
+    settle();
+  }
+
+  @Test
+  void earlierWritesAndOtherWatchersUseUpNoPreviousValues() {
+    put("job", "result");
+    for (int i = 0; i < 20; i++) {
+      put("large", "x".repeat(1_000_000));
+      settle();
+    }
+    delete("job");
+    long revision = store.revision();
+    var filtered = new Client();
+    var ofJob = new Client();
+    hub.watch(new Watcher.Filter(KeyRange.ALL, false, true, true), 1, filtered);
+    hub.watch(keys("job", ""), 1, ofJob);
+    settle();
+    assertThat(filtered.seen()).containsExactly(revision + " DELETE job was result");
+    assertThat(ofJob.seen()).endsWith(revision + " DELETE job was result");
+  }
+
+  /// The values have 12.4 MB. With the keys, the events have 21 MB.
+  @Test
+  void keysDoNotCountAsPreviousValues() {
+    for (int i = 0; i < 10; i++) {
+      putTogether(many("k" + i + "x".repeat(400)), "v".repeat(1_240));
+      settle();
+    }
+    var client = new Client();
+    hub.watch(keys("k", "l"), 0, client);
+    deleteAll("k", "l");
+    var events = client.deliveries.getFirst().events;
+    assertThat(events.stream().filter(io.quorate.api.mvcc.Event::hasPrevKv).count())
+        .isEqualTo(10_010);
+  }
+
+  @Test
+  void writeWithManyEventsForManyWatchersIsReplayed() {
+    var client = new Client();
+    for (int i = 0; i < 1_000; i++) {
+      hub.watch(keys("k", "l"), 0, client);
+    }
+    putTogether(many("k").subList(0, 201), "x");
+    assertThat(hub.sentEvents()).isZero();
+    assertThat(hub.unsyncedWatchers()).isEqualTo(1_000);
+  }
+
   /// Continuous writes must not keep watchers unsynced.
   @Test
   void unsyncedWatchersCatchUpDuringWrites() {

@@ -72,6 +72,11 @@ public final class Event {
     return keyValue.length() + (previous == null ? 0 : previous.length());
   }
 
+  /// The size of the previous value, without its key; 0 if there is none.
+  public int previousValueBytes() {
+    return previous == null ? 0 : KeyValues.value(previous).length();
+  }
+
   /// The encoded `mvccpb.Event`.
   ///
   /// @param previousToo whether to include the previous key-value, if it was read
