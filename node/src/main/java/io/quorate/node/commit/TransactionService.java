@@ -162,6 +162,10 @@ public final class TransactionService {
 
   /// Returns null and fails the call if the part is not valid.
   private @Nullable TransactionPart partOf(GroupPart part, Rpc.Reply reply) {
+    if (part.getReadsCount() > WriteLimits.MAX_READ_KEYS) {
+      EtcdMember.fail(Failure.TOO_MANY_READ_KEYS, reply);
+      return null;
+    }
     var reads = new ArrayList<SeenRange>();
     for (var each : part.getReadsList()) {
       reads.add(
@@ -251,12 +255,30 @@ public final class TransactionService {
     } else {
       var sessions = coordinator.member().sessions();
       var call = coordinator.member().replyTo(reply);
-      Runnable begin = () -> whenSupported(all, reply, () -> then.accept(sequence));
+      Runnable begin =
+          () -> {
+            var full = lackOfRoom(metadata.caller(), sequence, all);
+            if (full == null) {
+              whenSupported(all, reply, () -> then.accept(sequence));
+            } else {
+              EtcdMember.fail(full, reply);
+            }
+          };
       sessions.admit(
           sequence.session(),
           call,
           () -> sessions.requireOwner(metadata.caller(), sequence.session().number(), call, begin));
     }
+  }
+
+  /// Why a transaction must not lock more keys or store its outcome now; null if it may.
+  private static @Nullable Failure lackOfRoom(
+      Caller caller, SessionId.Sequence sequence, List<GroupServices> all) {
+    if (!all.getFirst().member().sessions().hasRoom(caller, sequence)) {
+      return Failure.TOO_MANY_ANSWERS;
+    }
+    boolean isFull = all.stream().anyMatch(group -> group.store().transactions().isFull());
+    return isFull ? Failure.TOO_MANY_TRANSACTIONS : null;
   }
 
   private void whenSupported(List<GroupServices> all, Rpc.Reply reply, Runnable then) {
@@ -337,6 +359,12 @@ public final class TransactionService {
     var tooLarge = Validation.checkSize(bytes.length(), settings.maxRequestBytes());
     if (tooLarge != null) {
       EtcdMember.fail(tooLarge, reply);
+      return;
+    }
+    // A transaction reserves what it will read and write.
+    long most = (long) WriteLimits.MAX_READ_KEYS + settings.maxTxnOps();
+    if (request.getPartsList().stream().anyMatch(part -> part.getRangesCount() > most)) {
+      EtcdMember.fail(Failure.TOO_MANY_READ_KEYS, reply);
       return;
     }
     collect(

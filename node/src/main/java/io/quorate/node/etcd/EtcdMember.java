@@ -214,12 +214,13 @@ public final class EtcdMember {
     if (sequence == null) {
       propose(metadata.caller(), Command.of(type, bytes), request, call);
     } else {
+      var caller = metadata.caller();
+      var command = SessionService.command(type, sequence, bytes);
+      Consumer<Callback<Outcome>> propose = counted -> propose(caller, command, request, counted);
       sessions.admit(
           sequence.session(),
           call,
-          () ->
-              propose(
-                  metadata.caller(), SessionService.command(type, sequence, bytes), request, call));
+          () -> sessions.room().admit(caller, sequence, false, call, propose));
     }
   }
 

@@ -39,6 +39,9 @@ final class InspectService {
     if (why != null && node.refusedBy().isEmpty()) {
       response.addRefusals(why);
     }
+    if (metadata.caller().permit().rights().isRoot()) {
+      member.sessions().room().warning().ifPresent(response::addWarnings);
+    }
     EtcdMember.complete(response, reply);
   }
 

@@ -32,9 +32,20 @@ public final class SessionService {
   private static final long LEVEL = 1;
 
   private final EtcdMember member;
+  private final AnswerRoom room;
 
   SessionService(EtcdMember member) {
     this.member = member;
+    this.room = new AnswerRoom(member);
+  }
+
+  AnswerRoom room() {
+    return room;
+  }
+
+  /// Whether a transaction across groups may begin, whose outcome will be stored here.
+  public boolean hasRoom(Caller caller, SessionId.Sequence sequence) {
+    return room.hasRoom(caller, sequence, false);
   }
 
   void addTo(Map<String, Rpc> rpcs) {
@@ -219,9 +230,17 @@ public final class SessionService {
       Rpc.Reply reply,
       Consumer<Outcome> then) {
     var call = EtcdMember.replyTo(reply, then);
+    var command = command(type, sequence, Bytes.EMPTY);
     admit(
         sequence.session(),
         call,
-        () -> member.propose(caller, command(type, sequence, Bytes.EMPTY), call));
+        () -> {
+          if (type == Command.Type.SETTLE) {
+            room.admit(
+                caller, sequence, true, call, counted -> member.propose(caller, command, counted));
+          } else {
+            member.propose(caller, command, call);
+          }
+        });
   }
 }

@@ -8,8 +8,11 @@ import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.LayeredKeys;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.session.Sessions;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -46,6 +49,7 @@ public final class Guard {
         stored,
         AuthRecords.OWNER,
         (session, owner) -> owners.put(new WireReader(session).u64(), owner.u64()));
+    owners.forEach(sessions::setOwner);
   }
 
   /// Commands that an earlier version of the policy has allowed have no effect. In `default`, this
@@ -68,7 +72,7 @@ public final class Guard {
     }
     boolean isAllowed =
         !belongsToAnother(command.session(), authority.user())
-            && NamedLeases.of(command).stream().allMatch(lease -> mayUse(lease, authority));
+            && mayUse(NamedLeases.of(command), authority);
     return isAllowed ? null : Failure.PERMISSION_DENIED;
   }
 
@@ -77,7 +81,9 @@ public final class Guard {
     if (authority.version() < floor()) {
       return Failure.POLICY_CHANGED;
     }
-    return !authority.isRestricted() || mayUse(lease, authority) ? null : Failure.PERMISSION_DENIED;
+    return !authority.isRestricted() || mayUse(List.of(lease), authority)
+        ? null
+        : Failure.PERMISSION_DENIED;
   }
 
   /// Whether a session exists, with or without an owner.
@@ -90,20 +96,27 @@ public final class Guard {
     return owners.getOrDefault(session, user) != user;
   }
 
+  private boolean mayUse(Collection<Long> leases, Authority authority) {
+    if (leases.isEmpty()) {
+      return true;
+    }
+    var forbidden = new KeySet(authority.writable()).gaps();
+    return leases.stream().allMatch(lease -> mayUse(lease, authority.user(), forbidden));
+  }
+
   /// The user must own the lease's sessions, and be allowed to write its keys (etcd-A13).
-  private boolean mayUse(long lease, Authority authority) {
+  private boolean mayUse(long lease, long user, List<KeyRange> forbidden) {
     var its = sessions.ofLease(lease);
-    if (!its.isEmpty()
-        && its.stream().allMatch(session -> belongsToAnother(session, authority.user()))) {
+    if (!its.isEmpty() && its.stream().allMatch(session -> belongsToAnother(session, user))) {
       return false;
     }
-    return new KeySet(authority.writable())
-        .gaps().stream().noneMatch(gap -> keys.hasAttached(lease, gap));
+    return forbidden.stream().noneMatch(gap -> keys.hasAttached(lease, gap));
   }
 
   public void onSessionOpen(long session, Authority authority) {
     if (authority.user() != 0) {
       owners.put(session, authority.user());
+      sessions.setOwner(session, authority.user());
       memtable.get().putAuth(ownerKey(session), AuthRecords.number(authority.user()));
     }
   }

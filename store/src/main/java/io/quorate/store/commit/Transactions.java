@@ -20,6 +20,7 @@ import io.quorate.store.mvcc.StoredTransactions;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
@@ -43,6 +44,9 @@ public final class Transactions {
   /// Estimated heap use of a transaction in addition to its writes, rounded up. All replicas count
   /// alike.
   private static final long OVERHEAD = 1_000;
+
+  /// Estimated heap use of a locked key or range in addition to its bytes.
+  private static final long LOCK_OVERHEAD = 300;
 
   /// What the transactions of a group work with.
   ///
@@ -77,6 +81,7 @@ public final class Transactions {
   private final KeyLocks locks = new KeyLocks();
   private final List<ReadGuard> reads = new ArrayList<>();
   private long heldBytes;
+  private long heapBytes;
   private @Nullable Closed closed;
 
   /// Loads the transactions from an engine.
@@ -93,6 +98,8 @@ public final class Transactions {
         });
   }
 
+  /// The size by which commands are refused when they are applied. It leaves out most of the locks,
+  /// and has to stay so, because replicas of all versions must apply alike.
   private static long sizeOf(Holding held) {
     return switch (held) {
       case Prepared prepared -> OVERHEAD + prepared.part().encodedWrites().length();
@@ -101,15 +108,35 @@ public final class Transactions {
     };
   }
 
+  /// The size by which nodes refuse transactions before they propose them.
+  private static long heapSizeOf(Holding held) {
+    return switch (held) {
+      case Prepared(_, _, _, _, var part) ->
+          sizeOf(held)
+              + LOCK_OVERHEAD * part.writes().success().size()
+              + heapSizeOf(SeenRange.keysOf(part.reads()));
+      case Reserved reserved -> OVERHEAD + heapSizeOf(reserved.ranges());
+    };
+  }
+
+  private static long heapSizeOf(List<KeyRange> ranges) {
+    return ranges.stream()
+        .mapToLong(keys ->
+            LOCK_OVERHEAD + keys.from().length() + (keys.to() == null ? 0 : keys.to().length()))
+        .sum();
+  }
+
   private void hold(Holding now) {
     holding.put(now.id(), now);
     heldBytes += sizeOf(now);
+    heapBytes += heapSizeOf(now);
     locks.add(now);
   }
 
   private void release(Holding held) {
     holding.remove(held.id());
     heldBytes -= sizeOf(held);
+    heapBytes -= heapSizeOf(held);
     locks.remove(held);
   }
 
@@ -118,6 +145,11 @@ public final class Transactions {
   /// Whether no transaction waits for this group or another one.
   public boolean isIdle() {
     return holding.isEmpty() && decisions.isEmpty();
+  }
+
+  /// Whether the locks take up so much memory that no further transaction should begin.
+  public boolean isFull() {
+    return heapBytes >= WriteLimits.MAX_PREPARED_BYTES;
   }
 
   /// The transactions that have locked keys here.
@@ -209,9 +241,11 @@ public final class Transactions {
     }
     hold(now);
     ports.memtable.get().putTransaction(now.id(), now);
+    var written =
+        new KeySet(
+            KeyLocks.writtenKeys(part).stream().map(key -> KeyRange.of(key, Bytes.EMPTY)).toList());
     for (var read : reads) {
-      if (KeyLocks.writtenKeys(part).stream()
-          .anyMatch(key -> read.keys.stream().anyMatch(range -> range.contains(key)))) {
+      if (read.keys.stream().anyMatch(written::overlaps)) {
         read.onLock(now.id(), ports.revision.getAsLong());
       }
     }

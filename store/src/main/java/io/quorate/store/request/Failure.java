@@ -98,7 +98,7 @@ public enum Failure {
   TOO_MANY_ANSWERS(
       Code.RESOURCE_EXHAUSTED,
       "quorate",
-      "the answers to unacknowledged requests of all sessions take up more than %s MiB: acknowledge them"
+      "the answers to unacknowledged requests take up this user's share of %s MiB, or all of it: acknowledge them"
           .formatted(WriteLimits.MAX_ANSWER_BYTES >> 20)),
   TOO_MANY_SESSIONS(
       Code.RESOURCE_EXHAUSTED,

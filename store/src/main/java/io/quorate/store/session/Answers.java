@@ -101,7 +101,8 @@ final class Answers {
     pass(Long.MAX_VALUE, sink);
   }
 
-  private void pass(long upTo, Sink sink) {
+  /// Passes on the answers up to a number.
+  void pass(long upTo, Sink sink) {
     for (int ahead = 1; ahead <= placesUpTo(upTo); ahead++) {
       long number = acknowledged + ahead;
       var answer = ring[place(number)];

@@ -14,6 +14,7 @@ import io.quorate.store.request.Outcome.Settled;
 import io.quorate.store.request.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
@@ -27,12 +28,20 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions {
   /// Estimated heap use of an answer in addition to its bytes, rounded up. All replicas count
   /// alike.
-  private static final long ANSWER_OVERHEAD = 200;
+  public static final long ANSWER_OVERHEAD = 200;
+
+  /// The most that one stored answer counts for.
+  public static final long LARGEST_ANSWER = ANSWER_OVERHEAD + StoredAnswer.MAX_BYTES;
 
   private static final class Session {
     final long id;
     final long lease;
     final Answers answers;
+
+    /// The id of the user who has opened it; 0 if there is none.
+    long owner;
+
+    long answerBytes;
 
     /// Whether it is among the changed sessions.
     boolean isChanged;
@@ -52,6 +61,7 @@ public final class Sessions {
   private final TreeMap<Long, Session> sessions = new TreeMap<>();
   private final TreeMap<Long, TreeSet<Long>> byLease = new TreeMap<>();
   private final List<Session> changed = new ArrayList<>();
+  private final TreeMap<Long, Long> bytesByOwner = new TreeMap<>();
   private long answerBytes;
 
   /// Loads the sessions from an engine.
@@ -85,7 +95,60 @@ public final class Sessions {
 
   private void keep(Session session, long number, Settled answer) {
     session.answers.put(number, answer);
-    answerBytes += sizeOf(answer);
+    count(session, sizeOf(answer));
+  }
+
+  private void count(Session session, long bytes) {
+    answerBytes += bytes;
+    session.answerBytes += bytes;
+    if (session.owner != 0 && bytesByOwner.merge(session.owner, bytes, Long::sum) == 0) {
+      bytesByOwner.remove(session.owner);
+    }
+  }
+
+  /// Counts the answers of a session for a user. Does nothing if the session has ended.
+  public void setOwner(long id, long user) {
+    var session = sessions.get(id);
+    if (session != null) {
+      long bytes = session.answerBytes;
+      count(session, -bytes);
+      session.owner = user;
+      count(session, bytes);
+    }
+  }
+
+  /// The memory of all stored answers.
+  public long answerBytes() {
+    return answerBytes;
+  }
+
+  /// The memory of the stored answers in a user's sessions.
+  public long answerBytesOf(long user) {
+    return bytesByOwner.getOrDefault(user, 0L);
+  }
+
+  /// The memory of the stored answers, by the lease of their sessions.
+  public Map<Long, Long> answerBytesByLease() {
+    var bytes = new TreeMap<Long, Long>();
+    sessions.values().forEach(each -> bytes.merge(each.lease, each.answerBytes, Long::sum));
+    return bytes;
+  }
+
+  /// By how much a command may increase the memory of the stored answers, at most.
+  ///
+  /// @param bytes the most that its own answer counts for
+  public long growthBy(long id, long number, long acknowledged, long bytes) {
+    var session = sessions.get(id);
+    if (session == null) {
+      return bytes;
+    }
+    var answers = session.answers;
+    if (number <= answers.acknowledged() || answers.get(number) != null) {
+      return 0;
+    }
+    var freed = new ArrayList<Settled>();
+    answers.pass(acknowledged, (_, answer) -> freed.add(answer));
+    return bytes - freed.stream().mapToLong(Sessions::sizeOf).sum();
   }
 
   private static long sizeOf(Settled settled) {
@@ -159,7 +222,7 @@ public final class Sessions {
     session.answers.acknowledge(
         upTo,
         (number, answer) -> {
-          answerBytes -= sizeOf(answer);
+          count(session, -sizeOf(answer));
           if (session.answers.isFlushed(number)) {
             changes.putAnswer(session.id, number, null);
           }
