@@ -1,6 +1,7 @@
 package io.quorate.node.auth;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.consensus.Refusal;
 import io.quorate.node.Caller;
@@ -81,6 +82,59 @@ final class CheckedCaller implements Caller {
   public void checkAgain(Runnable allowed, Refusal refused) {
     Consumer<RpcError> failed = error -> refused.fail(error.code(), error.text());
     checkNewest(standing, allowed, denial -> failed.accept(Rules.errorOf(method, denial)), failed);
+  }
+
+  /// The user whom the credentials name; null if this node knows none.
+  private @Nullable User claimedUser() {
+    var token = credentials.token();
+    if (loggedIn != null) {
+      return loggedIn;
+    } else if (token != null) {
+      var login = logins.find(token);
+      return login == null ? null : login.user();
+    }
+    return credentials.commonName() == null ? null : floors.policy().user(credentials.commonName());
+  }
+
+  /// The name of the user, before any check; empty without a user. Null if the caller has all
+  /// rights.
+  @Nullable String restrictedName() {
+    if (!floors.policy().isEnabled()) {
+      return null;
+    }
+    var user = claimedUser();
+    return user == null ? "" : user.isRoot() ? null : user.name();
+  }
+
+  /// Continues if authentication is off, or if the caller is some user. Allows no request yet.
+  ///
+  /// @param failed takes the error if the newest policy is out of reach
+  void requireUser(Runnable then, Consumer<Failure> denied, Consumer<RpcError> failed) {
+    if (!isStranger()) {
+      then.run();
+      return;
+    }
+    floors.catchUp(
+        () -> {
+          if (isStranger()) {
+            denied.accept(strangersDenial());
+          } else {
+            then.run();
+          }
+        },
+        failed);
+  }
+
+  private Failure strangersDenial() {
+    if (credentials.token() != null) {
+      return Failure.INVALID_TOKEN;
+    }
+    name = requireNonNullElse(credentials.commonName(), "");
+    return credentials.commonName() == null ? Failure.USER_EMPTY : Failure.PERMISSION_DENIED;
+  }
+
+  private boolean isStranger() {
+    return floors.policy().isEnabled() && claimedUser() == null;
   }
 
   /// Checks a request against this node's policy. If that denies it, checks it against the newest.

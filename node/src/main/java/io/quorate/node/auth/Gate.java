@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// The one check that all calls of clients pass, before they are routed to a group.
 public final class Gate {
   private final Node<Outcome> node;
+  private final EtcdMember member;
   private final Floors floors;
+  private final int maxTxnOps;
+  private final LargeRequests large;
   private final Logins logins;
   private final AuthService service;
   private final LoginService login;
@@ -32,8 +35,11 @@ public final class Gate {
   }
 
   /// @param member that of the group `default`
-  public Gate(EtcdMember member, Floors floors, AuthPorts ports) {
+  public Gate(EtcdMember member, Floors floors, AuthPorts ports, int maxTxnOps) {
     this.node = member.node();
+    this.member = member;
+    this.maxTxnOps = maxTxnOps;
+    this.large = new LargeRequests(maxTxnOps, member.store().heldBytes());
     this.floors = floors;
     this.logins = new Logins(member, ports);
     var passwords = new PasswordQueue(ports.worker());
@@ -84,6 +90,14 @@ public final class Gate {
     return new CheckedCaller(floors, logins, method, metadata.credentials(), standing);
   }
 
+  LargeRequests.Intake intake(String method, CheckedCaller caller) {
+    return large.new Intake(method, caller);
+  }
+
+  Demand demand(String method, Rpc.Metadata metadata, Bytes request) {
+    return Rules.demand(method, metadata, request, maxTxnOps);
+  }
+
   void add(Lasting call) {
     lasting.add(call);
   }
@@ -92,21 +106,23 @@ public final class Gate {
     lasting.remove(call);
   }
 
-  /// Writes a line into the audit log, if there is one.
+  /// Writes a line for each group of a call into the audit log, if there is one.
   ///
   /// @param code the gRPC status code; 0 for success
   void audit(String method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
     if (audit != null) {
       var target = AuditTarget.of(method, request, floors.policy());
-      audit.accept(
-          new AuthPorts.AuditRecord(
-              node.wallMillis(),
-              caller.name(),
-              metadata.credentials().address(),
-              metadata.groupName(),
-              method,
-              target,
-              code));
+      for (var group : AuditGroups.of(method, metadata, request, member.store().groups())) {
+        audit.accept(
+            new AuthPorts.AuditRecord(
+                node.wallMillis(),
+                caller.name(),
+                metadata.credentials().address(),
+                group,
+                method,
+                target,
+                code));
+      }
     }
   }
 }

@@ -19,6 +19,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   private final Bytes request;
   private final Rpc.Reply reply;
   private final CheckedCaller caller;
+  private final LargeRequests.Intake intake;
   private @Nullable Demand demand;
 
   /// Stops the service's waiting; null if it does not wait.
@@ -36,16 +37,21 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
     this.request = request;
     this.reply = reply;
     this.caller = gate.caller(method, metadata, this::demand);
+    this.intake = gate.intake(method, caller);
   }
 
   private Demand demand() {
     if (demand == null) {
-      demand = Rules.demand(method, metadata, request);
+      demand = gate.demand(method, metadata, request);
     }
     return demand;
   }
 
   void begin() {
+    intake.take(request, this::check, why -> refuse(Rules.errorOf(method, why)), this::refuse);
+  }
+
+  private void check() {
     var denial = caller.denial(this::demand);
     if (denial == null) {
       run();
@@ -96,6 +102,11 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
     cancel = action;
     gate.add(this);
     reply.whenCancelled(action);
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return reply.isCancelled();
   }
 
   @Override
@@ -155,6 +166,8 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   private void end(int code) {
     isAnswered = true;
     gate.remove(this);
-    gate.audit(method, metadata, request, caller, code);
+    intake.release();
+    int outcome = code != 0 && isCancelled() ? Code.CANCELLED.number() : code;
+    gate.audit(method, metadata, intake.mayParse() ? request : Bytes.EMPTY, caller, outcome);
   }
 }

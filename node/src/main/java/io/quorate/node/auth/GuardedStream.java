@@ -24,6 +24,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   private final Rpc.Metadata metadata;
   private final StreamRpc.Responses client;
   private final CheckedCaller caller;
+  private final LargeRequests.Intake intake;
 
   /// Null until the stream is allowed.
   private StreamRpc.@Nullable Requests service;
@@ -53,12 +54,13 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     this.metadata = metadata;
     this.client = client;
     this.caller = gate.caller(method, metadata, this::standing);
+    this.intake = gate.intake(method, caller);
   }
 
   private Demand standing() {
     return first == null
         ? Rules.demandToOpen(method, metadata)
-        : Rules.demand(method, metadata, first);
+        : gate.demand(method, metadata, first);
   }
 
   StreamRpc.Requests begin() {
@@ -104,27 +106,40 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   }
 
   private void take(Bytes request) {
+    isChecking = true;
+    intake.take(
+        request,
+        () -> onChecked(() -> checkRight(request)),
+        why -> onChecked(() -> refuse(why)),
+        this::abort);
+  }
+
+  private void checkRight(Bytes request) {
     var requests = requireNonNull(service);
     Runnable allowed =
         () -> {
           gate.audit(method, metadata, request, caller, 0);
           requests.onRequest(request);
         };
-    if (requests instanceof StreamRpc.Watchers watchers) {
-      check(
-          () -> Rules.demand(method, metadata, request),
-          allowed,
-          denial -> refuse(watchers, denial));
+    if (requests instanceof StreamRpc.Watchers) {
+      // The hub counts what a watcher keeps.
+      Runnable released =
+          () -> {
+            intake.release();
+            allowed.run();
+          };
+      check(() -> gate.demand(method, metadata, request), released, this::refuse);
     } else {
       first = first == null ? request : first;
       check(this::standing, allowed, this::deny);
     }
   }
 
-  private void refuse(StreamRpc.Watchers watchers, Failure denial) {
-    if (denial == Failure.MALFORMED_REQUEST) {
+  private void refuse(Failure denial) {
+    if (denial == Failure.MALFORMED_REQUEST || !(service instanceof StreamRpc.Watchers watchers)) {
       deny(denial);
     } else {
+      intake.release();
       gate.audit(method, metadata, Bytes.EMPTY, caller, denial.code().number());
       watchers.onRefused(denial);
     }
@@ -170,6 +185,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     isOver = true;
     held.clear();
     arrived.clear();
+    intake.release();
     gate.remove(this);
   }
 

@@ -21,6 +21,7 @@ import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Rpc;
+import io.quorate.node.etcd.EtcdMember.Reader;
 import io.quorate.node.etcd.EtcdMember.RpcError;
 import io.quorate.node.etcd.WatchedKeys;
 import io.quorate.node.queue.QueueServices;
@@ -31,11 +32,11 @@ import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Validation;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The right that each method needs (etcd-A8 to A14; etcd-L10). The gate denies a method without a
 /// rule.
@@ -49,6 +50,7 @@ public final class Rules {
         throws MalformedException, InvalidProtocolBufferException;
   }
 
+  static final String TXN = "etcdserverpb.KV/Txn";
   static final String WATCH = "etcdserverpb.Watch/Watch";
 
   private static final Rule OPEN = (_, _) -> Demand.NOTHING;
@@ -61,6 +63,9 @@ public final class Rules {
 
   private static final Map<String, Rule> BY_METHOD = new TreeMap<>();
 
+  /// These methods are not in [#BY_METHOD]. Their rule also depends on the node's limits.
+  private static final Map<String, Reader<Request.Op>> OPERATIONS = new TreeMap<>();
+
   static {
     addKeys();
     addQueues();
@@ -72,13 +77,24 @@ public final class Rules {
 
   /// The full names of the methods that have a rule.
   public static Set<String> methods() {
-    return Collections.unmodifiableSet(BY_METHOD.keySet());
+    var all = new TreeSet<>(BY_METHOD.keySet());
+    all.addAll(OPERATIONS.keySet());
+    return all;
+  }
+
+  /// Whether all requests of a method need a user.
+  static boolean needsUser(String method) {
+    return !OPEN.equals(BY_METHOD.get(method));
   }
 
   /// What a request needs.
-  static Demand demand(String method, Rpc.Metadata metadata, Bytes request) {
+  static Demand demand(String method, Rpc.Metadata metadata, Bytes request, int maxTxnOps) {
+    var operation = OPERATIONS.get(method);
     var rule = BY_METHOD.get(method);
     try {
+      if (operation != null) {
+        return op(metadata, operation.read(request), maxTxnOps);
+      }
       return rule == null ? Demand.invalid(Failure.PERMISSION_DENIED) : rule.of(metadata, request);
     } catch (MalformedException | InvalidProtocolBufferException e) {
       return Demand.invalid(Failure.MALFORMED_REQUEST);
@@ -113,14 +129,11 @@ public final class Rules {
 
   private static void addKeys() {
     var kv = "etcdserverpb.KV";
-    add(
-        kv,
-        (metadata, request) -> op(metadata, Request.Range.read(request)),
-        "Range",
-        "RangeStream");
-    add(kv, (metadata, request) -> op(metadata, Request.Put.read(request)), "Put");
-    add(kv, (metadata, request) -> op(metadata, Request.DeleteRange.read(request)), "DeleteRange");
-    add(kv, (metadata, request) -> op(metadata, Request.Txn.read(request)), "Txn");
+    OPERATIONS.put(kv + "/Range", Request.Range::read);
+    OPERATIONS.put(kv + "/RangeStream", Request.Range::read);
+    OPERATIONS.put(kv + "/Put", Request.Put::read);
+    OPERATIONS.put(kv + "/DeleteRange", Request.DeleteRange::read);
+    OPERATIONS.put(TXN, Request.Txn::read);
     add(kv, ROOT, "Compact");
     add("etcdserverpb.Watch", Rules::watch, "Watch");
     add("etcdserverpb.Lease", USER, "LeaseGrant", "LeaseRevoke", "LeaseKeepAlive");
@@ -133,8 +146,8 @@ public final class Rules {
   }
 
   /// As in etcd, an invalid request gets its own error, even without a user (etcd-8).
-  private static Demand op(Rpc.Metadata metadata, Request.Op op) {
-    var invalid = Validation.check(op, Integer.MAX_VALUE);
+  private static Demand op(Rpc.Metadata metadata, Request.Op op, int maxTxnOps) {
+    var invalid = Validation.check(op, maxTxnOps);
     if (invalid != null) {
       return Demand.invalid(invalid);
     }

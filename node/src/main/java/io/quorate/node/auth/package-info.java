@@ -4,6 +4,9 @@
 /// [io.quorate.node.auth.Rules] has the right that each method needs. The package `store.auth`
 /// explains versions of the policy and floors.
 ///
+/// A large request is parsed only after [io.quorate.node.auth.LargeRequests] has checked its limits
+/// and its caller.
+///
 /// **Promise.** After a change of users or roles is answered, no write that it forbids is accepted,
 /// and no read or watch that it forbids reveals a later write. Four rules keep it:
 ///

@@ -21,6 +21,7 @@ public final class GroupRouting {
   private static final List<String> OF_THE_CLUSTER =
       List.of(
           "etcdserverpb.Auth/",
+          "quorate.v1.Backups/",
           "quorate.v1.Groups/",
           "quorate.v1.Members/",
           "quorate.v1.Transactions/");
@@ -50,12 +51,17 @@ public final class GroupRouting {
     return all;
   }
 
+  /// Whether a method is served alike whatever group the metadata name.
+  public static boolean isOfCluster(String method) {
+    return OF_THE_CLUSTER.stream().anyMatch(method::startsWith);
+  }
+
   private static boolean isDefault(Rpc.Metadata metadata) {
     return metadata.group() == null || metadata.group().equals(GroupEntry.DEFAULT);
   }
 
   private Rpc unary(String method, Rpc ofDefault) {
-    boolean isOfCluster = OF_THE_CLUSTER.stream().anyMatch(method::startsWith);
+    boolean isOfCluster = isOfCluster(method);
     boolean isDiagnostic = DIAGNOSTIC.contains(method);
     return (metadata, request, reply) -> {
       var why = node.outOfService();

@@ -99,7 +99,7 @@ public final class ServedGroups {
   private RpcMethods ofAll(AuthPorts auth) {
     var own = ofDefault.services().rpcs();
     var member = ofDefault.services().member();
-    var gate = new Gate(member, floors, auth);
+    var gate = new Gate(member, floors, auth, settings.services().maxTxnOps());
     gate.addTo(own.unary());
     members.addTo(own.unary());
     new GroupService(member, keeper).addTo(own.unary());
