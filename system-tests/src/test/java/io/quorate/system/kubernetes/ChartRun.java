@@ -52,6 +52,7 @@ public final class ChartRun {
     loseVolume(first);
     shrink(first);
     growOntoOldVolumes(first);
+    refuseUpgradeWhileAPodIsDown(first);
     restartAll(first);
     shrinkToOneAndGrow(first);
     backUp(first);
@@ -195,6 +196,21 @@ public final class ChartRun {
     api.run("helm", List.of("rollback", "--wait", release.name())).success();
     release.awaitMembers(3);
     check("rolled-back", release, 2);
+  }
+
+  /// Kubernetes would restart pod 2 without regard to pod 0.
+  private void refuseUpgradeWhileAPodIsDown(Release release) throws Exception {
+    var down = kubelet.pod(release.pod(0));
+    var last = kubelet.pod(release.pod(2));
+    down.setConnected(false);
+    eventually(
+        () -> assertThat(List.of(down.isReady(), last.isReady())).containsExactly(false, true));
+    assertThat(release.tryToSet("flags.quota-backend-bytes=7000000000").err())
+        .contains("pre-upgrade hooks failed", release.name() + "-check");
+    assertThat(kubelet.pod(release.pod(2))).as("not restarted").isSameAs(last);
+    down.setConnected(true);
+    eventually(() -> assertThat(down.isReady()).isTrue());
+    check("refused", release, 0);
   }
 
   /// Each pod gets a new address, and keeps its member.

@@ -16,8 +16,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// The decisions of the chart's scripts that delete data. [ChartIT] runs them with real nodes.
+/// The decisions of the chart's scripts that delete data or stop pods. [ChartIT] runs them with
+/// real nodes.
 class ChartScriptsIT {
   private static final Path SCRIPTS = Path.of(Release.CHART, "scripts");
 
@@ -29,10 +32,14 @@ class ChartScriptsIT {
     data = Files.createDirectories(directory.resolve("node"));
   }
 
+  private void standIn(String name, String body) throws IOException {
+    var program = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + body);
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+  }
+
   /// @param quorate the body of a script that stands in for that command
   private Ran run(String quorate, String script, String... arguments) throws Exception {
-    var program = Files.writeString(directory.resolve("quorate"), "#!/bin/sh\n" + quorate);
-    assertThat(program.toFile().setExecutable(true)).isTrue();
+    standIn("quorate", quorate);
     var command = new ArrayList<>(List.of("sh", SCRIPTS.resolve(script).toString()));
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command);
@@ -75,6 +82,39 @@ class ChartScriptsIT {
     assertThat(ran.err()).contains("not kept");
     assertThat(good).exists();
     assertThat(data.resolve("latest")).doesNotExist();
+  }
+
+  /// The pods answer with these statuses, and further ones do not exist.
+  @ParameterizedTest
+  @CsvSource({
+    "200 200 200, 3, ''",
+    "503 200 200, 3, q-0 is not ready",
+    "200 none 200, 3, q-1 is not ready",
+    "none 200 200, 5, q-0 is not ready",
+    "200 200 200 503 200, 5, q-3 is not ready",
+    "200 200 200, 5, ''",
+    "200 200 503, 3, ''",
+    "200 200 200 503 200, 3, ''",
+    "503 none 503, 3, ''",
+  })
+  void upgradeRestartsNoPodWhileAnotherIsDown(String statuses, String replicas, String refusal)
+      throws Exception {
+    var answers = new StringBuilder("case $3 in\n");
+    var each = statuses.split(" ", -1);
+    for (int ordinal = 0; ordinal < each.length; ordinal++) {
+      var answer = each[ordinal].equals("none") ? "false" : "echo HTTP/1.1 " + each[ordinal] + " X";
+      answers.append("q-%s.nodes) %s;;\n".formatted(ordinal, answer));
+    }
+    standIn("bash", answers + "esac");
+    var ran = run("", "check.sh", "q", "nodes", replicas);
+    assertThat(ran.exit()).isEqualTo(refusal.isEmpty() ? 0 : 1);
+    assertThat(ran.err()).contains(refusal);
+  }
+
+  @Test
+  void upgradeStopsIfThePodsCannotBeAsked() throws Exception {
+    standIn("bash", "exit 127");
+    assertThat(run("", "check.sh", "q", "nodes", "3").exit()).isNotZero();
   }
 
   @Test

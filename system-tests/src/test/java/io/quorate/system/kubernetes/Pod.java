@@ -76,6 +76,12 @@ final class Pod {
     thread.start();
   }
 
+  /// Cuts the pod off from the network, or connects it again.
+  void setConnected(boolean isConnected) throws IOException, InterruptedException {
+    Cluster.run(List.of("ip", "link", "set", "pod" + number, isConnected ? "up" : "down"))
+        .success();
+  }
+
   /// Ends the container with SIGTERM, and releases the address.
   void stop() throws IOException, InterruptedException {
     thread.interrupt();

@@ -1,0 +1,28 @@
+#!/bin/sh
+# check.sh NAME DOMAIN REPLICAS: fails if Kubernetes would restart a pod NAME-N.DOMAIN while another one is down.
+# A rolling update begins at the highest number, and waits only for the pods that it has passed. So no pod may be down
+# below a ready one. Any other upgrade continues, because it may be the repair.
+set -eu
+name=$1 domain=$2 ordinal=$3
+
+# Asks as the readiness probe does, which needs no TLS and no user. The image may lack curl, but bash can connect.
+is_ready() {
+  # shellcheck disable=SC2016
+  timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/2381" && printf "GET /readyz HTTP/1.0\r\n\r\n" >&3 && head -n 1 <&3' \
+    "$1.$domain" 2>/dev/null | grep -q '^HTTP/1\.1 200 '
+}
+
+# Without these programs, all pods would seem to be down.
+timeout 5 bash -c :
+
+ready=
+while [ "$ordinal" -gt 0 ]; do
+  ordinal=$((ordinal - 1))
+  if is_ready "$name-$ordinal"; then
+    ready=${ready:-$name-$ordinal}
+  elif [ -n "$ready" ]; then
+    echo "$name-$ordinal is not ready. The upgrade could restart $ready meanwhile, and lose the quorum." >&2
+    echo "Repair $name-$ordinal first. If only this upgrade can repair it, keep the replicas and add --no-hooks." >&2
+    exit 1
+  fi
+done
