@@ -20,6 +20,7 @@ import io.quorate.system.EtcdTools;
 import io.quorate.system.tls.Chains.Row;
 import io.quorate.system.tls.Chains.Trait;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Shows the [Chains] to each end of each kind of connection, and to etcd.
@@ -232,6 +234,32 @@ class CertificatesIT {
       assertThat(atDialer(node, ann)).isEmpty();
       assertThat(atPort(node, node.peerPort, bob)).get().asString().contains("none of the allowed");
       assertThat(atDialer(node, bob)).get().asString().contains("none of the allowed");
+    }
+  }
+
+  /// A node verifies a resumed session again, so the session must have kept the whole chain.
+  @ParameterizedTest
+  @CsvSource({"boringssl, TLS1.2", "boringssl, TLS1.3", "jdk, TLS1.2", "jdk, TLS1.3"})
+  void sessionWithAnIntermediateCanBeResumed(String engine, String version) throws Exception {
+    var ca = Draft.ca("between").by(chains.root);
+    var ann = Draft.leaf("ann").by(ca);
+    var context =
+        new OtherEnd(new KeyAndChain(ann.key(), List.of(ann.certificate(), ca.certificate())))
+            .context();
+    var loopback = InetAddress.getLoopbackAddress();
+    try (var node = new NodeEnds(flags("--tls-engine=" + engine, "--tls-max-version=" + version));
+        var peer = context.getServerSocketFactory().createServerSocket(0, 1, loopback)) {
+      for (int round = 0; round < 3; round++) {
+        try (var socket = Pki.connect(context, node.clientPort)) {
+          assertThat(OtherEnd.isAnswered(socket) ? "" : node.nextLine()).isEmpty();
+        }
+        node.dial("https://127.0.0.1:" + peer.getLocalPort());
+        try (var link = peer.accept()) {
+          // The second answer shows that the dialer has read the ticket for the next round.
+          boolean isUsed = OtherEnd.isAnswered(link) && OtherEnd.isAnswered(link);
+          assertThat(isUsed ? "" : node.nextLine()).isEmpty();
+        }
+      }
     }
   }
 
