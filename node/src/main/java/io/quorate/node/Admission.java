@@ -62,6 +62,11 @@ final class Admission {
     return !excludedBy.isEmpty();
   }
 
+  /// The reason of one of these refusals; null unless [#isExcluded].
+  @Nullable String firstExclusion() {
+    return excludedBy.keySet().stream().findFirst().map(refusedBy::get).orElse(null);
+  }
+
   /// A node is removed, so its refusal no longer matters.
   void forget(long node) {
     refusedBy.remove(node);

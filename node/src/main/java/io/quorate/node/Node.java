@@ -89,6 +89,22 @@ public final class Node<R> implements Scheduler {
     REMOVED
   }
 
+  /// What the node can do for clients.
+  public enum Service {
+    /// Other voters may still report that the node's data are an older copy. This lasts at most an
+    /// election timeout from the start, and no client should be let in before.
+    UNCONFIRMED,
+
+    SERVING,
+
+    /// The node still serves, but will soon be out of the cluster. Clients should move to the
+    /// others.
+    LEAVING,
+
+    /// See [Node#outOfService].
+    OUT
+  }
+
   /// The environment of the node.
   ///
   /// @param storage makes state machines durable and fills them
@@ -125,6 +141,7 @@ public final class Node<R> implements Scheduler {
   private final LeaderSpread<R> leaderSpread = new LeaderSpread<>(this);
   private final Checkpoints<R> checkpoints = new Checkpoints<>(this);
   private final List<Consumer<End>> endListeners = new ArrayList<>();
+  private final List<Consumer<Service>> serviceListeners = new ArrayList<>();
   private final FailureDetector detector;
   private final Peers peers;
   private final Enrolment enrolment;
@@ -135,6 +152,7 @@ public final class Node<R> implements Scheduler {
   private final Startup startup;
   private Join.Handler joinHandler = join -> new Join.NotYet("");
   private @Nullable Journal journal;
+  private @Nullable Service reportedService;
   private boolean sendsHeartbeats;
 
   /// The place of the group that applies its entries first in the next round.
@@ -161,7 +179,8 @@ public final class Node<R> implements Scheduler {
         new Startup(
             settings,
             groups,
-            new Startup.Contacts(peers, enrolment, handshake, admission, guard, peerDisks),
+            new Startup.Contacts(
+                peers, enrolment, handshake, admission, guard, peerDisks, this::isReachable),
             () -> end(End.REMOVED));
   }
 
@@ -462,6 +481,23 @@ public final class Node<R> implements Scheduler {
     return startup.outOfService();
   }
 
+  public Service service() {
+    return startup.service();
+  }
+
+  /// Calls a listener in the first turn, and in each turn that changes [#service].
+  public void onService(Consumer<Service> listener) {
+    serviceListeners.add(listener);
+  }
+
+  private void reportService() {
+    var now = service();
+    if (now != reportedService) {
+      reportedService = now;
+      serviceListeners.forEach(listener -> listener.accept(now));
+    }
+  }
+
   public long incarnation() {
     return peerDisks.incarnation();
   }
@@ -492,6 +528,11 @@ public final class Node<R> implements Scheduler {
   /// it first takes part.
   public boolean isAwaitingAdmission() {
     return startup.isAwaitingAdmission();
+  }
+
+  /// Whether this node awaits its admission, and has met no cluster that it would have to join.
+  public boolean isFounding() {
+    return startup.isAwaitingAdmission() && enrolment.obstacle() == null;
   }
 
   @Override
@@ -571,6 +612,7 @@ public final class Node<R> implements Scheduler {
     journal().flush(now, mayFlushInTurn());
     releaseDurable();
     applyEntries();
+    reportService();
     transport.flush();
     for (var each : groups.awake()) {
       if (each.wantsTurn(now) || each.replica().wantsApply()) {

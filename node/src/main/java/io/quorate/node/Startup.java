@@ -4,6 +4,7 @@ import io.quorate.node.Hello.Answer.Cause;
 import io.quorate.replica.Replica;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from when a node takes part in its groups, and whether it must stay out.
@@ -21,6 +22,7 @@ final class Startup {
   private final Admission admission;
   private final FoundingGuard guard;
   private final PeerDisks disks;
+  private final LongPredicate isReachable;
   private final Runnable onRemoved;
   private boolean isAwaitingAdmission;
   private boolean isRemoved;
@@ -42,7 +44,8 @@ final class Startup {
       Handshake handshake,
       Admission admission,
       FoundingGuard guard,
-      PeerDisks disks) {}
+      PeerDisks disks,
+      LongPredicate isReachable) {}
 
   /// @param onRemoved runs once, when a node of the cluster says that this one is removed
   Startup(Node.Settings settings, GroupTable<?> groups, Contacts contacts, Runnable onRemoved) {
@@ -54,6 +57,7 @@ final class Startup {
     this.admission = contacts.admission();
     this.guard = contacts.guard();
     this.disks = contacts.disks();
+    this.isReachable = contacts.isReachable();
     this.onRemoved = onRemoved;
   }
 
@@ -166,6 +170,25 @@ final class Startup {
     return isAwaitingAdmission;
   }
 
+  Node.Service service() {
+    if (outOfService() != null) {
+      return Node.Service.OUT;
+    } else if (isListening) {
+      return Node.Service.UNCONFIRMED;
+    }
+    return isLeaving() ? Node.Service.LEAVING : Node.Service.SERVING;
+  }
+
+  /// A node whose successors do not vote yet is the only one that can serve.
+  private boolean isLeaving() {
+    var roster = peers.roster();
+    return roster != null
+        && roster.leaving().contains(peers.self())
+        && replica().voters().stream()
+            .anyMatch(
+                each -> !roster.leaving().contains(each.node()) && isReachable.test(each.node()));
+  }
+
   /// See [Node#outOfService].
   @Nullable String outOfService() {
     var obstacle = enrolment.obstacle();
@@ -176,9 +199,27 @@ final class Startup {
       return wiped != null ? wiped : "it waits to join the cluster: " + obstacle;
     } else if (guard.disownedReason() != null) {
       return guard.disownedReason();
+    } else if (handshake.outdatedReason() != null) {
+      return handshake.outdatedReason();
     } else if (isRemoved || replica().hasLeft()) {
       return "it is leaving the cluster: use another node";
+    } else if (isAwaitingAdmission) {
+      return admission.refusedBy().values().stream()
+          .findFirst()
+          .orElse(
+              "its cluster has not begun yet: start the other nodes of --initial-cluster, if there"
+                  + " are any");
+    } else if (admission.isExcluded() && isCutOff()) {
+      return admission.firstExclusion();
     }
     return replica().isJoining() ? "it has just joined, and is still catching up" : null;
+  }
+
+  /// A member of a cluster that was replaced finds no quorum, and its data are old.
+  private boolean isCutOff() {
+    var voters = replica().voters();
+    return groups.ofDefault().leadership().leader() == null
+        && voters.stream().filter(each -> isReachable.test(each.node())).count()
+            <= voters.size() / 2;
   }
 }

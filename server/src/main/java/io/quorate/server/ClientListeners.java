@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +50,7 @@ final class ClientListeners {
       new ConnectionLimit(
           Sockets.ofThisMachine()::newListener, ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
 
-  private @Nullable ClientPort grpc;
+  private volatile @Nullable ClientPort grpc;
   private @Nullable Gateway gateway;
 
   ClientListeners(ServerConfig config, TlsSide tls, EventLoopGroup loops, NodeLoop loop) {
@@ -61,8 +62,10 @@ final class ClientListeners {
   }
 
   /// @param metrics writes all metrics in the Prometheus format
+  /// @param turnsAway whether etcd's clients should use other nodes at present; asked on the loop
   /// @throws IOException if an address is not available; the message names it
-  void open(RpcMethods rpcs, Health health, Supplier<String> metrics) throws IOException {
+  void open(RpcMethods rpcs, Health health, Supplier<String> metrics, BooleanSupplier turnsAway)
+      throws IOException {
     var toWatch = HttpPages.toWatch(health, probes, metrics).with(browserRules(List.of()));
     var all =
         toWatch
@@ -75,9 +78,10 @@ final class ClientListeners {
             rpcs, calls, loop::take, loops.next(), waitingBytes, config.tls().client().certAuth());
     if (config.gateway().enabled()) {
       gateway = new Gateway(services, config.maxRequestBytes());
+      gateway.turnAwayWhile(turnsAway);
       all = all.with(gateway).withConsole();
     }
-    openGrpc(services, config.listenHttp().isEmpty() ? all : null);
+    openGrpc(services, config.listenHttp().isEmpty() ? all : null, turnsAway);
     openPages("HTTP", "listen-client-http-urls", config.listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.listenMetrics(), toWatch);
   }
@@ -89,7 +93,8 @@ final class ClientListeners {
   }
 
   /// @param http the pages for HTTP/1 clients on this port; null if they have a port of their own
-  private void openGrpc(RpcServices services, @Nullable HttpPages http) throws IOException {
+  private void openGrpc(RpcServices services, @Nullable HttpPages http, BooleanSupplier turnsAway)
+      throws IOException {
     var opened =
         new ClientPort(
             Addresses.toBind(config.listenClient()),
@@ -100,12 +105,14 @@ final class ClientListeners {
                 listenersAt(config.listenClient()),
                 services,
                 () -> http == null ? List.of() : HttpHandler.handlers(http, loop::take, http1)));
+    opened.turnAwayWhile(turnsAway);
+    grpc = opened;
     try {
       opened.start();
     } catch (IOException e) {
+      grpc = null;
       throw Addresses.cannotBind("client", config.listenClient(), e);
     }
-    grpc = opened;
     Addresses.chosenPorts("listen-client-urls", config.listenClient(), opened.addresses())
         .ifPresent(LOG::info);
   }
@@ -152,6 +159,13 @@ final class ClientListeners {
   void serving() {
     if (grpc != null) {
       grpc.serving();
+    }
+  }
+
+  /// See [ClientPort#dismissClients].
+  void dismissClients() {
+    if (grpc != null) {
+      grpc.dismissClients();
     }
   }
 

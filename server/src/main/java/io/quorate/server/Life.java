@@ -5,6 +5,7 @@ import io.quorate.journal.DiskException;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Members;
+import io.quorate.node.Node;
 import io.quorate.node.groups.ServedGroups;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMetrics;
@@ -12,7 +13,9 @@ import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,6 +45,9 @@ final class Life {
   private final Owner owner;
   private final Shutdown shutdown;
   private final Started started;
+
+  /// Counts down when the node is no longer [Node.Service#UNCONFIRMED].
+  private final CountDownLatch confirmed = new CountDownLatch(1);
 
   /// Starts the node and returns when it listens. See [Server#start] for the exceptions.
   ///
@@ -125,11 +131,27 @@ final class Life {
         case REMOVED -> owner.onRemoved();
       }
     });
+    node.onService(this::onService);
     return groups;
   }
 
+  private void onService(Node.Service now) {
+    if (now != Node.Service.UNCONFIRMED) {
+      confirmed.countDown();
+    }
+    if (turnsClientsAway()) {
+      parts.listeners.dismissClients();
+    }
+  }
+
+  private boolean turnsClientsAway() {
+    return !started.isInService() || parts.node.service() != Node.Service.SERVING;
+  }
+
   private void listen() throws IOException, InterruptedException {
-    if (!started.isInService()) {
+    if (started.isInService()) {
+      meetOtherNodes();
+    } else {
       LOG.error(
           "{}; this node stays out of the cluster, and the others continue without it; {}",
           started.outOfService(),
@@ -142,13 +164,20 @@ final class Life {
     parts.listeners.open(
         StatusWarnings.addTo(started.rpcs(), warnings),
         new NodeHealth(parts.node, started),
-        metrics()::text);
+        metrics()::text,
+        this::turnsClientsAway);
     if (started.isInService()) {
-      openPeerPort();
-      // The node's waits for other nodes begin with its first turn.
-      parts.loop.submit(parts.loop::start);
       parts.loop.submit(this::awaitService);
     }
+  }
+
+  /// Comes before the client ports, because an older copy of a data directory must serve nothing.
+  private void meetOtherNodes() throws IOException, InterruptedException {
+    openPeerPort();
+    // The node's waits for other nodes begin with its first turn.
+    parts.loop.submit(parts.loop::start);
+    // A loop that has failed takes no turn.
+    var _ = confirmed.await(2 * config.electionMillis(), TimeUnit.MILLISECONDS);
   }
 
   private ServerMetrics metrics() {
@@ -212,7 +241,7 @@ final class Life {
   private String missingRequirement() {
     var node = parts.node;
     var why = node.outOfService();
-    if (why != null) {
+    if (why != null && !node.isFounding()) {
       return "the cluster, because this node is out of service: " + why;
     }
     var missing =
@@ -220,7 +249,7 @@ final class Life {
             .filter(other -> !parts.network.isConnected(other.id()))
             .map(this::describeMissing)
             .toList();
-    if (node.isAwaitingAdmission()) {
+    if (node.isFounding()) {
       return "more than half of the other nodes, as every node's first start requires; missing: "
           + String.join(", ", missing);
     }

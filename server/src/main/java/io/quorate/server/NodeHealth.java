@@ -55,9 +55,16 @@ final class NodeHealth implements Health {
   }
 
   @Override
+  public @Nullable String absence() {
+    return started.isInService() ? node.outOfService() : null;
+  }
+
+  @Override
   public void read(boolean linearizable, Result result) {
     if (!started.isInService()) {
       result.onResult(started.outOfService());
+    } else if (linearizable && absence() != null) {
+      result.onResult(absence());
     } else if (linearizable) {
       node.group().barrier(new BarrierCallback(result));
     } else {

@@ -156,6 +156,7 @@ class RestoredClusterTest {
     first.start();
     world.host(2).start();
     scenario.serve();
+    scenario.until(() -> !Scenario.nodeOf(first).isAwaitingAdmission(), 5 * SECOND);
     assertThat(get(first, ORDERS)).isEqualTo("b");
   }
 }

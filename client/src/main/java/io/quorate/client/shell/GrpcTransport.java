@@ -11,6 +11,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.connection.ClientMark;
 import io.quorate.client.core.Transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -66,6 +67,7 @@ public final class GrpcTransport implements Transport {
         .disableRetry()
         .usePlaintext()
         .maxInboundMessageSize(Integer.MAX_VALUE)
+        .maxInboundMetadataSize(ClientMark.HEADER_LIST_BYTES)
         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS);
   }

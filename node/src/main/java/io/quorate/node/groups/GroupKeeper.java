@@ -6,6 +6,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
+import io.quorate.node.etcd.EtcdMember.RpcError;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupDirectory;
@@ -69,6 +70,15 @@ public final class GroupKeeper {
       node.table().deleteRemains(directory.lastNumber());
     }
     node.group().onProgress(this::check);
+    node.onService(_ -> endStreamsIfOut());
+  }
+
+  /// Watches would fall silent, and leases would expire. Their clients continue at another node.
+  private void endStreamsIfOut() {
+    var why = node.outOfService();
+    if (why != null) {
+      served.values().forEach(each -> each.leaderless().endAll(RpcError.outOfService(why)));
+    }
   }
 
   private void serve(GroupServices services) {

@@ -1,6 +1,7 @@
 package io.quorate.server.gateway;
 
 import io.grpc.Status;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.server.http.Exchange;
@@ -8,19 +9,38 @@ import io.quorate.server.http.HttpApi;
 import io.quorate.server.rpc.RpcServices;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /// Finds the method of an HTTP request and starts its call. Used on the node's loop.
 public final class Gateway implements HttpApi, AutoCloseable {
   private static final Status NO_PATH = Status.NOT_FOUND.withDescription("Not Found");
   private static final Status NO_POST = Status.UNIMPLEMENTED.withDescription("Method Not Allowed");
 
+  private static final String ETCD_STATUS = "/maintenance/status";
+
   private final RpcServices services;
   private final ParserThread parser;
   private final Map<String, Route> routes = new HashMap<>();
+  private BooleanSupplier turnsAway = () -> false;
 
   public Gateway(RpcServices services, int maxRequestBytes) {
     this.services = services;
     this.parser = new ParserThread(maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD);
+  }
+
+  /// Closes the connections of etcd's clients at their next request while a condition holds. Such
+  /// clients try another node if a connection fails, but not after an error response.
+  ///
+  /// @param condition asked on the loop
+  public void turnAwayWhile(BooleanSupplier condition) {
+    turnsAway = condition;
+  }
+
+  /// A web page has only this node, so it gets the error.
+  private static boolean isOfEtcdClient(Exchange exchange) {
+    return !exchange.path().startsWith(Routes.OWN_PREFIX)
+        && !exchange.path().endsWith(ETCD_STATUS)
+        && !exchange.request().headers().contains(HttpHeaderNames.ORIGIN);
   }
 
   /// Filled by the first request, so that the start of a node does not pay for it.
@@ -55,6 +75,8 @@ public final class Gateway implements HttpApi, AutoCloseable {
     var route = routes().get(exchange.path());
     if (route == null) {
       JsonErrors.respond(exchange, NO_PATH);
+    } else if (turnsAway.getAsBoolean() && isOfEtcdClient(exchange)) {
+      exchange.abort();
     } else if (exchange.isWebSocket() || exchange.request().method().equals(HttpMethod.POST)) {
       return new JsonCall(exchange, route, parser, services.unfinished()).start();
     } else {

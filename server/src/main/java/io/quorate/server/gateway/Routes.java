@@ -7,7 +7,8 @@ import java.util.Map;
 
 /// The paths of the API's methods (etcd-J1, J8).
 public final class Routes {
-  static final List<String> PREFIXES = List.of("/v3/", "/v3beta/", "/quorate/v1/");
+  static final String OWN_PREFIX = "/quorate/v1/";
+  static final List<String> PREFIXES = List.of("/v3/", "/v3beta/", OWN_PREFIX);
 
   private static final String OWN_PACKAGE = "quorate.v1.";
 
@@ -69,7 +70,7 @@ public final class Routes {
   /// @return empty for `RangeStream`, which has no path in etcd either
   public static List<String> of(String method) {
     if (method.startsWith(OWN_PACKAGE)) {
-      return List.of("/quorate/v1/" + method.substring(OWN_PACKAGE.length()));
+      return List.of(OWN_PREFIX + method.substring(OWN_PACKAGE.length()));
     }
     var paths = ETCD.get(method.substring(method.indexOf('.') + 1));
     return paths == null

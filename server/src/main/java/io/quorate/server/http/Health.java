@@ -24,6 +24,12 @@ public interface Health {
   /// The reason why the node is permanently out of service, such as damaged files, or null.
   @Nullable String outOfService();
 
+  /// The reason why an undamaged node is out of service, or null. It may wait to join, for example,
+  /// so its liveness checks pass.
+  default @Nullable String absence() {
+    return null;
+  }
+
   /// Reads from the store like a client. The result is null or an error message.
   void read(boolean linearizable, Result result);
 

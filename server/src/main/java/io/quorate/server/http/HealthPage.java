@@ -25,7 +25,8 @@ final class HealthPage implements HttpPages.Page {
           counts.health(reason == null);
           reader.answer(answer(reason));
         };
-    var out = health.outOfService();
+    var damage = health.outOfService();
+    var out = damage != null || serializable ? damage : health.absence();
     var alarm = health.alarms().stream().filter(each -> !excluded.contains(each)).findFirst();
     if (out != null) {
       tell.accept("OUT OF SERVICE: " + out);

@@ -24,6 +24,7 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,8 @@ public final class ClientPort {
   private final HealthStatusManager health = new HealthStatusManager();
   private final AtomicInteger clients = new AtomicInteger();
   private final OpenCalls open;
+  private final FirstBytes firstBytes;
+  private BooleanSupplier turnsAway = () -> false;
 
   /// The parts of a client port.
   ///
@@ -68,6 +71,7 @@ public final class ClientPort {
   public record Limits(int maxRequestBytes, long maxStreams, ServerConfig.Keepalive keepalive) {}
 
   public ClientPort(List<SocketAddress> addresses, Limits limits, Parts parts) {
+    firstBytes = new FirstBytes(parts.http, () -> turnsAway.getAsBoolean());
     var builder =
         NettyServerBuilder.forAddress(addresses.getFirst())
             .bossEventLoopGroup(parts.loop)
@@ -79,7 +83,7 @@ public final class ClientPort {
             // The same as for other nodes, so that one metric shows all buffers.
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, oneRead())
-            .protocolNegotiator(new FirstBytes(parts.http))
+            .protocolNegotiator(firstBytes)
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS) // FirstBytes has one
             .maxRstFramesPerWindow(MOST_RESETS, RESET_SECONDS)
             .maxInboundMessageSize(limits.maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD)
@@ -112,6 +116,18 @@ public final class ClientPort {
     // Fixed size: an adaptive buffer that is too small would spread waiting input over several
     // turns.
     return new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1);
+  }
+
+  /// Closes the new connections of etcd's clients while a condition holds. Called before [#start].
+  ///
+  /// @param condition asked on the loop
+  public void turnAwayWhile(BooleanSupplier condition) {
+    turnsAway = condition;
+  }
+
+  /// Asks the connected clients to send no further calls. Called on the loop.
+  public void dismissClients() {
+    firstBytes.dismissAll();
   }
 
   public void start() throws IOException {

@@ -3,19 +3,24 @@ package io.quorate.server.rpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalGracefulServerCloseCommand;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Distinguishes gRPC from HTTP/1 by the first bytes of a connection, installs the right handlers,
@@ -23,6 +28,9 @@ import java.util.function.Supplier;
 ///
 /// HTTP/2 always begins with `PRI * HTTP/2.0` (RFC 9113, section 3.4), which is not an HTTP/1
 /// method.
+///
+/// While etcd's clients are turned away, their connections are closed before the node has sent its
+/// settings. So they never count as ready, and get no calls.
 final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final byte[] PREFACE = {'P', 'R', 'I'};
 
@@ -35,11 +43,24 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
   private final Supplier<List<ChannelHandler>> http;
+  private final BooleanSupplier turnsAway;
+
+  /// The open gRPC connections.
+  private final Set<Channel> connections = new LinkedHashSet<>();
 
   /// @param http the channel handlers for HTTP/1, in pipeline order; empty if HTTP/1 connections
   ///   are closed
-  FirstBytes(Supplier<List<ChannelHandler>> http) {
+  /// @param turnsAway whether only Quorate's client may use gRPC at present
+  FirstBytes(Supplier<List<ChannelHandler>> http, BooleanSupplier turnsAway) {
     this.http = http;
+    this.turnsAway = turnsAway;
+  }
+
+  /// Sends GOAWAY on all gRPC connections. Their running calls continue.
+  void dismissAll() {
+    for (var channel : List.copyOf(connections)) {
+      channel.writeAndFlush(InternalGracefulServerCloseCommand.create("out_of_service"));
+    }
   }
 
   /// Ends the timeout of a connection that gRPC reports as ready.
@@ -95,12 +116,30 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         return;
       }
       if (isPreface(in)) {
+        if (turnsAway.getAsBoolean() && !isLetIn(context, in)) {
+          return;
+        }
+        var channel = context.channel();
+        connections.add(channel);
+        channel.closeFuture().addListener(_ -> connections.remove(channel));
         context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
         context.fireUserEventTriggered(withFacts(context));
       } else {
         speakHttp(context);
       }
       context.pipeline().remove(this);
+    }
+
+    /// Waits for the client's settings, and closes the connection unless they have the mark.
+    private static boolean isLetIn(ChannelHandlerContext context, ByteBuf in) {
+      if (!ClientSettings.haveArrived(in)) {
+        return false;
+      } else if (ClientSettings.areMarked(in)) {
+        return true;
+      }
+      in.skipBytes(in.readableBytes());
+      context.close();
+      return false;
     }
 
     private ProtocolNegotiationEvent withFacts(ChannelHandlerContext context) {

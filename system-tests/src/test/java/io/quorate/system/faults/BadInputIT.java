@@ -198,8 +198,11 @@ class BadInputIT {
       Awaitility.await()
           .untilAsserted(() -> {
             try (var node = Node.at(cluster.endpoint(victim))) {
-              refused(() -> node.get("key 1"), Status.Code.UNAVAILABLE, "is damaged at offset");
+              refused(() -> node.get("key 1"), Status.Code.UNAVAILABLE, "");
             }
+            var status =
+                Cluster.run(Cluster.quorate("status", "--endpoints", cluster.endpoint(victim)));
+            assertThat(status.err()).contains("is damaged at offset");
           });
 
       // The other two nodes continue. They are the whole quorum: without one of them, nothing is
