@@ -151,7 +151,7 @@ class ExtremeRequestsTest {
       scenario =
           new Scenario(random.nextLong(), settings, KvMachines.ofProduction(), new Watch() {});
       host = scenario.world.host(0);
-      scenario.world.startAll();
+      scenario.begin();
       scenario.serve();
       succeed(
           "quorate.v1.Groups/Create",

@@ -49,7 +49,7 @@ class ServiceEndTest {
     }
   }
 
-  /// The nodes that know of the later start are down at first.
+  /// The nodes that have seen the later start are down at first.
   @Test
   void olderCopyEndsItsStreamsAndRefusesReads() {
     third.host.crash(Loss.EVERYTHING);
