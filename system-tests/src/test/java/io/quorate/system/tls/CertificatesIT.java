@@ -7,7 +7,6 @@ import static io.quorate.system.tls.Chains.Trait.HAS_REVOCATION_LIST;
 import static io.quorate.system.tls.Chains.Trait.LISTENS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Server;
 import io.quorate.api.tls.KeyAndChain;
@@ -174,7 +173,7 @@ class CertificatesIT {
   /// etcd has other messages, so only its verdicts are compared. It gets no revocation list.
   @Test
   void etcdAgrees() throws Exception {
-    assumeTrue(EtcdTools.isAtLeast(7), "earlier versions of etcd have other rules");
+    EtcdTools.requireCurrent(); // earlier versions have other rules
     var ports = new HashMap<Row, OtherEnd.Port>();
     try (var alone = Cluster.of(1, "chains-etcd");
         var dialer = Cluster.of(1, "chains-etcd-dialer")) {
@@ -256,8 +255,9 @@ class CertificatesIT {
         node.dial("https://127.0.0.1:" + peer.getLocalPort());
         try (var link = peer.accept()) {
           // The second answer shows that the dialer has read the ticket for the next round.
-          boolean isUsed = OtherEnd.isAnswered(link) && OtherEnd.isAnswered(link);
-          assertThat(isUsed ? "" : node.nextLine()).isEmpty();
+          for (int answer = 0; answer < 2; answer++) {
+            assertThat(OtherEnd.isAnswered(link) ? "" : node.nextLine()).isEmpty();
+          }
         }
       }
     }
