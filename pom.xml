@@ -282,6 +282,10 @@
         </executions>
       </plugin>
       <plugin>
+        <!--
+          Modules build in parallel: see .mvn/maven.config. This goal is not marked as thread-safe, but its only shared
+          state is a cache that the root project fills first. So .mvn/jvm.config turns the warning off.
+        -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
