@@ -71,6 +71,7 @@ class ClientTest extends ClientScenario {
                 task.write(
                     GroupsGrpc.getCreateMethod(),
                     CreateGroupRequest.newBuilder().setProtocol("zab").setName("orders").build())));
+    run(100 * MILLISECOND); // a watch needs a leader
   }
 
   private void deleteOrders() {

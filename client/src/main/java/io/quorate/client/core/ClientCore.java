@@ -112,7 +112,7 @@ public final class ClientCore {
   }
 
   boolean wasAnswered() {
-    return cluster.isKnown();
+    return cluster.id() != 0;
   }
 
   public boolean mayHave(Service service) {
@@ -129,7 +129,18 @@ public final class ClientCore {
   }
 
   void onHeader(ResponseHeader header) {
-    cluster.observe(header).ifPresent(this::onOtherCluster);
+    long former = cluster.id();
+    switch (cluster.observe(header)) {
+      case SAME -> {}
+      case UNCLEAR -> List.copyOf(groups.values()).forEach(GroupState::verifyHistory);
+      case OTHER_DISKS ->
+          onOtherCluster(
+              "cluster %s was restored or founded again".formatted(Long.toHexString(former)));
+      case OTHER_ID ->
+          onOtherCluster(
+              "cluster %s has replaced cluster %s"
+                  .formatted(Long.toHexString(cluster.id()), Long.toHexString(former)));
+    }
   }
 
   private void onOtherCluster(String why) {

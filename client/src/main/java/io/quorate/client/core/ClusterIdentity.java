@@ -2,60 +2,71 @@ package io.quorate.client.core;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.ResponseHeader;
-import java.util.Collections;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Recognizes by the headers of responses that another cluster answers.
 ///
-/// The id is not enough, because the same token and URLs give the same id. So a header also names
-/// the disks of some members. etcd and versions before 0.4.0 name none.
+/// The id is not enough, because the same token and URLs give the same ids of cluster and nodes. So
+/// a header also names the disks of some members. Within one cluster, a node id has only one disk.
+/// etcd and versions before 0.4.0 name none.
 final class ClusterIdentity {
-  /// All disks that this cluster has named.
-  private final Set<Integer> disks = new TreeSet<>();
+  enum Verdict {
+    SAME,
+
+    /// The header names only unknown members. The known ones may all have been replaced.
+    UNCLEAR,
+
+    /// The cluster was restored or founded again, with the same id.
+    OTHER_DISKS,
+
+    OTHER_ID
+  }
+
+  /// The disk of each member that this cluster has named.
+  private final Map<Integer, Integer> disks = new TreeMap<>();
 
   private ByteString lastDisks = ByteString.EMPTY;
 
   /// 0 until a node has answered.
   private long id;
 
-  boolean isKnown() {
-    return id != 0;
+  long id() {
+    return id;
   }
 
-  /// @return the reason if the header comes from another cluster than the earlier ones
-  Optional<String> observe(ResponseHeader header) {
+  Verdict observe(ResponseHeader header) {
     long former = id;
     id = header.getClusterId() == 0 ? former : header.getClusterId();
-    if (former != 0 && former != id) {
-      disks.clear();
-      lastDisks = ByteString.EMPTY;
-      learn(header.getDisks());
-      return Optional.of(
-          "cluster %s has replaced cluster %s"
-              .formatted(Long.toHexString(id), Long.toHexString(former)));
+    boolean isOtherId = former != 0 && former != id;
+    if (!isOtherId && (header.getDisks().isEmpty() || header.getDisks().equals(lastDisks))) {
+      return Verdict.SAME;
     }
-    return learn(header.getDisks())
-        ? Optional.of("cluster %s was restored or founded again".formatted(Long.toHexString(id)))
-        : Optional.empty();
+    lastDisks = header.getDisks();
+    var named = decode(lastDisks);
+    var verdict = isOtherId ? Verdict.OTHER_ID : compare(named);
+    if (verdict == Verdict.OTHER_ID || verdict == Verdict.OTHER_DISKS) {
+      disks.clear();
+    }
+    named.forEach(disks::putIfAbsent);
+    return verdict;
   }
 
-  /// @return whether these disks have replaced all known ones
-  private boolean learn(ByteString encoded) {
-    if (encoded.isEmpty() || encoded.equals(lastDisks)) {
-      return false;
+  /// One equal disk is enough: a node that has just joined may know a member by its wiped disk.
+  private Verdict compare(Map<Integer, Integer> named) {
+    if (disks.isEmpty() || named.entrySet().stream().anyMatch(disks.entrySet()::contains)) {
+      return Verdict.SAME;
     }
-    lastDisks = encoded;
-    var named = new TreeSet<Integer>();
-    for (var ints = encoded.asReadOnlyByteBuffer().asIntBuffer(); ints.hasRemaining(); ) {
-      named.add(ints.get());
+    return named.keySet().stream().anyMatch(disks::containsKey)
+        ? Verdict.OTHER_DISKS
+        : Verdict.UNCLEAR;
+  }
+
+  private static Map<Integer, Integer> decode(ByteString encoded) {
+    var named = new TreeMap<Integer, Integer>();
+    for (var ints = encoded.asReadOnlyByteBuffer().asIntBuffer(); ints.remaining() >= 2; ) {
+      named.put(ints.get(), ints.get());
     }
-    boolean areOthers = !disks.isEmpty() && Collections.disjoint(disks, named);
-    if (areOthers) {
-      disks.clear();
-    }
-    disks.addAll(named);
-    return areOthers;
+    return named;
   }
 }

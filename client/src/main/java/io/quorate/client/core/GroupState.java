@@ -43,6 +43,9 @@ public final class GroupState {
   /// The group's number; negative until a node has answered.
   private int number = -1;
 
+  /// The latest era that a header has shown, from 0.
+  private long era;
+
   GroupState(ClientCore core, String name) {
     this.core = core;
     this.view = View.DEFAULT.inGroup(name);
@@ -86,11 +89,22 @@ public final class GroupState {
     }
     number = header.getGroup();
     history.onSeen(header.getRevision());
+    era = Math.max(era, eraIn(header));
     return true;
   }
 
-  /// Ends the history if the group is behind the revision or number that the client has seen. Only
-  /// this reveals an older copy of a sole node's directory, or a new etcd with the same id.
+  /// The upper half of a term counts the changes of members and protocols.
+  private static long eraIn(ResponseHeader header) {
+    return header.getRaftTerm() >>> Integer.SIZE;
+  }
+
+  /// The same as [#verifyHistory(Task)] in the background.
+  void verifyHistory() {
+    verifyHistory(core.begin(view));
+  }
+
+  /// Ends the history if the group is behind the revision, era or number that the client has seen.
+  /// This reveals other data where [ClusterIdentity] cannot.
   void verifyHistory(Task task) {
     verifyHistory(task, ByteString.EMPTY);
   }
@@ -99,6 +113,7 @@ public final class GroupState {
   void verifyHistory(Task task, ByteString readable) {
     var checked = history;
     long seen = checked.seenRevision();
+    long seenEra = era;
     probe(task, PROBE)
         .recover(why ->
             why.is(Status.Code.PERMISSION_DENIED) && !readable.isEmpty()
@@ -110,6 +125,9 @@ public final class GroupState {
               boolean isBehind = revision < seen || response.getHeader().getGroup() < number;
               if (checked.equals(history) && isBehind) {
                 onRevisionFallen(revision, seen);
+                observe(response);
+              } else if (checked.equals(history) && eraIn(response.getHeader()) < seenEra) {
+                endHistory("the data were replaced: they lack a change of members or protocol");
                 observe(response);
               }
             },
@@ -131,6 +149,7 @@ public final class GroupState {
     var ended = history;
     history = new History(core.begin(view));
     number = -1;
+    era = 0;
     ended.end(
         CallError.refused(
             Status.FAILED_PRECONDITION, why + ". This is another history: read the current state"));

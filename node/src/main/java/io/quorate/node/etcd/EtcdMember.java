@@ -108,7 +108,7 @@ public final class EtcdMember {
 
   /// Encodes a response with a current header.
   public Bytes response(long revision, Bytes body) {
-    var header = new WireWriter(64);
+    var header = new WireWriter(80);
     field(header, CLUSTER_ID_TAG, node.members().cluster());
     field(header, MEMBER_ID_TAG, node.id());
     field(header, REVISION_TAG, revision);

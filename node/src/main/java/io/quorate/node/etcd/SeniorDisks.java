@@ -1,17 +1,19 @@
 package io.quorate.node.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
 import java.util.Comparator;
-import java.util.Objects;
+import java.util.TreeMap;
 
-/// The field `disks` of response headers: four bytes of the disk id of each of the oldest members.
+/// The field `disks` of response headers: a part of the node id and of the disk id of each of the
+/// oldest members.
 ///
-/// A cluster that is restored or founded again can have the ids of its predecessor, but never its
-/// disks. So a client recognizes another history by a header without any disk that it has seen. The
-/// oldest members are chosen because a growing cluster keeps them.
+/// A cluster that is restored or founded again can have the node ids of its predecessor, but never
+/// its disks. The oldest members are chosen because a growing cluster keeps them.
 final class SeniorDisks {
   private static final int MEMBERS = 3;
   private static final long REFRESH_NANOS = 100_000_000;
@@ -34,14 +36,17 @@ final class SeniorDisks {
   }
 
   private Bytes encode() {
-    var known = node.disks();
-    var out = new WireWriter(MEMBERS * Integer.BYTES);
+    var disks = new TreeMap<>(node.disks());
+    disks.put(node.id(), node.disk());
+    var out = new WireWriter(MEMBERS * Long.BYTES);
     node.group().replica().era().members().stream()
+        .filter(member -> disks.containsKey(member.node()))
         .sorted(Comparator.comparingLong(ReplicaId::era).thenComparingLong(ReplicaId::node))
-        .map(member -> member.node() == node.id() ? node.disk() : known.get(member.node()))
-        .filter(Objects::nonNull)
         .limit(MEMBERS)
-        .forEach(disk -> out.u32((int) disk.low()));
+        .forEach(member -> {
+          out.u32(Long.hashCode(member.node()));
+          out.u32((int) requireNonNull(disks.get(member.node())).low());
+        });
     return out.toBytes();
   }
 }

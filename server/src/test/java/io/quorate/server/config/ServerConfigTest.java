@@ -280,14 +280,15 @@ class ServerConfigTest {
   @Test
   void listedDefaultsAreTheRealOnes() {
     var help = ServerConfig.help().replace("NAME.quorate", "default.quorate");
+    var directory = "--data-dir=default.quorate"; // without it, the node also looks at default.etcd
     Pattern.compile("^  --(\\S+) .*\\n.*\\(default (\\S+)\\)$", Pattern.MULTILINE)
         .matcher(help)
         .results()
         .map(match -> "--%s=%s".formatted(match.group(1), match.group(2)))
         .forEach(argument ->
-            assertThat(parse("--advertise-client-urls=http://localhost:2379", argument))
+            assertThat(parse("--advertise-client-urls=http://localhost:2379", directory, argument))
                 .as(argument)
-                .isEqualTo(parse()));
+                .isEqualTo(parse(directory)));
     assertThat(parse().dataDir()).isEqualTo(Path.of("default.quorate"));
     assertThat(parse("--name=n1").dataDir()).isEqualTo(Path.of("n1.quorate"));
     assertThat(parse().cluster())
