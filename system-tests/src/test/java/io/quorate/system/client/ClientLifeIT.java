@@ -19,13 +19,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Java client whose program ends, or whose cluster is replaced.
-@Tag("parallel")
 @Timeout(180)
 class ClientLifeIT {
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();

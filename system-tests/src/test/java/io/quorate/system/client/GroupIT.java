@@ -28,12 +28,10 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests groups beside `default` on real processes.
-@Tag("parallel")
 @Timeout(180)
 class GroupIT {
   private static Cluster cluster;

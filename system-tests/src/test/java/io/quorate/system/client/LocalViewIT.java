@@ -17,11 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The public side of a local view. `ClientLocalViewTest` has the scenarios with faults.
-@Tag("parallel")
 class LocalViewIT {
   @AutoClose private static final EmbeddedCluster CLUSTER = EmbeddedCluster.start();
 

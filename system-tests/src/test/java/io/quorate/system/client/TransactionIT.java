@@ -25,12 +25,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests transactions across groups on real processes.
-@Tag("parallel")
 @Timeout(240)
 class TransactionIT {
   private static final KeyRange ALL = KeyRange.prefix(ByteSequence.of(""));

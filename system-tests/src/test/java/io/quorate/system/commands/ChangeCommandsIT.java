@@ -9,11 +9,9 @@ import io.quorate.server.Version;
 import io.quorate.system.Cluster;
 import java.util.ArrayList;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The commands that change members and protocols.
-@Tag("parallel")
 class ChangeCommandsIT {
   private static JsonObject json(Cluster cluster, String... arguments) throws Exception {
     var command = cluster.commandLine(arguments);

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests client commands with the real etcd, to verify their use of the API, and with a Quorate
 /// cluster.
-@Tag("parallel")
 @ParameterizedClass
 @EnumSource
 class CommandsIT {

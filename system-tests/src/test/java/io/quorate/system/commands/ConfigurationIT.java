@@ -16,11 +16,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a node with a configuration file and several kinds of listeners.
-@Tag("parallel")
 class ConfigurationIT {
   private static HttpResponse<String> get(int port, String path) throws Exception {
     try (var client = HttpClient.newHttpClient()) {

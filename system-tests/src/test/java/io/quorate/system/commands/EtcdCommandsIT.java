@@ -15,12 +15,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests commands with the real etcd: a restarted single server, and a snapshot that etcd's own
 /// tool reads.
-@Tag("parallel")
 class EtcdCommandsIT {
   private final Etcd etcd = new Etcd("etcd-commands");
 

@@ -8,11 +8,9 @@ import io.quorate.system.Follow;
 import io.quorate.system.Node;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `quorate watch` with a cluster in which each node is killed once.
-@Tag("parallel")
 class WatchCommandIT {
   @Test
   void everyChangeIsPrintedOnceWhicheverNodeFails() throws Exception {

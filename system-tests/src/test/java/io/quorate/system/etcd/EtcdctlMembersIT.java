@@ -7,11 +7,9 @@ import io.quorate.system.EtcdTools;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `etcdctl member`, with etcd's messages.
-@Tag("parallel")
 class EtcdctlMembersIT {
   private static final Pattern ADDED = Pattern.compile("Member +(\\w+) added to cluster +\\w+");
 

@@ -35,13 +35,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Tests the other services of the client port: health, reflection and pages. Checks that no method
 /// is missing.
-@Tag("parallel")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SurfaceIT {
   private @Nullable EmbeddedCluster cluster;

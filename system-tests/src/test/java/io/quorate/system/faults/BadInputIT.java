@@ -20,12 +20,10 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests invalid input, garbage on the wire and faulty disks. Each gives a clear error, nothing is
 /// lost, and other nodes continue.
-@Tag("parallel")
 class BadInputIT {
   private static void write(Cluster cluster, int node, String key) {
     try (var client = Node.at(cluster.endpoint(node))) {

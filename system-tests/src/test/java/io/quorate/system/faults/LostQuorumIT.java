@@ -13,11 +13,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Recovers a cluster from one node with `--force-new-cluster`.
-@Tag("parallel")
 class LostQuorumIT {
   private static final String FORCE = "--force-new-cluster";
   private static final List<String> GROUPS = List.of("default", "orders", "stock");

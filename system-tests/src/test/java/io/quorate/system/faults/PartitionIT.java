@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.PrivateNetwork;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Links between real processes fail at random while clients commit transactions across groups with
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dpartition.seconds=600` runs longer, and `-Dpartition.seed=N` repeats the random choices of a
 /// run.
-@Tag("parallel")
 class PartitionIT {
   private static final int SECONDS = Integer.getInteger("partition.seconds", 30);
 

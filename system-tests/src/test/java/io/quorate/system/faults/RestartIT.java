@@ -11,11 +11,9 @@ import io.quorate.system.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests restarts with other flags than at the first start.
-@Tag("parallel")
 class RestartIT {
   private static void restart(Cluster cluster, UnaryOperator<String> change) throws Exception {
     for (int node = 1; node <= cluster.size(); node++) {

@@ -14,12 +14,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compiles the Java examples of the documentation as Java 17 and runs them in their order, with
 /// the client's jar as the only library.
-@Tag("parallel")
 class DocumentationIT {
   private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
   private static final Path DOCS = Path.of("..", "docs");

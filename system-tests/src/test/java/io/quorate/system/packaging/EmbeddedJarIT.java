@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a program with the jar of embedded clusters, and with only the dependencies of that jar.
-@Tag("parallel")
 class EmbeddedJarIT {
   private static final Path JDK = Path.of(System.getProperty("java.home"));
   private static final Path WORK = Path.of("target", "it", "embedded-jar").toAbsolutePath();

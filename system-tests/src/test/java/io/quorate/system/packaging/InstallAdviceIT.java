@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs `./quorate` on systems that lack a JDK or Maven. A copy of its scripts looks for the
 /// system's files in a temporary directory.
-@Tag("parallel")
 class InstallAdviceIT {
   @TempDir Path root;
 

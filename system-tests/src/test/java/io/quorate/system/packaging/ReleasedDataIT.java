@@ -21,14 +21,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that this build opens data of released versions and runs programs compiled against their
 /// client. `compat/released/write` created the files.
-@Tag("parallel")
 class ReleasedDataIT {
   private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
   private static final String JAVA =

@@ -7,11 +7,9 @@ import io.quorate.system.Tools;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the JavaScript of the pages with TypeScript and ESLint.
-@Tag("parallel")
 class PageSourcesIT {
   @Test
   void scriptsHaveNoTypeErrorsAndNoLint() throws Exception {

@@ -1,4 +1,4 @@
-package io.quorate.cli;
+package io.quorate.system.sources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.cli;
+package io.quorate.system.sources;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;

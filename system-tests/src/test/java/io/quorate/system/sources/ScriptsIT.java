@@ -1,0 +1,28 @@
+package io.quorate.system.sources;
+
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.DebianPrograms;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Checks shell scripts with ShellCheck. `ChartScriptsIT` does that for the chart.
+class ScriptsIT {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ".ci/common",
+        ".ci/run",
+        ".ci/full",
+        ".ci/tools",
+        ".build/longer-commands",
+        ".build/test-report",
+        "compat/etcd/find",
+        "compat/released/build"
+      })
+  void scriptHasNoLint(String script) throws Exception {
+    var shellcheck = DebianPrograms.find("shellcheck", "shellcheck").toString();
+    Cluster.run(new ProcessBuilder(shellcheck, "-x", script).directory(Built.ROOT.toFile()))
+        .success();
+  }
+}
