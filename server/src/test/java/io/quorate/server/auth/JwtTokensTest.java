@@ -44,10 +44,12 @@ class JwtTokensTest {
   }
 
   private static KeyPair shared(String whose, String kind) throws Exception {
-    if (!pairs.containsKey(whose + kind)) {
-      pairs.put(whose + kind, generate(kind));
+    var pair = pairs.get(whose + kind);
+    if (pair == null) {
+      pair = generate(kind);
+      pairs.put(whose + kind, pair);
     }
-    return pairs.get(whose + kind);
+    return pair;
   }
 
   private static KeyPair generate(String kind) throws Exception {
