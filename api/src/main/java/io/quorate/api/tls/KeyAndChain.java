@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// A private key and its certificate.
@@ -65,13 +66,14 @@ public record KeyAndChain(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
+  /// A file may still have the expired certificate of an issuer beside the renewed one.
   private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> all) {
     var chain = new ArrayList<>(List.of(leaf));
     for (int i = 0; i < chain.size(); i++) {
       var issuer = chain.get(i).getIssuerX500Principal();
       all.stream()
           .filter(each -> each.getSubjectX500Principal().equals(issuer) && !chain.contains(each))
-          .findFirst()
+          .min(Comparator.comparing(each -> Certificates.outdated(each).isPresent()))
           .ifPresent(chain::add);
     }
     return List.copyOf(chain);

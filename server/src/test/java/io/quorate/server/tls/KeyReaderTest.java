@@ -10,6 +10,7 @@ import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.api.tls.TlsFileException;
+import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,6 +85,20 @@ class KeyReaderTest {
     var all = ca + text("pkcs1.crt") + own + ca;
     assertThat(read(all.getBytes(UTF_8), pem("PRIVATE KEY", leaf.key().getEncoded())).chain())
         .containsExactly(leaf.certificate(), issuer.ca().certificate());
+  }
+
+  @Test
+  void renewedIssuerIsPreferredToItsExpiredCertificate() throws Exception {
+    var end = Instant.now().plusSeconds(60);
+    var renewed = Issuer.create("ca", end);
+    var expired = Issuer.create("ca", Instant.now().minusSeconds(60));
+    var leaf = renewed.client("ann", end);
+    var all = new ByteArrayOutputStream();
+    for (var each : List.of(leaf, expired.ca(), renewed.ca())) {
+      all.write(pem("CERTIFICATE", each.certificate().getEncoded()));
+    }
+    assertThat(read(all.toByteArray(), pem("PRIVATE KEY", leaf.key().getEncoded())).chain())
+        .startsWith(leaf.certificate(), renewed.ca().certificate());
   }
 
   @Test
