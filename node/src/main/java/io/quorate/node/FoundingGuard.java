@@ -22,7 +22,7 @@ public final class FoundingGuard {
 
   private static final String END_OLD_CLUSTER =
       "stop the nodes of the other cluster, or take this address out of it with quorate member"
-          + " remove";
+          + " remove if it has a quorum";
 
   private final Handshake.Subject node;
   private final Peers peers;

@@ -221,9 +221,14 @@ final class Handshake {
   private Hello.@Nullable Answer objectionToIds(Hello hello) {
     long self = peers.self();
     if (hello.cluster() != peers.cluster()) {
+      var ifLost =
+          hello.hasBegun() && !node.hasBegun()
+              ? "if node %x has lost its data, run quorate member replace %s; otherwise "
+                  .formatted(self, peers.ownName())
+              : "";
       var reason =
-          "cluster ID mismatch: node %x is in cluster %x, but node %x is in cluster %x: check"
-                  .formatted(hello.from(), hello.cluster(), self, peers.cluster())
+          "cluster ID mismatch: node %x is in cluster %x, but node %x is in cluster %x: %scheck"
+                  .formatted(hello.from(), hello.cluster(), self, peers.cluster(), ifLost)
               + " --initial-cluster and --initial-cluster-token on both; a node of a restored"
               + " cluster needs the data directory that was restored there";
       return node.hasBegun() ? new Exclusion(Cause.OTHER_CLUSTER, reason) : new Refusal(reason);

@@ -118,7 +118,8 @@ public final class Verifier extends X509ExtendedTrustManager {
     if (!Certificates.isValidFor(own, host)) {
       throw new Refusal(
           "%s is valid for %s, but not for %s: connect by one of its subject alternative names, or"
-              + " issue a new certificate",
+              + " issue a new certificate. The common name does not count, and an address must be"
+              + " listed with the type IP",
           describe(own), Certificates.hosts(own), host);
     }
   }

@@ -43,7 +43,7 @@ final class HandshakeFailure {
     boolean isFromOtherEnd = words.contains("alert");
     if (has(words, "did not return a certificate", "empty client certificate")) {
       return NO_CERTIFICATE
-          + " from a trusted CA"
+          + " from a trusted CA: check that its file also has the intermediate CAs"
           + (contexts.provider() == SslProvider.JDK
               ? ""
               : " (Ed25519 and P-521 keys need --tls-engine jdk)");
@@ -82,7 +82,7 @@ final class HandshakeFailure {
         .map(own ->
             Certificates.outdated(own)
                 .orElseGet(() ->
-                    "check that it trusts the CA \"%s\", has not revoked the certificate, and expects one of %s"
+                    "check that it trusts the CA \"%s\", has not revoked the certificate, and expects its hosts (it is valid for %s)"
                         .formatted(own.getIssuerX500Principal(), Certificates.hosts(own))))
         .orElse("set --peer-cert-file and --peer-key-file");
   }
