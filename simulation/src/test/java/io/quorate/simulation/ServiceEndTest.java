@@ -8,6 +8,8 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchResponse;
+import io.quorate.api.lock.LockRequest;
+import io.quorate.api.lock.LockResponse;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Members;
 import io.quorate.node.Node;
@@ -47,6 +49,20 @@ class ServiceEndTest {
       scenario.until("the read ends", read::isOver);
       assertThat(read.error()).contains("out of service", reason);
     }
+  }
+
+  /// Each node is out of service until its cluster has begun.
+  @Test
+  void clientsWaitForALockOnceTheNodeServes() {
+    var request = LockRequest.newBuilder().setName(KEY);
+    var method = "v3lockpb.Lock/Lock";
+    scenario.calls.await(
+        scenario.calls.call(third, "default", method, request, LockResponse.parser()));
+    var second = scenario.calls.call(third, "default", method, request, LockResponse.parser());
+    scenario.world.run(SECOND);
+    assertThat(second.isOver()).as(second::error).isFalse();
+    scenario.remove(scenario.site(1), third);
+    assertThat(second.error()).contains("out of service");
   }
 
   /// The nodes that have seen the later start are down at first.

@@ -28,6 +28,7 @@ public final class LeaderlessStreams {
   private final Map<StreamRpc.Responses, StreamRpc.@Nullable Requests> all = new LinkedHashMap<>();
 
   private final List<Consumer<EtcdMember.RpcError>> endListeners = new ArrayList<>();
+  private EtcdMember.@Nullable RpcError end;
   private int misses;
   private boolean looking;
 
@@ -79,8 +80,19 @@ public final class LeaderlessStreams {
     endListeners.add(listener);
   }
 
-  /// Ends all streams with an error.
+  /// Ends all streams, because this node no longer serves the group.
   public void endAll(EtcdMember.RpcError why) {
+    end = why;
+    endOpen(why);
+  }
+
+  /// The error of [#endAll]; null before.
+  public EtcdMember.@Nullable RpcError end() {
+    return end;
+  }
+
+  /// Ends the streams that are open now. The node may serve new ones later.
+  public void endOpen(EtcdMember.RpcError why) {
     endListeners.forEach(listener -> listener.accept(why));
     var open = new LinkedHashMap<>(all);
     all.clear();

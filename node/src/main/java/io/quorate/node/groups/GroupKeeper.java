@@ -77,7 +77,7 @@ public final class GroupKeeper {
   private void endStreamsIfOut() {
     var why = node.outOfService();
     if (why != null) {
-      served.values().forEach(each -> each.leaderless().endAll(RpcError.outOfService(why)));
+      served.values().forEach(each -> each.leaderless().endOpen(RpcError.outOfService(why)));
     }
   }
 

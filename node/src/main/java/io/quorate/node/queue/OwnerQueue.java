@@ -19,6 +19,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Rpc;
 import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.etcd.LeaderlessStreams;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.Code;
 import java.util.LinkedHashSet;
@@ -57,17 +58,17 @@ final class OwnerQueue {
   private final EtcdMember member;
   private final LocalCalls calls;
   private final WatchHub hub;
+  private final LeaderlessStreams streams;
 
   /// The calls that watch the key before their own.
   private final Set<Place> waiting = new LinkedHashSet<>();
 
-  /// Why this node no longer serves the group; null while it does.
-  private @Nullable RpcError end;
-
-  OwnerQueue(EtcdMember member, LocalCalls calls, WatchHub hub) {
+  OwnerQueue(EtcdMember member, LocalCalls calls, WatchHub hub, LeaderlessStreams streams) {
     this.member = member;
     this.calls = calls;
     this.hub = hub;
+    this.streams = streams;
+    streams.whenAllEnd(this::failWaiting);
   }
 
   /// Answers when the client owns the name. If it stops waiting, its key is deleted.
@@ -79,9 +80,13 @@ final class OwnerQueue {
     new Place(calls.of(metadata), request, reply, response).begin();
   }
 
-  /// Fails the calls that wait, because this node will see no further deletion in the group.
-  void end(RpcError why) {
-    end = why;
+  /// Why this node may miss a deletion in the group, so that no call may wait; null if it will not.
+  private @Nullable RpcError obstacle() {
+    var why = member.node().outOfService();
+    return why == null ? streams.end() : RpcError.outOfService(why);
+  }
+
+  private void failWaiting(RpcError why) {
     for (var place : List.copyOf(waiting)) {
       place.stopWaiting();
       place.answer(why);
@@ -221,8 +226,8 @@ final class OwnerQueue {
         takeOver(before == null);
       } else if (before == null) {
         own(hasWaited ? place.header() : entered);
-      } else if (end != null) {
-        answer(end);
+      } else if (obstacle() instanceof RpcError why) {
+        answer(why);
       } else {
         hasWaited = true;
         waiting.add(this);

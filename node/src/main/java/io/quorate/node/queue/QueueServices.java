@@ -18,8 +18,7 @@ public final class QueueServices {
     var unary = rpcs.unary();
     var calls = new LocalCalls(unary);
     new QueueService(member, calls, hub).addTo(unary);
-    var queue = new OwnerQueue(member, calls, hub);
-    services.leaderless().whenAllEnd(queue::end);
+    var queue = new OwnerQueue(member, calls, hub, services.leaderless());
     new LockService(member, calls, queue).addTo(unary);
     new ElectionService(member, calls, queue, hub, services.leaderless()).addTo(rpcs);
   }
