@@ -85,6 +85,8 @@
     <!-- JUnit's tag expressions for the unit tests and the system tests that run. Profiles change them. -->
     <unit.tags>!slow &amp; !full</unit.tags>
     <system.tags>smoke</system.tags>
+    <!-- The number of processes that run the system tests. -->
+    <system.forks>2</system.forks>
     <!-- The limits for inlining are those of packaging/bin/quorate. -->
     <test.jvm>-XX:+UseSerialGC -XX:-UsePerfData -XX:MaxInlineLevel=6 -XX:InlineSmallCode=700 -XX:FreqInlineSize=160 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
   </properties>
@@ -206,8 +208,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jit} ${test.jvm}</argLine>
-            <forkCount>${test.forks}</forkCount>
+            <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Failsafe itself ignores -DskipTests. -->
             <skipTests>${skipTests}</skipTests>
@@ -427,6 +428,7 @@
       <properties>
         <skipUnitTests>true</skipUnitTests>
         <system.tags>consumers</system.tags>
+        <system.forks>1</system.forks>
       </properties>
     </profile>
     <profile>

@@ -102,34 +102,13 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
-            <id>parallel</id>
             <goals>
               <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <groups>(${system.tags}) &amp; !alone</groups>
-              <forkCount>2</forkCount>
-              <summaryFile>${project.build.directory}/failsafe-reports/parallel.xml</summaryFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>sequential</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <groups>(${system.tags}) &amp; alone</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>verify</id>
-            <goals>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <summaryFiles>
-                <summaryFile>${project.build.directory}/failsafe-reports/parallel.xml</summaryFile>
-              </summaryFiles>
+              <groups>${system.tags}</groups>
+              <forkCount>${system.forks}</forkCount>
             </configuration>
           </execution>
         </executions>

@@ -29,7 +29,7 @@ public final class Cluster implements AutoCloseable {
     final NodeProcess launcher;
     LocalMember member;
     List<String> runner = List.of();
-    List<String> program = quorate("server");
+    List<String> program = server();
     Path data;
     int logged;
 
@@ -75,7 +75,16 @@ public final class Cluster implements AutoCloseable {
     return command;
   }
 
-  /// The same without the launcher, which sets a locale and chooses flags of the JVM.
+  /// Most nodes of tests end before the optimizing compiler pays off.
+  private static List<String> server() {
+    var command = quorate("server");
+    if (!Suite.isFull()) {
+      command.add(1, "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1");
+    }
+    return command;
+  }
+
+  /// The command line without the launcher, which sets a locale and chooses flags of the JVM.
   public static List<String> withoutLauncher() {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -9,9 +9,6 @@ public final class Suite {
   /// Runs in `mvn verify`. It may need nothing but the JDK.
   public static final String SMOKE = "smoke";
 
-  /// Runs in `.ci/run` while no other test runs, because a busy machine would fail it.
-  public static final String ALONE = "alone";
-
   /// Runs only in `.ci/full`.
   public static final String FULL = "full";
 

@@ -96,7 +96,7 @@ class ClientLifeIT {
       cluster.data(1, directory.resolve("empty"));
       cluster.startAll();
 
-      assertThat(heard.take()).contains("the data were replaced");
+      assertThat(heard.take()).contains("restored or founded again");
       client.groups().create("orders"); // with a lower number than before
       assertThat(client.inGroup("orders").get("color")).isEmpty();
     }

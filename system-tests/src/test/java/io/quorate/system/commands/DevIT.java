@@ -32,7 +32,9 @@ class DevIT {
 
     Dev(Path directory, String... arguments) throws IOException {
       output = directory.resolve("out-" + System.nanoTime());
-      var command = launch("dev");
+      // A test run in the background ignores SIGINT, and its children would inherit that.
+      var command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+      command.addAll(launch("dev"));
       command.addAll(List.of(arguments));
       process =
           new ProcessBuilder(command)
@@ -67,9 +69,9 @@ class DevIT {
     }
   }
 
-  /// Finds six consecutive free ports.
+  /// Finds six consecutive free ports, below those that other tests take meanwhile.
   private static int freePorts() throws IOException {
-    for (int port = 20_000; port < 60_000; port += 101) {
+    for (int port = 10_000; port < 15_000; port += 101) {
       var open = new ArrayList<ServerSocket>();
       try {
         for (int i = 0; i < 6; i++) {

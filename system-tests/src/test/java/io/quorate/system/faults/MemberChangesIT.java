@@ -6,10 +6,12 @@ import io.quorate.client.Changes;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Changes the members of real processes under a [CheckedLoad].
@@ -142,6 +144,7 @@ class MemberChangesIT {
     }
   }
 
+  @Tag(Suite.FULL)
   @Test
   void nodeWithAThousandGroupsIsReplaced() throws Exception {
     var groups = IntStream.range(0, 1_000).mapToObj(i -> "g" + i).toList();
