@@ -220,14 +220,15 @@ final class OwnerQueue {
 
     private void onPlace(QueueReader.Place place) {
       var before = place.before();
+      var obstacle = obstacle();
       if (!place.exists()) {
         lose();
       } else if (written == 0) {
         takeOver(before == null);
       } else if (before == null) {
         own(hasWaited ? place.header() : entered);
-      } else if (obstacle() instanceof RpcError why) {
-        answer(why);
+      } else if (obstacle != null) {
+        answer(obstacle);
       } else {
         hasWaited = true;
         waiting.add(this);
