@@ -75,6 +75,14 @@ public final class Cluster implements AutoCloseable {
     return command;
   }
 
+  /// A command that receives SIGINT. A test run in the background ignores that signal, and its
+  /// children would inherit this.
+  public static List<String> interruptible(List<String> command) {
+    var all = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    all.addAll(command);
+    return all;
+  }
+
   /// Most nodes of tests end before the optimizing compiler pays off.
   private static List<String> server() {
     var command = quorate("server");

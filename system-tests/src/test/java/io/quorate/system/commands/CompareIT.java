@@ -41,7 +41,7 @@ class CompareIT {
   }
 
   private Process start(String... arguments) throws Exception {
-    return new ProcessBuilder(compare(arguments))
+    return new ProcessBuilder(Cluster.interruptible(compare(arguments)))
         .directory(directory.toFile())
         .redirectOutput(directory.resolve("out").toFile())
         .redirectError(directory.resolve("err").toFile())

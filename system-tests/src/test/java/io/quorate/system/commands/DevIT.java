@@ -32,12 +32,10 @@ class DevIT {
 
     Dev(Path directory, String... arguments) throws IOException {
       output = directory.resolve("out-" + System.nanoTime());
-      // A test run in the background ignores SIGINT, and its children would inherit that.
-      var command = new ArrayList<>(List.of("env", "--default-signal=INT"));
-      command.addAll(launch("dev"));
+      var command = launch("dev");
       command.addAll(List.of(arguments));
       process =
-          new ProcessBuilder(command)
+          new ProcessBuilder(Cluster.interruptible(command))
               .directory(directory.toFile())
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
