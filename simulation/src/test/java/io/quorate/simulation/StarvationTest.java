@@ -102,6 +102,7 @@ class StarvationTest extends TransactionScenario {
   void leaseExpiresAmongReaders() {
     leased("alive", 2);
     keepReading("alive");
+    keepReading("alive"); // with fewer readers, the expiry finds a gap without a claim
     assertThat(get(1, "b", "alive")).isEqualTo("1");
     world.run(5 * SECOND / 2);
     assertThat(get(1, "b", "alive")).isEmpty();
