@@ -140,7 +140,8 @@ public final class Cluster implements AutoCloseable {
     return size();
   }
 
-  /// Chooses the build that a node runs from its next start.
+  /// Chooses the build that a node runs from its next start. The node writes no class archive when
+  /// it ends, because the JVM can crash while it does so.
   ///
   /// @param checkout the root of a built checkout
   public void useBuild(int node, Path checkout) {
@@ -148,6 +149,7 @@ public final class Cluster implements AutoCloseable {
         List.of(
             "env",
             "QUORATE_LIB=" + checkout.resolve("cli/target/lib"),
+            "QUORATE_JAVA_OPTS=-XX:-AutoCreateSharedArchive",
             checkout.resolve("packaging/bin/quorate").toString(),
             "server");
   }
