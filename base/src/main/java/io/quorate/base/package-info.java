@@ -13,7 +13,7 @@
 /// | journal segments, identity, metadata of the replica and the store, images, snapshot files | format version |
 /// | journal items, messages | number of the kind |
 /// | eras | options by number, and a feature level |
-/// | state of a group, and its images | feature level, which rises once all nodes support the next one |
+/// | state of a group, and its images | [FeatureLevel], which rises once all nodes support the next one |
 /// | the hello between two nodes | protocol version, and the highest supported kinds |
 ///
 /// Data of a newer version are refused with a message that names both versions, and are not

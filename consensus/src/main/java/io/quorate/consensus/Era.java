@@ -1,6 +1,7 @@
 package io.quorate.consensus;
 
 import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -96,29 +97,6 @@ public record Era(
     }
   }
 
-  /// The highest feature level that this version supports. A node does not join an era, nor open a
-  /// state, with a higher one.
-  ///
-  /// | level | adds |
-  /// | --- | --- |
-  /// | 1 | the feature level of a state, and sessions |
-  /// | 2 | groups beside `default` |
-  /// | 3 | transactions across groups |
-  /// | 4 | deletions of groups that finish after a crash |
-  /// | 5 | eras after the first: changes of members, protocols and options |
-  /// | 6 | users and roles |
-  /// | 7 | deletes of any number of keys |
-  public static final int UNDERSTOOD = 7;
-
-  /// The feature level from which eras end.
-  public static final int LEVEL_OF_CHANGES = 5;
-
-  /// The feature level that has users and roles.
-  public static final int LEVEL_OF_USERS = 6;
-
-  /// The feature level from which one request may delete any number of keys.
-  public static final int LEVEL_OF_LARGE_DELETES = 7;
-
   private static final int MAX_MEMBERS = 1_000;
 
   /// Creates an era of a group that began empty.
@@ -207,7 +185,7 @@ public record Era(
         nextLearners.stream().sorted().toList(),
         leader,
         1,
-        LEVEL_OF_CHANGES,
+        FeatureLevel.CHANGES.number(),
         nextOptions,
         origin);
   }

@@ -1,8 +1,8 @@
 package io.quorate.node;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
-import io.quorate.consensus.Era;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
@@ -129,7 +129,7 @@ final class Enrolment {
     if (!isAsking) {
       isAsking = true;
       silentSince = scheduler.now();
-      repeat(new Join(peers.ownName(), peers.ownUrls(), disk, Era.UNDERSTOOD), isEmpty);
+      repeat(new Join(peers.ownName(), peers.ownUrls(), disk, FeatureLevel.UNDERSTOOD), isEmpty);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.journal.DiskId;
@@ -124,7 +125,7 @@ final class Handshake {
         disks.incarnation(),
         version,
         Hello.agreementOf(node.era()),
-        Era.UNDERSTOOD,
+        FeatureLevel.UNDERSTOOD,
         disks.starts(),
         disks.isReplaced(to),
         GroupMessage.KINDS,

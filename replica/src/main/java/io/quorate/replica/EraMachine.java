@@ -3,6 +3,7 @@ package io.quorate.replica;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Consensus;
@@ -82,12 +83,12 @@ final class EraMachine {
   /// An era that has not been entered yet.
   EraMachine(Era era, Function<String, Protocol> protocols, Self self) {
     require(
-        era.featureLevel() <= Era.UNDERSTOOD,
+        era.featureLevel() <= FeatureLevel.UNDERSTOOD,
         "era %d needs feature level %d, but this version supports only up to %d: install a newer"
             + " version",
         era.number(),
         era.featureLevel(),
-        Era.UNDERSTOOD);
+        FeatureLevel.UNDERSTOOD);
     this.era = era;
     this.protocol = protocols.apply(era.protocol());
     this.self = self;

@@ -4,7 +4,7 @@ import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Publication;
@@ -53,7 +53,7 @@ class GroupUpgradeTest extends GroupFixture {
     decide(1, Command.Type.TXN_CLOSE, Bytes.EMPTY);
     restartAll();
     world.run(20 * SECOND);
-    assertThat(level()).isEqualTo(Era.UNDERSTOOD);
+    assertThat(level()).isEqualTo(FeatureLevel.UNDERSTOOD);
     assertThat(get(0, "orders")).isEqualTo("kept");
 
     delete(0, "orders");

@@ -5,8 +5,8 @@ import static io.quorate.simulation.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
-import io.quorate.consensus.Era;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.raft.Raft;
@@ -88,7 +88,7 @@ class JoiningTest {
     var scenario = withoutFifthFounder();
     var first = scenario.site(1);
     assertThat(scenario.group(first, Node.DEFAULT_GROUP).replica().featureLevel())
-        .isLessThan(Era.LEVEL_OF_CHANGES);
+        .isLessThan(FeatureLevel.CHANGES.number());
     scenario.calls.await(scenario.put(first, GroupEntry.DEFAULT));
     scenario.cluster.loseDisk(scenario.site(5));
 

@@ -3,9 +3,9 @@ package io.quorate.store;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
@@ -382,7 +382,8 @@ final class KvState {
               TransactionCommands.Decide.CODEC.decode(bytes));
       case TXN_FINISH -> transactions.finish(TransactionCommands.Finish.CODEC.decode(bytes));
       case TXN_FORGET -> transactions.forget(TransactionCommands.FORGET_CODEC.decode(bytes));
-      case TXN_CLOSE -> transactions.close(featureLevel >= GroupDeletion.LEVEL);
+      case TXN_CLOSE ->
+          transactions.close(FeatureLevel.NUMBERED_DELETIONS.isReachedAt(featureLevel));
       case TXN_RESERVE -> {
         var asked = TransactionCommands.Reserve.CODEC.decode(bytes);
         yield isLate(asked.id())
@@ -407,7 +408,7 @@ final class KvState {
   /// one stored record, so the lock would replace the decision there. Earlier versions take the
   /// lock, and replicas must apply alike.
   private boolean isLate(TransactionId id) {
-    return featureLevel >= Era.LEVEL_OF_CHANGES && transactions.hasDecision(id);
+    return FeatureLevel.CHANGES.isReachedAt(featureLevel) && transactions.hasDecision(id);
   }
 
   private Outcome write(Command command, Request.Op request, boolean responseNeeded) {
@@ -568,11 +569,11 @@ final class KvState {
   private Outcome raiseLevel(long level) {
     if (level > featureLevel && cluster.allSupport(level)) {
       require(
-          level <= Era.UNDERSTOOD,
+          level <= FeatureLevel.UNDERSTOOD,
           "the cluster has feature level %s, but this version supports only up to %s: install a"
               + " newer version",
           level,
-          Era.UNDERSTOOD);
+          FeatureLevel.UNDERSTOOD);
       featureLevel = level;
       memtables.active().putFeatureLevel(level);
     }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.InvariantException;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
@@ -66,8 +66,8 @@ class FeatureLevelTest {
   @Test
   void nodeEndsIfTheLevelExceedsItsOwn() {
     create(node(1));
-    publish(1, Era.UNDERSTOOD + 1);
-    assertThatThrownBy(() -> raise(Era.UNDERSTOOD + 1))
+    publish(1, FeatureLevel.UNDERSTOOD + 1);
+    assertThatThrownBy(() -> raise(FeatureLevel.UNDERSTOOD + 1))
         .isInstanceOf(InvariantException.class)
         .hasMessageContaining("install a newer version");
   }

@@ -12,8 +12,8 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
-import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness.Answer;
 import io.quorate.store.command.Command;
@@ -79,7 +79,7 @@ public abstract class StoreModelSuite {
       var done = new NaiveStore.Answer(naive.revision(), null, null);
       apply(
           store,
-          StoreHarness.raiseLevel(Era.UNDERSTOOD).stream()
+          StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD).stream()
               .map(command -> new Applied(command, done))
               .toList());
     }

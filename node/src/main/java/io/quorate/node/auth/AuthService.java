@@ -25,8 +25,8 @@ import io.quorate.api.AuthUserListResponse;
 import io.quorate.api.AuthUserRevokeRoleRequest;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
-import io.quorate.consensus.Era;
 import io.quorate.node.Node;
 import io.quorate.node.Rpc;
 import io.quorate.node.etcd.EtcdMember;
@@ -326,7 +326,7 @@ final class AuthService {
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
     member.whenSupported(
-        Era.LEVEL_OF_USERS,
+        FeatureLevel.USERS,
         Failure.NO_USERS_YET,
         answer,
         () -> member.group().propose(encoded, answer));

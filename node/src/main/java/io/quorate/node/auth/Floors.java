@@ -1,6 +1,6 @@
 package io.quorate.node.auth;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
@@ -111,7 +111,7 @@ public final class Floors {
     group
         .member()
         .whenSupported(
-            Era.LEVEL_OF_USERS,
+            FeatureLevel.USERS,
             Failure.NO_USERS_YET,
             call,
             () -> group.group().propose(command, call));

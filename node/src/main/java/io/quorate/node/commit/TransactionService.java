@@ -8,6 +8,7 @@ import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.ReserveResponse;
 import io.quorate.api.quorate.ReservedPart;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Caller;
@@ -43,9 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes transactions across groups. Like [GroupService], it serves the whole cluster.
 public final class TransactionService {
-  /// The feature level that has transactions across groups.
-  public static final long LEVEL = 3;
-
   private final EtcdMember member;
   private final GroupKeeper groups;
   private final TransactionLatencies latencies;
@@ -282,14 +280,17 @@ public final class TransactionService {
   }
 
   private void whenSupported(List<GroupServices> all, Rpc.Reply reply, Runnable then) {
-    var behind = all.stream().filter(each -> each.store().featureLevel() < LEVEL).toList();
+    var behind =
+        all.stream()
+            .filter(each -> !FeatureLevel.TRANSACTIONS.isReachedAt(each.store().featureLevel()))
+            .toList();
     if (behind.isEmpty()) {
       then.run();
       return;
     }
     var next = behind.getFirst().member();
     next.whenSupported(
-        LEVEL,
+        FeatureLevel.TRANSACTIONS,
         Failure.NO_TRANSACTIONS_YET,
         next.replyTo(reply),
         () -> whenSupported(behind, reply, then));

@@ -5,9 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Caller;
@@ -270,11 +270,11 @@ public final class EtcdMember {
       call.onResult(new Outcome.Failed(Failure.POLICY_CHANGED));
     } else if (authority.isTooLarge()) {
       call.onResult(new Outcome.Failed(Failure.TOO_MANY_WRITABLE_RANGES));
-    } else if (authority.version() == 0 || store.featureLevel() >= Era.LEVEL_OF_USERS) {
+    } else if (authority.version() == 0 || FeatureLevel.USERS.isReachedAt(store.featureLevel())) {
       then.accept(command.by(authority).encode());
     } else {
       whenSupported(
-          Era.LEVEL_OF_USERS,
+          FeatureLevel.USERS,
           Failure.NO_USERS_YET,
           call,
           () -> authorize(caller, command, call, then));
@@ -307,8 +307,9 @@ public final class EtcdMember {
   /// A new cluster reaches the level soon after its start, so the call waits a little for that.
   ///
   /// @param otherwise the failure if some nodes do not support the level
-  public void whenSupported(long level, Failure otherwise, Callback<Outcome> call, Runnable then) {
-    if (store.featureLevel() >= level) {
+  public void whenSupported(
+      FeatureLevel level, Failure otherwise, Callback<Outcome> call, Runnable then) {
+    if (level.isReachedAt(store.featureLevel())) {
       then.run();
     } else {
       long until = node.now() + LEVEL_PATIENCE_NANOS;
@@ -317,10 +318,10 @@ public final class EtcdMember {
   }
 
   private void awaitLevel(
-      long level, long until, Failure otherwise, Callback<Outcome> call, Runnable then) {
-    if (store.featureLevel() >= level) {
+      FeatureLevel level, long until, Failure otherwise, Callback<Outcome> call, Runnable then) {
+    if (level.isReachedAt(store.featureLevel())) {
       then.run();
-    } else if (node.now() < until && node.allSupport(level)) {
+    } else if (node.now() < until && node.allSupport(level.number())) {
       node.after(LEVEL_PATIENCE_NANOS / 50, () -> awaitLevel(level, until, otherwise, call, then));
     } else {
       call.onResult(new Outcome.Failed(otherwise));

@@ -7,6 +7,7 @@ import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// Whether a session still exists is decided when the command is applied. This node's own state may
 /// be behind.
 public final class SessionService {
-  /// The feature level that has sessions.
-  private static final long LEVEL = 1;
-
   private final EtcdMember member;
   private final AnswerRoom room;
 
@@ -74,7 +72,7 @@ public final class SessionService {
   }
 
   private void admit(Callback<Outcome> call, Runnable then) {
-    member.whenSupported(LEVEL, Failure.NO_SESSIONS_YET, call, then);
+    member.whenSupported(FeatureLevel.SESSIONS, Failure.NO_SESSIONS_YET, call, then);
   }
 
   /// Continues if the caller may use a session. Other groups than the session's own cannot check

@@ -10,13 +10,13 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Caller;
 import io.quorate.node.Group;
 import io.quorate.node.Protocols;
 import io.quorate.node.Rpc;
-import io.quorate.node.commit.TransactionService;
 import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.store.KvStore;
@@ -34,9 +34,6 @@ import java.util.function.LongFunction;
 /// Creates, deletes and lists groups. Only the group `default` has this service, because it holds
 /// the directory of groups.
 final class GroupService {
-  /// The feature level that has groups.
-  private static final long LEVEL = 2;
-
   private static final long CLOSE_RETRY_NANOS = 200_000_000;
 
   private final EtcdMember member;
@@ -180,7 +177,7 @@ final class GroupService {
     deleted
         .member()
         .whenSupported(
-            TransactionService.LEVEL,
+            FeatureLevel.TRANSACTIONS,
             Failure.NO_TRANSACTIONS_YET,
             call,
             () ->
@@ -200,7 +197,10 @@ final class GroupService {
   }
 
   private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
-    long number = member.store().featureLevel() >= GroupDeletion.LEVEL ? group : GroupDeletion.ANY;
+    long number =
+        FeatureLevel.NUMBERED_DELETIONS.isReachedAt(member.store().featureLevel())
+            ? group
+            : GroupDeletion.ANY;
     propose(
         caller,
         Command.Type.DELETE_GROUP,
@@ -226,7 +226,7 @@ final class GroupService {
               }
             });
     member.whenSupported(
-        LEVEL,
+        FeatureLevel.GROUPS,
         Failure.NO_GROUPS_YET,
         call,
         () -> member.propose(caller, Command.of(type, request), call));

@@ -1,6 +1,6 @@
 package io.quorate.node.groups;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DamageException;
 import io.quorate.node.Group;
@@ -152,7 +152,7 @@ public final class ServedGroups {
             settings.nodeName(),
             settings.clientUrls(),
             settings.services().version(),
-            Era.UNDERSTOOD);
+            FeatureLevel.UNDERSTOOD);
     new DirectoryPublisher(node, group, store, publication);
     // Operators only need to know the feature level of `default`.
     new FeatureLevelRaiser(

@@ -1,6 +1,6 @@
 package io.quorate.node.members;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Caller;
 import io.quorate.node.Node;
@@ -153,7 +153,7 @@ final class Planner {
       return;
     }
     member.whenSupported(
-        Era.LEVEL_OF_CHANGES,
+        FeatureLevel.CHANGES,
         Failure.NO_CHANGES_YET,
         step(result, () -> {}),
         () -> {
@@ -176,7 +176,9 @@ final class Planner {
       return;
     }
     var entry = store.directory().stream().filter(each -> each.id() == leaving).findAny();
-    if (store.featureLevel() >= Era.LEVEL_OF_CHANGES || entry.isEmpty() || check.isUp(leaving)) {
+    if (FeatureLevel.CHANGES.isReachedAt(store.featureLevel())
+        || entry.isEmpty()
+        || check.isUp(leaving)) {
       propose(change, result);
       return;
     }
@@ -184,17 +186,18 @@ final class Planner {
     member
         .group()
         .propose(
-            Publication.inNameOf(entry.get(), Era.LEVEL_OF_CHANGES).command(),
+            Publication.inNameOf(entry.get(), FeatureLevel.CHANGES.number()).command(),
             step(result, () -> raiseLevel(check, () -> propose(change, result), result)));
   }
 
   /// The command has no effect unless all nodes have published the level.
   private void raiseLevel(QuorumCheck check, Runnable then, Result result) {
-    if (check.up().keySet().stream().allMatch(each -> node.supports(each, Era.LEVEL_OF_CHANGES))) {
+    if (check.up().keySet().stream()
+        .allMatch(each -> node.supports(each, FeatureLevel.CHANGES.number()))) {
       member
           .group()
           .propose(
-              Command.ofNumber(Command.Type.RAISE_LEVEL, Era.LEVEL_OF_CHANGES).encode(),
+              Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.CHANGES.number()).encode(),
               step(result, then));
     } else {
       result.onFailure(EtcdMember.RpcError.of(Failure.NO_CHANGES_YET));

@@ -1,6 +1,6 @@
 package io.quorate.node.members;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
@@ -47,7 +47,7 @@ final class Reports implements Group.ReportHandler {
     for (var other : node.members().others(node.id())) {
       var replica = node.group().replica().era().memberOn(other.id());
       boolean isLinked = node.isReachable(other.id());
-      if (isLinked && replica != null && node.supports(other.id(), Era.LEVEL_OF_CHANGES)) {
+      if (isLinked && replica != null && node.supports(other.id(), FeatureLevel.CHANGES.number())) {
         round.missing.put(other.id(), replica);
       } else if (isLinked) {
         round.reports.put(other.id(), NodeReport.NONE);

@@ -1,7 +1,7 @@
 package io.quorate.node.upkeep;
 
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
@@ -55,7 +55,7 @@ public final class DirectoryPublisher {
     } else if (entry != null
         && !entry.hasDisk()
         && group.number() == Node.DEFAULT_GROUP
-        && store.featureLevel() >= Era.LEVEL_OF_CHANGES) {
+        && FeatureLevel.CHANGES.isReachedAt(store.featureLevel())) {
       propose(
           Command.Type.CHANGE_PLAN,
           PlanChange.CODEC.encode(new PlanChange.PublishDisk(own.node(), node.disk().bytes())));

@@ -1,6 +1,6 @@
 package io.quorate.node.upkeep;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
@@ -38,7 +38,7 @@ public final class FeatureLevelRaiser {
   }
 
   private void check() {
-    if (isWaiting || store.featureLevel() >= Era.UNDERSTOOD || !group.isLeader()) {
+    if (isWaiting || store.featureLevel() >= FeatureLevel.UNDERSTOOD || !group.isLeader()) {
       return;
     }
     isWaiting = true;
@@ -56,7 +56,7 @@ public final class FeatureLevelRaiser {
   /// having it.
   private void publishForAbsentNodes() {
     long level = node.group().replica().featureLevel();
-    if (group.number() == Node.DEFAULT_GROUP || level < Era.LEVEL_OF_CHANGES) {
+    if (group.number() == Node.DEFAULT_GROUP || !FeatureLevel.CHANGES.isReachedAt(level)) {
       return;
     }
     for (var entry : store.directory()) {
@@ -72,7 +72,7 @@ public final class FeatureLevelRaiser {
   private long commonLevel() {
     long most =
         group.number() == Node.DEFAULT_GROUP
-            ? Era.UNDERSTOOD
+            ? FeatureLevel.UNDERSTOOD
             : node.group().replica().featureLevel();
     long level =
         Math.min(

@@ -11,7 +11,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Point;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
@@ -356,9 +356,10 @@ class WatchHubTest {
 
   /// Deletes a range so large that the store writes it in slices.
   private void deleteInSlices(String from, String to) {
-    var node = new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", Era.UNDERSTOOD);
+    var node =
+        new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", FeatureLevel.UNDERSTOOD);
     apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, Era.UNDERSTOOD).encode());
+    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD).encode());
     apply(
         Command.Type.DELETE_RANGE,
         DeleteRangeRequest.newBuilder()

@@ -6,7 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Point;
 import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
@@ -108,7 +108,7 @@ class LockCountsTest {
   /// The store does not list the keys of such a write.
   @Test
   void leaseWithManyKeysExpires() {
-    harness.entry(StoreHarness.raiseLevel(Era.LEVEL_OF_LARGE_DELETES));
+    harness.entry(StoreHarness.raiseLevel(FeatureLevel.LARGE_DELETES.number()));
     put("a/1-1", 1);
     put("a/2-1", 2);
     put("a/1-2", 1);

@@ -1,6 +1,7 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -8,11 +9,8 @@ import io.quorate.base.WireWriter;
 /// Removes a group from the directory of groups.
 ///
 /// @param number the number of the group, so that a late command spares a new group with the same
-///   name. Below [#LEVEL] it must be [#ANY]
+///   name. Below [FeatureLevel#NUMBERED_DELETIONS] it must be [#ANY]
 public record GroupDeletion(String name, long number) {
-  /// The feature level from which deletions have a number, and any node may finish them.
-  public static final long LEVEL = 4;
-
   public static final long ANY = 0;
 
   public static final Codec<GroupDeletion> CODEC =

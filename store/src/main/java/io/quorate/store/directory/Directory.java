@@ -3,6 +3,7 @@ package io.quorate.store.directory;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupDirectory;
@@ -139,7 +140,9 @@ public final class Directory {
   public @Nullable Failure change(PlanChange change, long level) {
     boolean needsPlan =
         !(change instanceof PlanChange.Begin || change instanceof PlanChange.PublishDisk);
-    if (level < Era.LEVEL_OF_CHANGES || nodes.isEmpty() || (needsPlan && !plan.hasBegun())) {
+    if (!FeatureLevel.CHANGES.isReachedAt(level)
+        || nodes.isEmpty()
+        || (needsPlan && !plan.hasBegun())) {
       return Failure.NO_CHANGES_YET;
     }
     return switch (change) {

@@ -2,6 +2,7 @@ package io.quorate.store.directory;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The request of [Command.Type#CHANGE_PLAN]. It needs the feature level [Era#LEVEL_OF_CHANGES].
+/// The request of [Command.Type#CHANGE_PLAN]. It needs the feature level [FeatureLevel#CHANGES].
 
 public sealed interface PlanChange {
   /// Begins the plan, before the first change. Takes effect once.

@@ -2,10 +2,10 @@ package io.quorate.store.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.journal.FormatException;
 import io.quorate.replica.StateMachine.Durable;
@@ -213,8 +213,8 @@ public final class Meta {
           "the store", stored, Layout.FORMAT + " or " + Layout.FORMAT_WITH_LEVEL);
     }
     long level = featureLevel(engine);
-    if (level > Era.UNDERSTOOD) {
-      throw FormatException.ofLevel("the store", level, Era.UNDERSTOOD);
+    if (level > FeatureLevel.UNDERSTOOD) {
+      throw FormatException.ofLevel("the store", level, FeatureLevel.UNDERSTOOD);
     }
   }
 

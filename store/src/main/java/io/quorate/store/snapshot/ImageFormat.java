@@ -1,10 +1,10 @@
 package io.quorate.store.snapshot;
 
 import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.journal.FormatException;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.store.command.Alarm;
@@ -54,9 +54,6 @@ final class ImageFormat {
       long featureLevel,
       GroupDirectory groups,
       ClusterPlan plan) {
-    /// The feature level from which on an image has a directory of groups.
-    private static final int LEVEL_WITH_GROUPS = 2;
-
     static final Codec<Head> CODEC =
         new Codec<>() {
           @Override
@@ -71,10 +68,10 @@ final class ImageFormat {
             Lessorship.CODEC.write(head.lessorship, out);
             Alarm.LIST_CODEC.write(head.alarms, out);
             out.varint(head.origin);
-            if (head.featureLevel >= LEVEL_WITH_GROUPS) {
+            if (FeatureLevel.GROUPS.isReachedAt(head.featureLevel)) {
               GroupDirectory.CODEC.write(head.groups, out);
             }
-            if (head.featureLevel >= Era.LEVEL_OF_CHANGES) {
+            if (FeatureLevel.CHANGES.isReachedAt(head.featureLevel)) {
               ClusterPlan.CODEC.write(head.plan, out);
             }
           }
@@ -88,9 +85,10 @@ final class ImageFormat {
                       "an image of the store", version, VERSION + " or " + VERSION_WITH_LEVEL));
             }
             long level = version == VERSION ? 0 : in.count();
-            if (level > Era.UNDERSTOOD) {
+            if (level > FeatureLevel.UNDERSTOOD) {
               throw new MalformedException(
-                  FormatException.levelMessage("an image of the store", level, Era.UNDERSTOOD));
+                  FormatException.levelMessage(
+                      "an image of the store", level, FeatureLevel.UNDERSTOOD));
             }
             return new Head(
                 Meta.APPLIED_CODEC.read(in),
@@ -100,8 +98,12 @@ final class ImageFormat {
                 Alarm.LIST_CODEC.read(in),
                 in.count(),
                 level,
-                level >= LEVEL_WITH_GROUPS ? GroupDirectory.CODEC.read(in) : GroupDirectory.EMPTY,
-                level >= Era.LEVEL_OF_CHANGES ? ClusterPlan.CODEC.read(in) : ClusterPlan.NONE);
+                FeatureLevel.GROUPS.isReachedAt(level)
+                    ? GroupDirectory.CODEC.read(in)
+                    : GroupDirectory.EMPTY,
+                FeatureLevel.CHANGES.isReachedAt(level)
+                    ? ClusterPlan.CODEC.read(in)
+                    : ClusterPlan.NONE);
           }
         };
   }

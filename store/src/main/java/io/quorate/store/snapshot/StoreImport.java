@@ -1,7 +1,7 @@
 package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.auth.RestoredPolicy;
 import io.quorate.store.auth.Role;
 import io.quorate.store.auth.User;
@@ -97,7 +97,7 @@ public final class StoreImport {
     long origin = SnapshotReader.origin(checksum, revisions, GroupDirectory.EMPTY);
     var batch = new Batch();
     Meta.putOrigin(batch, origin);
-    Meta.putFeatureLevel(batch, hasPolicy ? Era.LEVEL_OF_USERS : 0);
+    Meta.putFeatureLevel(batch, hasPolicy ? FeatureLevel.USERS.number() : 0);
     Meta.putRevisions(batch, revisions);
     Meta.putPurgeProgress(batch, Meta.PurgeProgress.upTo(purged));
     write(batch);

@@ -1,6 +1,6 @@
 package io.quorate.store.txn;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 
 /// How a write deletes many keys.
 ///
@@ -26,6 +26,8 @@ public record DeleteRules(boolean isUnlimited, Slice slice) {
   /// The rules of a feature level. Versions below it would refuse a large delete, and would ignore
   /// a pending one in the engine.
   public static DeleteRules of(long featureLevel, Slice slice) {
-    return featureLevel >= Era.LEVEL_OF_LARGE_DELETES ? new DeleteRules(true, slice) : LIMITED;
+    return FeatureLevel.LARGE_DELETES.isReachedAt(featureLevel)
+        ? new DeleteRules(true, slice)
+        : LIMITED;
   }
 }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.StoreHarness.Answer;
@@ -56,10 +56,10 @@ class PendingDeletesTest {
     LEASE
   }
 
-  private final StoreHarness store = filled(SLICE, Era.LEVEL_OF_LARGE_DELETES);
+  private final StoreHarness store = filled(SLICE, FeatureLevel.LARGE_DELETES.number());
 
   /// A replica that applies each delete in one piece.
-  private final StoreHarness whole = filled(Integer.MAX_VALUE, Era.LEVEL_OF_LARGE_DELETES);
+  private final StoreHarness whole = filled(Integer.MAX_VALUE, FeatureLevel.LARGE_DELETES.number());
 
   private static StoreHarness filled(int slice, int level) {
     var limits =
@@ -310,7 +310,7 @@ class PendingDeletesTest {
   @ParameterizedTest
   @EnumSource
   void nothingIsPendingBelowTheFeatureLevel(Kind kind) {
-    var earlier = filled(SLICE, Era.LEVEL_OF_LARGE_DELETES - 1);
+    var earlier = filled(SLICE, FeatureLevel.LARGE_DELETES.number() - 1);
     assertThat(delete(earlier, kind)).isEqualTo(delete(whole, kind));
     assertThat(earlier.store.hasPendingDeletes()).isFalse();
   }

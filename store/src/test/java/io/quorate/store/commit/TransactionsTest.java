@@ -11,10 +11,10 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
@@ -416,9 +416,10 @@ class TransactionsTest {
   /// A transaction has one stored record in each group.
   @Test
   void lateLockDoesNotReplaceTheStoredDecision() throws Exception {
-    var node = new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", Era.UNDERSTOOD);
+    var node =
+        new NodeEntry(1, NodeEntry.NO_DISK, "", List.of(), List.of(), "", FeatureLevel.UNDERSTOOD);
     apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(List.of(node))).encode());
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, Era.UNDERSTOOD).encode());
+    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD).encode());
     long session = openSession();
     var id = new TransactionId(1, session, 1);
     decide(session, 1, part(List.of(), put("a")));

@@ -3,6 +3,7 @@ package io.quorate.store.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
@@ -58,11 +59,11 @@ class PlanTest {
               urls(node),
               List.of(),
               "",
-              Era.UNDERSTOOD));
+              FeatureLevel.UNDERSTOOD));
     }
     apply(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(founders)));
     assertThat(change(new PlanChange.Begin(FIRST, List.of()))).isEqualTo(Failure.NO_CHANGES_YET);
-    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, Era.UNDERSTOOD));
+    apply(Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.UNDERSTOOD));
     assertThat(create("orders", FIRST)).isNull();
     assertThat(change(new PlanChange.Begin(FIRST, List.of()))).isNull();
   }

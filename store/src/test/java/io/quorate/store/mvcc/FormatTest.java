@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.journal.FormatException;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
@@ -38,13 +38,13 @@ class FormatTest {
   @Test
   void storeOfAHigherFeatureLevelIsRefused() {
     var batch = new Batch();
-    Meta.putFeatureLevel(batch, Era.UNDERSTOOD + 1);
+    Meta.putFeatureLevel(batch, FeatureLevel.UNDERSTOOD + 1);
     engine.write(batch);
     assertThatThrownBy(() -> Meta.claim(engine))
         .isInstanceOf(FormatException.class)
         .hasMessage(
             "the store has feature level %s, and this version of Quorate supports levels up to %s:"
-                    .formatted(Era.UNDERSTOOD + 1, Era.UNDERSTOOD)
+                    .formatted(FeatureLevel.UNDERSTOOD + 1, FeatureLevel.UNDERSTOOD)
                 + " run the version that wrote it, or a newer one");
   }
 

@@ -4,7 +4,7 @@ import static io.quorate.store.StoreHarness.deleteOf;
 import static io.quorate.store.StoreHarness.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.consensus.Era;
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.WriteLimits;
@@ -82,7 +82,7 @@ class DeleteRangeTest {
 
   @Test
   void largerDeleteTakesOneRevisionFromItsFeatureLevelOn() throws Exception {
-    store.entry(StoreHarness.raiseLevel(Era.LEVEL_OF_LARGE_DELETES));
+    store.entry(StoreHarness.raiseLevel(FeatureLevel.LARGE_DELETES.number()));
     store.fill("many-", WriteLimits.MAX_CHANGES);
     long before = store.store.revision();
     var answer = store.delete("\0", "\0");

@@ -1,0 +1,50 @@
+package io.quorate.base;
+
+/// A feature that replicas use only when all nodes support it, so that nodes of mixed versions
+/// apply commands alike.
+///
+/// A state begins at level 0, and each level includes the earlier ones. States, eras and messages
+/// carry the number, because a newer version may name a level that this list lacks. Numbers must
+/// never change.
+public enum FeatureLevel {
+  /// The feature level of a state, and sessions.
+  SESSIONS(1, "0.2.0"),
+  /// Groups beside `default`.
+  GROUPS(2, "0.2.0"),
+  /// Transactions across groups.
+  TRANSACTIONS(3, "0.2.0"),
+  /// The deletion of a group names its number, and any node may finish it.
+  NUMBERED_DELETIONS(4, "0.3.0"),
+  /// Eras after the first: changes of members, protocols and options.
+  CHANGES(5, "0.3.0"),
+  /// Users and roles.
+  USERS(6, "0.3.0"),
+  /// One request may delete any number of keys.
+  LARGE_DELETES(7, "0.3.0");
+
+  /// The number of the highest level that this version supports. A node does not join an era, nor
+  /// open a state, with a higher one.
+  public static final int UNDERSTOOD = values()[values().length - 1].number;
+
+  private final int number;
+  private final String release;
+
+  FeatureLevel(int number, String release) {
+    this.number = number;
+    this.release = release;
+  }
+
+  public int number() {
+    return number;
+  }
+
+  /// The first release that supports this level.
+  public String release() {
+    return release;
+  }
+
+  /// Whether a state whose level has this number has the feature.
+  public boolean isReachedAt(long level) {
+    return level >= number;
+  }
+}
