@@ -14,7 +14,7 @@ import io.quorate.api.AuthUserDeleteRequest;
 import io.quorate.api.AuthUserGrantRoleRequest;
 import io.quorate.api.AuthUserRevokeRoleRequest;
 import io.quorate.api.PutRequest;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.node.RpcMethods;
+import io.quorate.node.rpc.RpcMethods;
 
 /// Adds the name of a group to the metadata of all calls, as a client of that group does.
 record GroupCalls(String group) {

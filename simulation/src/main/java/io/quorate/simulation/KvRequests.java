@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
-import io.quorate.node.Consistency;
-import io.quorate.node.Consistency.Level;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Consistency.Level;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvRequest;
 import io.quorate.simulation.history.KvRequest.Condition;

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import com.google.protobuf.MessageLite;
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Onlooker;
 import io.quorate.store.request.Outcome;

@@ -10,7 +10,7 @@ import io.quorate.api.LeaseKeepAliveResponse;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.quorate.consensus.Self;
 import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.consensus.zab.Zab;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.consensus.ConsensusWatch;
 import io.quorate.simulation.history.AlarmHistory;
 import io.quorate.simulation.history.KvHistory;

@@ -13,7 +13,7 @@ import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.BufferedTransaction;
 import io.quorate.client.core.recipes.TransactionRetries;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.simulation.TransactionAttempt.Body;
 import io.quorate.simulation.history.TransactionHistory;
 import io.quorate.store.request.Outcome;

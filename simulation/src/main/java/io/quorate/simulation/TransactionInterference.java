@@ -9,7 +9,7 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 
 /// Watches the traffic of a client, and disturbs its transactions. It sends copies of commits to

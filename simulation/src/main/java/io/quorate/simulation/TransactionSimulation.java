@@ -4,7 +4,7 @@ import static io.quorate.simulation.watch.ViolationException.check;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 import java.util.Map;
 import java.util.TreeMap;

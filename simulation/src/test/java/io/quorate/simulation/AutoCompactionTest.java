@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.node.upkeep.AutoCompactor.Retention;
 import io.quorate.store.request.Outcome;

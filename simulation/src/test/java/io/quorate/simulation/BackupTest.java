@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.StreamRpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -21,7 +21,7 @@ import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

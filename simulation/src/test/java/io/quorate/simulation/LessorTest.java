@@ -14,7 +14,7 @@ import io.quorate.consensus.Protocol;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.request.Outcome;
 import java.util.Comparator;

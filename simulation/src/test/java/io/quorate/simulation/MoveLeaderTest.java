@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;

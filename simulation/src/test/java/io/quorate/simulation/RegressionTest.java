@@ -13,7 +13,7 @@ import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.SimulatedDisk.Loss;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;

@@ -29,7 +29,7 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.ReserveRequest;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.quorate.cli.compare;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Consistency.Level;
 import io.quorate.node.Protocols;
+import io.quorate.node.rpc.Consistency.Level;
 import io.quorate.simulation.experiment.Cost;
 import io.quorate.simulation.experiment.Partition;
 import io.quorate.simulation.experiment.Partitions;

@@ -28,9 +28,9 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupRouting;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.PolicyChange;
@@ -58,15 +58,15 @@ final class AuthService {
   /// One call, with its decoded request.
   private record Call<T>(Rpc.Metadata metadata, T request, Rpc.Reply reply) {}
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Floors floors;
   private final AuthPorts.Passwords passwords;
   private final PasswordQueue queue;
 
-  /// @param member that of the group `default`
+  /// @param served that of the group `default`
   AuthService(
-      EtcdMember member, Floors floors, AuthPorts.Passwords passwords, PasswordQueue queue) {
-    this.member = member;
+      ServedGroup served, Floors floors, AuthPorts.Passwords passwords, PasswordQueue queue) {
+    this.served = served;
     this.floors = floors;
     this.passwords = passwords;
     this.queue = queue;
@@ -132,7 +132,7 @@ final class AuthService {
           "etcdserverpb.Auth/" + name,
           (metadata, bytes, reply) -> {
             var request =
-                member.admit(metadata, bytes, each -> decoder.parse(each.asByteBuffer()), reply);
+                served.admit(metadata, bytes, each -> decoder.parse(each.asByteBuffer()), reply);
             if (request != null) {
               handler.accept(new Call<>(metadata, request, reply));
             }
@@ -141,7 +141,7 @@ final class AuthService {
 
     /// Adds a method that needs the newest users, roles and groups.
     <T> void afterBarrier(String name, Decoder<T> decoder, Consumer<Call<T>> handler) {
-      add(name, decoder, call -> member.afterBarrier(call.reply, () -> handler.accept(call)));
+      add(name, decoder, call -> served.afterBarrier(call.reply, () -> handler.accept(call)));
     }
 
     <T> void change(String name, Decoder<T> decoder, Function<T, PolicyChange> change) {
@@ -150,12 +150,12 @@ final class AuthService {
   }
 
   private ResponseHeader header() {
-    return member.header(member.store().revision());
+    return served.header(served.store().revision());
   }
 
   private void inGroup(Call<?> call, IntConsumer then) {
     var name = call.metadata.groupName();
-    var entry = member.store().groups().named(name);
+    var entry = served.store().groups().named(name);
     if (entry != null || name.equals(GroupEntry.DEFAULT)) {
       then.accept(entry == null ? Node.DEFAULT_GROUP : entry.number());
     } else {
@@ -167,45 +167,41 @@ final class AuthService {
 
   private void status(Call<AuthStatusRequest> call) {
     var policy = floors.policy();
-    EtcdMember.complete(
+    call.reply.complete(
         AuthStatusResponse.newBuilder()
             .setHeader(header())
             .setEnabled(policy.isEnabled())
-            .setAuthRevision(policy.revision()),
-        call.reply);
+            .setAuthRevision(policy.revision()));
   }
 
   private void user(Call<AuthUserGetRequest> call) {
     var user = floors.policy().user(call.request.getName());
     if (user == null) {
-      EtcdMember.fail(Failure.USER_NOT_FOUND, call.reply);
+      call.reply.fail(Failure.USER_NOT_FOUND);
     } else {
-      EtcdMember.complete(
-          AuthUserGetResponse.newBuilder().setHeader(header()).addAllRoles(user.roles()),
-          call.reply);
+      call.reply.complete(
+          AuthUserGetResponse.newBuilder().setHeader(header()).addAllRoles(user.roles()));
     }
   }
 
   private void users(Call<AuthUserListRequest> call) {
-    EtcdMember.complete(
+    call.reply.complete(
         AuthUserListResponse.newBuilder()
             .setHeader(header())
-            .addAllUsers(floors.policy().users().keySet()),
-        call.reply);
+            .addAllUsers(floors.policy().users().keySet()));
   }
 
   private void roles(Call<AuthRoleListRequest> call) {
-    EtcdMember.complete(
+    call.reply.complete(
         AuthRoleListResponse.newBuilder()
             .setHeader(header())
-            .addAllRoles(floors.policy().roles().keySet()),
-        call.reply);
+            .addAllRoles(floors.policy().roles().keySet()));
   }
 
   private void role(Call<AuthRoleGetRequest> call, int group) {
     var role = floors.policy().roles().get(call.request.getRole());
     if (role == null) {
-      EtcdMember.fail(Failure.ROLE_NOT_FOUND, call.reply);
+      call.reply.fail(Failure.ROLE_NOT_FOUND);
       return;
     }
     var response = AuthRoleGetResponse.newBuilder().setHeader(header());
@@ -225,7 +221,7 @@ final class AuthService {
         }
       }
     }
-    EtcdMember.complete(response, call.reply);
+    call.reply.complete(response);
   }
 
   // Changes
@@ -267,7 +263,7 @@ final class AuthService {
 
   private void hash(Call<?> call, String password, Function<String, PolicyChange> change) {
     if (Bytes.utf8(password).length() > MAX_PASSWORD_BYTES) {
-      EtcdMember.fail(Failure.PASSWORD_TOO_LONG, call.reply);
+      call.reply.fail(Failure.PASSWORD_TOO_LONG);
     } else {
       queue.submit(
           call.metadata,
@@ -279,7 +275,7 @@ final class AuthService {
 
   private void grant(Call<AuthRoleGrantPermissionRequest> call, int group) {
     if (!call.request.hasPerm()) {
-      EtcdMember.fail(Failure.PERMISSION_NOT_GIVEN, call.reply);
+      call.reply.fail(Failure.PERMISSION_NOT_GIVEN);
       return;
     }
     var asked = call.request.getPerm();
@@ -291,7 +287,7 @@ final class AuthService {
               call.request.getName(),
               permission(group, type, asked.getKey(), asked.getRangeEnd())));
     } catch (MalformedException e) {
-      EtcdMember.fail(Failure.INVALID_AUTH_MANAGEMENT, call.reply);
+      call.reply.fail(Failure.INVALID_AUTH_MANAGEMENT);
     }
   }
 
@@ -314,21 +310,21 @@ final class AuthService {
   private void propose(Call<?> call, PolicyChange change) {
     var command = change.command();
     if (command.request().length() > Policy.MAX_RECORD_BYTES) {
-      EtcdMember.fail(Failure.POLICY_TOO_LARGE, call.reply);
+      call.reply.fail(Failure.POLICY_TOO_LARGE);
       return;
     }
     var reply = call.reply;
     var answer =
-        EtcdMember.replyTo(
+        ServedGroup.replyTo(
             reply,
             outcome ->
-                floors.whenRaised(() -> member.answer(outcome, reply), why -> why.sendTo(reply)));
+                floors.whenRaised(() -> served.answer(outcome, reply), why -> why.sendTo(reply)));
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
-    member.whenSupported(
+    served.whenSupported(
         FeatureLevel.USERS,
         Failure.NO_USERS_YET,
         answer,
-        () -> member.group().propose(encoded, answer));
+        () -> served.group().propose(encoded, answer));
   }
 }

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.consensus.Refusal;
-import io.quorate.node.Caller;
-import io.quorate.node.Credentials;
-import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Credentials;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.Policy;

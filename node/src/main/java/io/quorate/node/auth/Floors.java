@@ -4,10 +4,10 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
-import io.quorate.node.etcd.EtcdMember;
-import io.quorate.node.etcd.EtcdMember.RpcError;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupKeeper;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.auth.Floor;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.command.Command;
@@ -27,7 +27,7 @@ public final class Floors {
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Node<Outcome> node;
-  private final EtcdMember ofDefault;
+  private final ServedGroup ofDefault;
   private final GroupKeeper groups;
 
   /// The groups that this node leads, and whose floor it is raising.
@@ -41,7 +41,7 @@ public final class Floors {
   private boolean isPlanned;
 
   /// @param ofDefault that of the group `default`
-  public Floors(EtcdMember ofDefault, GroupKeeper groups) {
+  public Floors(ServedGroup ofDefault, GroupKeeper groups) {
     this.node = ofDefault.node();
     this.ofDefault = ofDefault;
     this.groups = groups;
@@ -109,7 +109,7 @@ public final class Floors {
     var command = Command.of(Command.Type.RAISE_FLOOR, Floor.CODEC.encode(floor)).encode();
     var call = step(then, failed);
     group
-        .member()
+        .served()
         .whenSupported(
             FeatureLevel.USERS,
             Failure.NO_USERS_YET,

@@ -2,9 +2,9 @@ package io.quorate.node.auth;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
-import io.quorate.node.RpcMethods;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcMethods;
 import io.quorate.store.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The one check that all calls of clients pass, before they are routed to a group.
 public final class Gate {
   private final Node<Outcome> node;
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Floors floors;
   private final int maxTxnOps;
   private final LargeRequests large;
@@ -34,17 +34,17 @@ public final class Gate {
     void onPolicyChange();
   }
 
-  /// @param member that of the group `default`
-  public Gate(EtcdMember member, Floors floors, AuthPorts ports, int maxTxnOps) {
-    this.node = member.node();
-    this.member = member;
+  /// @param served that of the group `default`
+  public Gate(ServedGroup served, Floors floors, AuthPorts ports, int maxTxnOps) {
+    this.node = served.node();
+    this.served = served;
     this.maxTxnOps = maxTxnOps;
-    this.large = new LargeRequests(maxTxnOps, member.store().heldBytes());
+    this.large = new LargeRequests(maxTxnOps, served.store().heldBytes());
     this.floors = floors;
-    this.logins = new Logins(member, ports);
+    this.logins = new Logins(served, ports);
     var passwords = new PasswordQueue(ports.worker());
-    this.service = new AuthService(member, floors, ports.passwords(), passwords);
-    this.login = new LoginService(member, logins, ports, passwords);
+    this.service = new AuthService(served, floors, ports.passwords(), passwords);
+    this.login = new LoginService(served, logins, ports, passwords);
     this.audit = ports.audit();
     floors.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
   }
@@ -112,7 +112,7 @@ public final class Gate {
   void audit(String method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
     if (audit != null) {
       var target = AuditTarget.of(method, request, floors.policy());
-      for (var group : AuditGroups.of(method, metadata, request, member.store().groups())) {
+      for (var group : AuditGroups.of(method, metadata, request, served.store().groups())) {
         audit.accept(
             new AuthPorts.AuditRecord(
                 node.wallMillis(),

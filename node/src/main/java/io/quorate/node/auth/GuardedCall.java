@@ -1,8 +1,8 @@
 package io.quorate.node.auth;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import org.jspecify.annotations.Nullable;

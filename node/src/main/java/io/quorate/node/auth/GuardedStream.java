@@ -3,9 +3,9 @@ package io.quorate.node.auth;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.StreamRpc;
-import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.quorate.node.auth;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.request.Failure;
 import java.util.Map;
 import java.util.TreeMap;

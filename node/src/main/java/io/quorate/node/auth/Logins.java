@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.Node;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Caller;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.Token;
 import io.quorate.store.auth.User;
@@ -31,22 +31,22 @@ final class Logins {
   record Login(User user, boolean isOld) {}
 
   private final Node<Outcome> node;
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final AuthPorts ports;
   private final MessageDigest sha256 = SnapshotFormat.digest();
 
   /// The hashes of the tokens that this node is extending.
   private final Set<Bytes> extending = new TreeSet<>();
 
-  /// @param member that of the group `default`
-  Logins(EtcdMember member, AuthPorts ports) {
-    this.node = member.node();
-    this.member = member;
+  /// @param served that of the group `default`
+  Logins(ServedGroup served, AuthPorts ports) {
+    this.node = served.node();
+    this.served = served;
     this.ports = ports;
   }
 
   private Policy policy() {
-    return member.store().policy();
+    return served.store().policy();
   }
 
   private Bytes hashOf(String token) {
@@ -63,7 +63,7 @@ final class Logins {
     long now = node.wallMillis();
     var token = new Token(hashOf(text), user.name(), now + ports.tokenTtlMillis());
     var request = Token.Issue.CODEC.encode(new Token.Issue(token, user.passwordVersion(), now));
-    member.propose(
+    served.propose(
         Caller.NODE,
         Command.of(Command.Type.ISSUE_TOKEN, request),
         Callback.of(
@@ -111,7 +111,7 @@ final class Logins {
   private void extend(Token token) {
     if (extending.add(token.hash())) {
       var later = new Token(token.hash(), token.user(), node.wallMillis() + ports.tokenTtlMillis());
-      member.propose(
+      served.propose(
           Caller.NODE,
           Command.of(Command.Type.EXTEND_TOKEN, Token.CODEC.encode(later)),
           Callback.of(_ -> extending.remove(token.hash()), _ -> extending.remove(token.hash())));

@@ -4,8 +4,7 @@ import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.node.CallFailure;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.replica.Worker;
 import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
@@ -62,7 +61,7 @@ final class PasswordQueue {
     var address = metadata.credentials().address();
     var own = waiting.getOrDefault(address, new ArrayDeque<>());
     if (count >= MAX_WAITING || own.size() >= MAX_PER_ADDRESS) {
-      EtcdMember.fail(Failure.TOO_MANY_REQUESTS, reply);
+      reply.fail(Failure.TOO_MANY_REQUESTS);
       return;
     }
     var job = new Job<>(work, then);
@@ -86,7 +85,7 @@ final class PasswordQueue {
       if (own.isEmpty()) {
         waiting.remove(address);
       }
-      EtcdMember.fail(CallFailure.STOPPED, reply);
+      reply.fail(CallFailure.STOPPED);
     }
   }
 

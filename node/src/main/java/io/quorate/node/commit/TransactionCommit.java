@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.Countdown;
-import io.quorate.node.SessionId;
 import io.quorate.node.contention.Hold;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.SessionService;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
@@ -126,16 +126,16 @@ final class TransactionCommit {
               }
             },
             done);
-    var member = share.group.member();
-    member.authorize(
+    var served = share.group.served();
+    served.authorize(
         caller,
         command,
         call,
         encoded -> {
           if (waits) {
-            member.locks().propose(encoded, () -> hasLocks(share), call);
+            served.locks().propose(encoded, () -> hasLocks(share), call);
           } else {
-            member.group().propose(encoded, call);
+            served.group().propose(encoded, call);
           }
         });
   }
@@ -172,7 +172,7 @@ final class TransactionCommit {
     }
     var request = Decide.CODEC.encode(new Decide(id.coordinator(), coordinator.part, prepares));
     var command = SessionService.command(Command.Type.TXN_DECIDE, sequence, request);
-    var member = coordinator.group.member();
+    var served = coordinator.group.served();
     var call =
         Callback.<Outcome>of(
             outcome -> {
@@ -184,7 +184,7 @@ final class TransactionCommit {
               }
             },
             result::onFailure);
-    member.authorize(caller, command, call, encoded -> member.group().propose(encoded, call));
+    served.authorize(caller, command, call, encoded -> served.group().propose(encoded, call));
   }
 
   private void abort() {

@@ -3,8 +3,8 @@ package io.quorate.node.commit;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.rpc.Caller;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Finish;
 import io.quorate.store.request.Failure;
@@ -28,7 +28,7 @@ public final class TransactionEnd {
     var command =
         new Command(Command.Type.SETTLE, id.session(), id.number(), acknowledged, Bytes.EMPTY);
     coordinator
-        .member()
+        .served()
         .authorize(caller, command, call, encoded -> coordinator.group().propose(encoded, call));
   }
 

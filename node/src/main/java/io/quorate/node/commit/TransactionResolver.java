@@ -2,10 +2,10 @@ package io.quorate.node.commit;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.Scheduler;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.groups.GroupKeeper;
+import io.quorate.node.rpc.Caller;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.TransactionRecord.Committed;

@@ -11,16 +11,16 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
-import io.quorate.node.Caller;
-import io.quorate.node.Rpc;
-import io.quorate.node.SessionId;
 import io.quorate.node.commit.TransactionCommit.Share;
 import io.quorate.node.contention.Hold;
-import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupKeeper;
 import io.quorate.node.groups.GroupRouting;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Reserve;
 import io.quorate.store.commit.Footprint;
@@ -44,19 +44,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes transactions across groups. Like [GroupService], it serves the whole cluster.
 public final class TransactionService {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final GroupKeeper groups;
   private final TransactionLatencies latencies;
   private final EtcdServices.Settings settings;
 
-  /// @param member that of the group `default`
+  /// @param served that of the group `default`
   public TransactionService(
-      EtcdMember member,
+      ServedGroup served,
       GroupKeeper groups,
       TransactionLatencies latencies,
       EtcdServices.Settings settings) {
     this.latencies = latencies;
-    this.member = member;
+    this.served = served;
     this.groups = groups;
     this.settings = settings;
   }
@@ -74,13 +74,13 @@ public final class TransactionService {
 
   private void commit(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> CommitRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> CommitRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
     var tooLarge = Validation.checkSize(bytes.length(), settings.maxRequestBytes());
     if (tooLarge != null) {
-      EtcdMember.fail(tooLarge, reply);
+      reply.fail(tooLarge);
       return;
     }
     collect(
@@ -147,7 +147,7 @@ public final class TransactionService {
   private void whenOpen(String name, Rpc.Reply reply, Runnable then) {
     groups.find(
         name,
-        why -> EtcdMember.fail(why, reply),
+        why -> reply.fail(why),
         group -> {
           if (group == null) {
             // Another code than for the session, which this call has reached.
@@ -161,7 +161,7 @@ public final class TransactionService {
   /// Returns null and fails the call if the part is not valid.
   private @Nullable TransactionPart partOf(GroupPart part, Rpc.Reply reply) {
     if (part.getReadsCount() > WriteLimits.MAX_READ_KEYS) {
-      EtcdMember.fail(Failure.TOO_MANY_READ_KEYS, reply);
+      reply.fail(Failure.TOO_MANY_READ_KEYS);
       return null;
     }
     var reads = new ArrayList<SeenRange>();
@@ -180,9 +180,9 @@ public final class TransactionService {
       if (invalid == null) {
         return read;
       }
-      EtcdMember.fail(invalid, reply);
+      reply.fail(invalid);
     } catch (MalformedException e) {
-      EtcdMember.fail(Failure.MALFORMED_REQUEST, reply);
+      reply.fail(Failure.MALFORMED_REQUEST);
     }
     return null;
   }
@@ -238,10 +238,10 @@ public final class TransactionService {
     var coordinator = all.getFirst();
     if (sequence == null) {
       refuse("a transaction that writes needs the metadata " + SessionId.Sequence.KEY, reply);
-    } else if (sequence.session().cluster() == member.node().members().cluster()
+    } else if (sequence.session().cluster() == served.node().members().cluster()
         && sequence.session().group() != coordinator.number()) {
       if (!groups.exists((int) sequence.session().group())) {
-        EtcdMember.fail(Failure.SESSION_ENDED, reply); // its group is deleted
+        reply.fail(Failure.SESSION_ENDED); // its group is deleted
         return;
       }
       refuse(
@@ -249,17 +249,17 @@ public final class TransactionService {
               .formatted(coordinator.name()),
           reply);
     } else if (sequence.number() - sequence.acknowledged() > WriteLimits.MAX_UNACKNOWLEDGED) {
-      EtcdMember.fail(Failure.TOO_MANY_UNACKNOWLEDGED, reply);
+      reply.fail(Failure.TOO_MANY_UNACKNOWLEDGED);
     } else {
-      var sessions = coordinator.member().sessions();
-      var call = coordinator.member().replyTo(reply);
+      var sessions = coordinator.served().sessions();
+      var call = coordinator.served().replyTo(reply);
       Runnable begin =
           () -> {
             var full = lackOfRoom(metadata.caller(), sequence, all);
             if (full == null) {
               whenSupported(all, reply, () -> then.accept(sequence));
             } else {
-              EtcdMember.fail(full, reply);
+              reply.fail(full);
             }
           };
       sessions.admit(
@@ -272,7 +272,7 @@ public final class TransactionService {
   /// Why a transaction must not lock more keys or store its outcome now; null if it may.
   private static @Nullable Failure lackOfRoom(
       Caller caller, SessionId.Sequence sequence, List<GroupServices> all) {
-    if (!all.getFirst().member().sessions().hasRoom(caller, sequence)) {
+    if (!all.getFirst().served().sessions().hasRoom(caller, sequence)) {
       return Failure.TOO_MANY_ANSWERS;
     }
     boolean isFull = all.stream().anyMatch(group -> group.store().transactions().isFull());
@@ -288,7 +288,7 @@ public final class TransactionService {
       then.run();
       return;
     }
-    var next = behind.getFirst().member();
+    var next = behind.getFirst().served();
     next.whenSupported(
         FeatureLevel.TRANSACTIONS,
         Failure.NO_TRANSACTIONS_YET,
@@ -300,7 +300,7 @@ public final class TransactionService {
     private final CommitRequest request;
     private final List<Share> shares;
     private final Rpc.Reply reply;
-    private final long start = member.node().now();
+    private final long start = served.node().now();
 
     Answer(CommitRequest request, List<Share> shares, Rpc.Reply reply) {
       this.request = request;
@@ -308,13 +308,13 @@ public final class TransactionService {
       this.reply = reply;
     }
 
-    private EtcdMember coordinator() {
-      return shares.getFirst().group().member();
+    private ServedGroup coordinator() {
+      return shares.getFirst().group().served();
     }
 
     @Override
     public void onCommitted(Map<Integer, Long> revisions) {
-      latencies.onEnd(true, member.node().now() - start);
+      latencies.onEnd(true, served.node().now() - start);
       var byGroup = new TreeMap<String, Long>();
       for (var share : shares) {
         byGroup.put(share.group().name(), revisions.getOrDefault(share.group().number(), 0L));
@@ -326,14 +326,14 @@ public final class TransactionService {
       request
           .getPartsList()
           .forEach(part -> response.addRevisions(byGroup.getOrDefault(part.getGroup(), 0L)));
-      EtcdMember.complete(response, reply);
+      reply.complete(response);
     }
 
     @Override
     public void onConflict() {
-      latencies.onEnd(false, member.node().now() - start);
+      latencies.onEnd(false, served.node().now() - start);
       var header = coordinator().header(coordinator().store().revision());
-      EtcdMember.complete(CommitResponse.newBuilder().setHeader(header), reply);
+      reply.complete(CommitResponse.newBuilder().setHeader(header));
     }
 
     @Override
@@ -343,7 +343,7 @@ public final class TransactionService {
 
     @Override
     public void onFailure(CallFailure why) {
-      EtcdMember.fail(why, reply);
+      reply.fail(why);
     }
   }
 
@@ -353,19 +353,19 @@ public final class TransactionService {
 
   private void reserve(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> ReserveRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> ReserveRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
     var tooLarge = Validation.checkSize(bytes.length(), settings.maxRequestBytes());
     if (tooLarge != null) {
-      EtcdMember.fail(tooLarge, reply);
+      reply.fail(tooLarge);
       return;
     }
     // A transaction reserves what it will read and write.
     long most = (long) WriteLimits.MAX_READ_KEYS + settings.maxTxnOps();
     if (request.getPartsList().stream().anyMatch(part -> part.getRangesCount() > most)) {
-      EtcdMember.fail(Failure.TOO_MANY_READ_KEYS, reply);
+      reply.fail(Failure.TOO_MANY_READ_KEYS);
       return;
     }
     collect(
@@ -418,7 +418,7 @@ public final class TransactionService {
       Caller caller, TransactionId id, long acknowledged, List<Reservation> left, Rpc.Reply reply) {
     if (left.isEmpty()) {
       var response =
-          ReserveResponse.newBuilder().setHeader(member.header(member.store().revision())).build();
+          ReserveResponse.newBuilder().setHeader(served.header(served.store().revision())).build();
       reply.complete(Bytes.of(response.toByteArray()));
       return;
     }
@@ -428,17 +428,17 @@ public final class TransactionService {
             Command.Type.TXN_RESERVE,
             Reserve.CODEC.encode(new Reserve(id, acknowledged, next.ranges)));
     next.group
-        .member()
+        .served()
         .propose(
             caller,
             command,
-            EtcdMember.replyTo(
+            ServedGroup.replyTo(
                 reply,
                 outcome -> {
                   if (outcome instanceof Outcome.Done) {
                     reserve(caller, id, acknowledged, left.subList(1, left.size()), reply);
                   } else {
-                    next.group.member().answer(outcome, reply);
+                    next.group.served().answer(outcome, reply);
                   }
                 }));
   }

@@ -10,11 +10,11 @@ import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupKeeper;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.commit.TransactionRecord.Holding;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.TransactionRecord.Reserved;
@@ -38,12 +38,12 @@ public final class UnfinishedTransactions {
   /// Groups without a leader do not answer.
   private static final long PATIENCE_NANOS = 2_000_000_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final GroupKeeper groups;
 
-  /// @param member that of the group `default`
-  public UnfinishedTransactions(EtcdMember member, GroupKeeper groups) {
-    this.member = member;
+  /// @param served that of the group `default`
+  public UnfinishedTransactions(ServedGroup served, GroupKeeper groups) {
+    this.served = served;
     this.groups = groups;
   }
 
@@ -54,7 +54,7 @@ public final class UnfinishedTransactions {
 
   private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> ListTransactionsRequest.parseFrom(each.asByteBuffer()), reply);
     if (request != null) {
       whenCurrent(() -> list(reply));
@@ -92,7 +92,7 @@ public final class UnfinishedTransactions {
                 }
               });
     }
-    member.node().after(PATIENCE_NANOS, late);
+    served.node().after(PATIENCE_NANOS, late);
   }
 
   private void list(Rpc.Reply reply) {
@@ -110,7 +110,7 @@ public final class UnfinishedTransactions {
     found.forEach((id, status) -> status.setCommitted(isCommitted(id)));
     var response = ListTransactionsResponse.newBuilder();
     found.values().forEach(response::addTransactions);
-    EtcdMember.complete(response, reply);
+    reply.complete(response);
   }
 
   private static Stream<Bytes> keysOf(Holding held) {
@@ -150,7 +150,7 @@ public final class UnfinishedTransactions {
 
   private void resolve(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata,
             bytes,
             each -> ResolveTransactionRequest.parseFrom(each.asByteBuffer()),
@@ -179,7 +179,7 @@ public final class UnfinishedTransactions {
 
   private void resolve(Caller caller, TransactionId id, Rpc.Reply reply) {
     if (isOfAnother(caller, id)) {
-      EtcdMember.fail(Failure.PERMISSION_DENIED, reply);
+      reply.fail(Failure.PERMISSION_DENIED);
       return;
     }
     var holding =
@@ -198,7 +198,7 @@ public final class UnfinishedTransactions {
     }
     groups.find(
         id.coordinator(),
-        why -> EtcdMember.fail(why, reply),
+        why -> reply.fail(why),
         coordinator -> {
           if (coordinator == null) {
             finish(id, null, holding, reply);
@@ -210,11 +210,11 @@ public final class UnfinishedTransactions {
               coordinator,
               id,
               held == null ? 0 : held.acknowledged(),
-              EtcdMember.replyTo(
+              ServedGroup.replyTo(
                   reply,
                   outcome -> {
                     if (TransactionEnd.isOpen(outcome)) {
-                      member.answer(outcome, reply);
+                      served.answer(outcome, reply);
                     } else {
                       finish(id, coordinator, holding, reply);
                     }
@@ -238,7 +238,7 @@ public final class UnfinishedTransactions {
         next,
         id,
         position,
-        EtcdMember.replyTo(
+        ServedGroup.replyTo(
             reply,
             outcome -> {
               if (holding.size() > 1) {

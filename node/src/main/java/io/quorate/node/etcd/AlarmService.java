@@ -1,7 +1,7 @@
 package io.quorate.node.etcd;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Request.ChangeAlarm;
@@ -10,10 +10,10 @@ import java.util.Map;
 
 /// etcd's `Alarm`: lists, raises and disarms alarms (etcd-M4, M5).
 final class AlarmService {
-  private final EtcdMember member;
+  private final ServedGroup served;
 
-  AlarmService(EtcdMember member) {
-    this.member = member;
+  AlarmService(ServedGroup served) {
+    this.served = served;
   }
 
   void addTo(Map<String, Rpc> rpcs) {
@@ -21,25 +21,25 @@ final class AlarmService {
   }
 
   private void alarm(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request = member.admit(metadata, bytes, ChangeAlarm::read, reply);
+    var request = served.admit(metadata, bytes, ChangeAlarm::read, reply);
     if (request == null) {
       return;
     }
     switch (request.action()) {
-      case GET -> member.afterBarrier(reply, () -> list(request.type(), reply));
+      case GET -> served.afterBarrier(reply, () -> list(request.type(), reply));
       case ACTIVATE, DEACTIVATE ->
-          member.propose(Command.Type.ALARM, metadata, request, bytes, member.replyTo(reply));
+          served.propose(Command.Type.ALARM, metadata, request, bytes, served.replyTo(reply));
       case UNKNOWN -> answer(List.of(), reply);
     }
   }
 
   private void list(long type, Rpc.Reply reply) {
-    var raised = member.store().alarms();
+    var raised = served.store().alarms();
     answer(
         type == 0 ? raised : raised.stream().filter(alarm -> alarm.type() == type).toList(), reply);
   }
 
   private void answer(List<Alarm> alarms, Rpc.Reply reply) {
-    reply.complete(member.response(member.store().revision(), Alarm.response(alarms)));
+    reply.complete(served.response(served.store().revision(), Alarm.response(alarms)));
   }
 }

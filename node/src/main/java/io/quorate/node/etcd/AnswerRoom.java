@@ -3,8 +3,8 @@ package io.quorate.node.etcd;
 import static java.util.stream.Collectors.joining;
 
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
-import io.quorate.node.SessionId;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.SessionId;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.WriteLimits;
@@ -30,7 +30,7 @@ final class AnswerRoom {
   /// Stands for all callers who have all rights.
   private static final long UNRESTRICTED = 0;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
 
   /// By the id of the user.
   private final Map<Long, Long> underWayBy = new TreeMap<>();
@@ -38,8 +38,8 @@ final class AnswerRoom {
   private long underWay;
   private long nextLogAt = Long.MIN_VALUE;
 
-  AnswerRoom(EtcdMember member) {
-    this.member = member;
+  AnswerRoom(ServedGroup served) {
+    this.served = served;
   }
 
   /// Continues if there is room for the answer to a command. Otherwise the call fails.
@@ -72,13 +72,13 @@ final class AnswerRoom {
 
   /// A repeated command always has room. So has one that acknowledges as much as it may add.
   boolean hasRoom(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
-    var sessions = member.store().sessions();
+    var sessions = served.store().sessions();
     long user = userOf(caller);
     long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
     long needed = 0;
     if (user != UNRESTRICTED) {
       // The user may have as many commands under way at each other node.
-      long nodes = member.node().members().nodes().size();
+      long nodes = served.node().members().nodes().size();
       needed = sessions.answerBytesOf(user) + nodes * underWayBy.getOrDefault(user, 0L);
     }
     if (free > (isSettling ? needed : Math.max(2 * needed, ONLY_FOR_SETTLING))
@@ -111,15 +111,15 @@ final class AnswerRoom {
   }
 
   private void logRefusal() {
-    if (member.node().now() >= nextLogAt) {
-      nextLogAt = member.node().now() + LOG_INTERVAL_NANOS;
-      warning().ifPresent(text -> member.log("numbered writes are refused: " + text));
+    if (served.node().now() >= nextLogAt) {
+      nextLogAt = served.node().now() + LOG_INTERVAL_NANOS;
+      warning().ifPresent(text -> served.log("numbered writes are refused: " + text));
     }
   }
 
   /// Names the leases whose sessions take up most, if the answers fill much of the room.
   Optional<String> warning() {
-    var sessions = member.store().sessions();
+    var sessions = served.store().sessions();
     if (sessions.answerBytes() < WARNING_BYTES) {
       return Optional.empty();
     }
@@ -136,7 +136,7 @@ final class AnswerRoom {
             .formatted(
                 sessions.answerBytes() >> 20,
                 WriteLimits.MAX_ANSWER_BYTES >> 20,
-                member.groupName(),
+                served.groupName(),
                 leases));
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.node.etcd;
 
-import io.quorate.node.Consistency;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Code;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ final class ConsistentReads {
 
   private record Waiting(long revision, long since, Rpc.Reply reply, Runnable read) {}
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final long timeoutNanos;
 
   /// Reads that wait for a revision, oldest first.
@@ -28,10 +28,10 @@ final class ConsistentReads {
 
   private boolean isTimerSet;
 
-  ConsistentReads(EtcdMember member) {
-    this.member = member;
-    this.timeoutNanos = member.group().timeoutNanos();
-    member.group().onProgress(this::onProgress);
+  ConsistentReads(ServedGroup served) {
+    this.served = served;
+    this.timeoutNanos = served.group().timeoutNanos();
+    served.group().onProgress(this::onProgress);
   }
 
   /// Runs a read, or fails the call if the state does not become recent enough in time.
@@ -43,7 +43,7 @@ final class ConsistentReads {
       if (serializable) {
         read.run();
       } else {
-        member.afterBarrier(reply, read);
+        served.afterBarrier(reply, read);
       }
       return;
     }
@@ -56,7 +56,7 @@ final class ConsistentReads {
     if (isRecentEnough(chosen)) {
       atRevision.run();
     } else {
-      member.afterBarrier(reply, atRevision);
+      served.afterBarrier(reply, atRevision);
     }
   }
 
@@ -65,7 +65,7 @@ final class ConsistentReads {
       case LINEARIZABLE -> false;
       case SEQUENTIAL, EVENTUAL -> true;
       case BOUNDED -> {
-        var age = member.group().stateAgeNanos();
+        var age = served.group().stateAgeNanos();
         yield age.isPresent() && age.getAsLong() <= chosen.maxStalenessNanos();
       }
     };
@@ -73,17 +73,17 @@ final class ConsistentReads {
 
   /// In whole milliseconds, rounded up.
   private String staleness() {
-    OptionalLong age = member.group().stateAgeNanos();
+    OptionalLong age = served.group().stateAgeNanos();
     return age.isPresent() ? String.valueOf((age.getAsLong() + 999_999) / 1_000_000) : UNKNOWN;
   }
 
   private void await(long revision, Rpc.Reply reply, Runnable read) {
-    if (member.store().revision() >= revision) {
+    if (served.store().revision() >= revision) {
       read.run();
     } else if (waiting.size() >= MAX_WAITING) {
       reply.fail(Code.UNAVAILABLE.number(), "quorate: too many reads wait for a revision");
     } else {
-      waiting.add(new Waiting(revision, member.node().now(), reply, read));
+      waiting.add(new Waiting(revision, served.node().now(), reply, read));
       setTimer();
     }
   }
@@ -92,7 +92,7 @@ final class ConsistentReads {
     if (waiting.isEmpty()) {
       return;
     }
-    long revision = member.store().revision();
+    long revision = served.store().revision();
     var ready = new ArrayList<Waiting>();
     waiting.removeIf(each -> each.revision <= revision && ready.add(each));
     ready.forEach(each -> each.read.run());
@@ -102,19 +102,19 @@ final class ConsistentReads {
     if (!isTimerSet && !waiting.isEmpty()) {
       isTimerSet = true;
       long since = waiting.getFirst().since;
-      member.node().after(since + timeoutNanos - member.node().now(), this::expire);
+      served.node().after(since + timeoutNanos - served.node().now(), this::expire);
     }
   }
 
   private void expire() {
     isTimerSet = false;
-    long now = member.node().now();
+    long now = served.node().now();
     while (!waiting.isEmpty() && now - waiting.getFirst().since >= timeoutNanos) {
       var late = waiting.removeFirst();
       late.reply.fail(
           Code.UNAVAILABLE.number(),
           "quorate: this node is at revision %s and has not reached revision %s in time"
-              .formatted(member.store().revision(), late.revision));
+              .formatted(served.store().revision(), late.revision));
     }
     setTimer();
   }

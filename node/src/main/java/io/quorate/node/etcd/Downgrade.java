@@ -3,7 +3,7 @@ package io.quorate.node.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.DowngradeRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import java.util.regex.Pattern;
@@ -20,7 +20,7 @@ final class Downgrade {
     try {
       request = DowngradeRequest.parseFrom(bytes.asByteBuffer());
     } catch (InvalidProtocolBufferException e) {
-      EtcdMember.fail(Failure.MALFORMED_REQUEST, reply);
+      reply.fail(Failure.MALFORMED_REQUEST);
       return;
     }
     switch (request.getAction()) {

@@ -19,10 +19,12 @@ import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
-import io.quorate.node.RpcMethods;
-import io.quorate.node.StreamRpc;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.node.lease.Lessor;
+import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
@@ -93,7 +95,7 @@ public final class EtcdServices {
       Lessor lessor,
       ReadLatencies times,
       Settings settings) {
-    var member = new EtcdMember(node, name, group, store, locks, settings.maxRequestBytes());
+    var member = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
     var reads = new ConsistentReads(member);
     var quota = new Quota(member, settings.quotaBytes());
     var leaderless = new LeaderlessStreams(node, group);
@@ -121,7 +123,7 @@ public final class EtcdServices {
 
   /// The same methods on a node that is out of service. Each fails with the reason.
   public static RpcMethods outOfService(String why) {
-    var error = EtcdMember.RpcError.outOfService(why);
+    var error = RpcError.outOfService(why);
     int code = error.code();
     var text = error.text();
     var rpcs = new RpcMethods();

@@ -1,20 +1,20 @@
 package io.quorate.node.etcd;
 
 import io.quorate.node.Group;
-import io.quorate.node.RpcMethods;
 import io.quorate.node.contention.Notices;
+import io.quorate.node.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
 
 /// What serves the clients of one group on this node.
 public final class GroupServices {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Quota quota;
   private final LeaderlessStreams leaderless;
   private final RpcMethods rpcs;
 
-  GroupServices(EtcdMember member, Quota quota, LeaderlessStreams leaderless, RpcMethods rpcs) {
-    this.member = member;
+  GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless, RpcMethods rpcs) {
+    this.served = served;
     this.quota = quota;
     this.leaderless = leaderless;
     this.rpcs = rpcs;
@@ -22,7 +22,7 @@ public final class GroupServices {
 
   /// The name of the group.
   public String name() {
-    return member.groupName();
+    return served.groupName();
   }
 
   /// What clients can call.
@@ -30,8 +30,8 @@ public final class GroupServices {
     return rpcs;
   }
 
-  public EtcdMember member() {
-    return member;
+  public ServedGroup served() {
+    return served;
   }
 
   /// The streams that end when no leader is known.
@@ -40,19 +40,19 @@ public final class GroupServices {
   }
 
   public Group<Outcome> group() {
-    return member.group();
+    return served.group();
   }
 
   public int number() {
-    return member.group().number();
+    return served.group().number();
   }
 
   public KvStore store() {
-    return member.store();
+    return served.store();
   }
 
   public Notices notices() {
-    return member.locks().notices();
+    return served.locks().notices();
   }
 
   public Quota quota() {

@@ -4,18 +4,18 @@ import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.PeerStatus;
 import io.quorate.api.quorate.ReplicaStatus;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import java.util.Map;
 
 /// Quorate's own API in addition to etcd's: the state of this node in the terms of its protocol.
 final class InspectService {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final String version;
 
-  InspectService(EtcdMember member, String version) {
-    this.member = member;
+  InspectService(ServedGroup served, String version) {
+    this.served = served;
     this.version = version;
   }
 
@@ -24,7 +24,7 @@ final class InspectService {
   }
 
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var node = member.node();
+    var node = served.node();
     var self = node.members().nodes().get(node.id());
     var response =
         InspectStatusResponse.newBuilder()
@@ -40,20 +40,20 @@ final class InspectService {
       response.addRefusals(why);
     }
     if (metadata.caller().permit().rights().isRoot()) {
-      member.sessions().room().warning().ifPresent(response::addWarnings);
+      served.sessions().room().warning().ifPresent(response::addWarnings);
     }
-    EtcdMember.complete(response, reply);
+    reply.complete(response);
   }
 
   private ReplicaStatus replica() {
-    var replica = member.group().replica();
-    var leadership = member.group().leadership();
-    var store = member.store();
+    var replica = served.group().replica();
+    var leadership = served.group().leadership();
+    var store = served.store();
     var status = replica.status();
     var leader = leadership.leader();
     var response =
         ReplicaStatus.newBuilder()
-            .setGroup(member.groupName())
+            .setGroup(served.groupName())
             .setProtocol(replica.hasBegun() ? replica.era().agreement() : "")
             .setRole(status.role())
             .setPhase(status.phase())

@@ -6,9 +6,10 @@ import io.quorate.api.LeaseKeepAliveResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.LeaseState;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
     private final long lease;
 
     /// The store's revision before the renewal (etcd-4).
-    private final long revision = member.store().revision();
+    private final long revision = served.store().revision();
 
     private @Nullable LeaseState state;
 
@@ -34,11 +35,11 @@ final class KeepAliveStream implements StreamRpc.Requests {
     }
 
     void ask() {
-      var authority = caller.permit().authority(member.group().number(), true);
+      var authority = caller.permit().authority(served.group().number(), true);
       if (authority.isTooLarge()) {
-        fail(EtcdMember.RpcError.of(Failure.TOO_MANY_WRITABLE_RANGES));
+        fail(RpcError.of(Failure.TOO_MANY_WRITABLE_RANGES));
       } else {
-        member.group().askLessor(true, lease, authority, this);
+        served.group().askLessor(true, lease, authority, this);
       }
     }
 
@@ -49,9 +50,9 @@ final class KeepAliveStream implements StreamRpc.Requests {
         state = now;
         sendAnswered();
       } else if (refusal == Failure.POLICY_CHANGED && !over) {
-        caller.checkAgain(this::ask, (code, text) -> fail(new EtcdMember.RpcError(code, text)));
+        caller.checkAgain(this::ask, (code, text) -> fail(new RpcError(code, text)));
       } else {
-        fail(EtcdMember.RpcError.of(refusal));
+        fail(RpcError.of(refusal));
       }
     }
 
@@ -63,7 +64,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
     Bytes response(LeaseState now) {
       var response =
           LeaseKeepAliveResponse.newBuilder()
-              .setHeader(member.header(revision))
+              .setHeader(served.header(revision))
               .setID(lease)
               .setTTL(now.ttlSeconds())
               .build();
@@ -71,7 +72,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
     }
   }
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Caller caller;
   private final LeaderlessStreams leaderless;
   private final StreamRpc.Responses responses;
@@ -84,11 +85,11 @@ final class KeepAliveStream implements StreamRpc.Requests {
   private boolean over;
 
   KeepAliveStream(
-      EtcdMember member,
+      ServedGroup served,
       Caller caller,
       LeaderlessStreams leaderless,
       StreamRpc.Responses responses) {
-    this.member = member;
+    this.served = served;
     this.caller = caller;
     this.leaderless = leaderless;
     this.responses = responses;
@@ -109,7 +110,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
     try {
       lease = LeaseKeepAliveRequest.parseFrom(bytes.asByteBuffer()).getID();
     } catch (InvalidProtocolBufferException e) {
-      fail(EtcdMember.RpcError.of(Failure.MALFORMED_REQUEST));
+      fail(RpcError.of(Failure.MALFORMED_REQUEST));
       return;
     }
     var renewal = new Renewal(lease);
@@ -138,7 +139,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
     }
   }
 
-  private void fail(EtcdMember.RpcError why) {
+  private void fail(RpcError why) {
     if (!over) {
       close();
       responses.fail(why.code(), why.text());

@@ -3,8 +3,8 @@ package io.quorate.node.etcd;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Consistency;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /// etcd's `KV`: validates requests, proposes writes, and reads with the requested consistency.
 final class KeyValueService {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final ConsistentReads reads;
   private final Quota quota;
   private final int maxTxnOps;
   private final ReadLatencies times;
 
   KeyValueService(
-      EtcdMember member, ConsistentReads reads, Quota quota, int maxTxnOps, ReadLatencies times) {
-    this.member = member;
+      ServedGroup served, ConsistentReads reads, Quota quota, int maxTxnOps, ReadLatencies times) {
+    this.served = served;
     this.reads = reads;
     this.quota = quota;
     this.times = times;
@@ -45,14 +45,14 @@ final class KeyValueService {
   /// Decodes and validates a request. Returns null and fails the call if it is not admitted
   /// (etcd-8).
   private <T extends Request> @Nullable T admit(
-      Rpc.Metadata metadata, Bytes bytes, EtcdMember.Reader<T> reader, Rpc.Reply reply) {
-    var request = member.admit(metadata, bytes, reader, reply);
+      Rpc.Metadata metadata, Bytes bytes, ServedGroup.Reader<T> reader, Rpc.Reply reply) {
+    var request = served.admit(metadata, bytes, reader, reply);
     if (request == null || !quota.admits(request, reply)) {
       return null;
     }
     var invalid = Validation.check(request, maxTxnOps);
     if (invalid != null) {
-      EtcdMember.fail(invalid, reply);
+      reply.fail(invalid);
       return null;
     }
     return request;
@@ -89,7 +89,7 @@ final class KeyValueService {
                   metadata.consistency(),
                   txn.isSerializable(),
                   keysOf(txn),
-                  then -> member.store().read(txn, reply::isCancelled, then),
+                  then -> served.store().read(txn, reply::isCancelled, then),
                   reply));
     }
   }
@@ -106,7 +106,7 @@ final class KeyValueService {
                   metadata.consistency(),
                   range.serializable(),
                   range.revision() > 0 ? List.of() : List.of(range.keys()),
-                  then -> member.store().range(range, reply::isCancelled, then),
+                  then -> served.store().range(range, reply::isCancelled, then),
                   reply));
     }
   }
@@ -138,16 +138,16 @@ final class KeyValueService {
     if (keys.isEmpty() || Consistency.isEventual(chosen, serializable)) {
       read.accept(answer);
     } else {
-      member.locks().read(keys, read, answer);
+      served.locks().read(keys, read, answer);
     }
   }
 
   /// Answers the call and records the latency from now on.
   private Consumer<Outcome> timed(Rpc.Reply reply) {
-    long start = member.node().now();
+    long start = served.node().now();
     return outcome -> {
-      times.onRead(outcome, member.node().now() - start);
-      member.answer(outcome, reply);
+      times.onRead(outcome, served.node().now() - start);
+      served.answer(outcome, reply);
     };
   }
 
@@ -156,8 +156,8 @@ final class KeyValueService {
     if (compact == null) {
       return;
     }
-    var answer = member.replyTo(reply);
-    member.propose(
+    var answer = served.replyTo(reply);
+    served.propose(
         Command.Type.COMPACT,
         metadata,
         compact,
@@ -166,7 +166,7 @@ final class KeyValueService {
           @Override
           public void onResult(Outcome outcome) {
             if (compact.physical() && isCompacted(outcome)) {
-              member.store().whenPurged(member.store().compacted(), () -> answer.onResult(outcome));
+              served.store().whenPurged(served.store().compacted(), () -> answer.onResult(outcome));
             } else {
               answer.onResult(outcome);
             }
@@ -191,6 +191,6 @@ final class KeyValueService {
 
   private void propose(
       Command.Type type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
-    member.propose(type, metadata, request, bytes, member.replyTo(reply));
+    served.propose(type, metadata, request, bytes, served.replyTo(reply));
   }
 }

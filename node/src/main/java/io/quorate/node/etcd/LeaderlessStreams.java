@@ -2,9 +2,11 @@ package io.quorate.node.etcd;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Group;
-import io.quorate.node.Rpc;
 import io.quorate.node.Scheduler;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,8 +29,8 @@ public final class LeaderlessStreams {
   /// All open streams, also those that need no leader; null while one is being opened.
   private final Map<StreamRpc.Responses, StreamRpc.@Nullable Requests> all = new LinkedHashMap<>();
 
-  private final List<Consumer<EtcdMember.RpcError>> endListeners = new ArrayList<>();
-  private EtcdMember.@Nullable RpcError end;
+  private final List<Consumer<RpcError>> endListeners = new ArrayList<>();
+  private @Nullable RpcError end;
   private int misses;
   private boolean looking;
 
@@ -72,27 +74,27 @@ public final class LeaderlessStreams {
   /// Ends all streams, because the replica has left its group. Their clients continue at another
   /// node.
   public void endAll() {
-    endAll(EtcdMember.RpcError.of(CallFailure.NO_REPLICA));
+    endAll(RpcError.of(CallFailure.NO_REPLICA));
   }
 
   /// Adds a listener that ends other calls without a time limit, together with all streams.
-  public void whenAllEnd(Consumer<EtcdMember.RpcError> listener) {
+  public void whenAllEnd(Consumer<RpcError> listener) {
     endListeners.add(listener);
   }
 
   /// Ends all streams, because this node no longer serves the group.
-  public void endAll(EtcdMember.RpcError why) {
+  public void endAll(RpcError why) {
     end = why;
     endOpen(why);
   }
 
   /// The error of [#endAll]; null before.
-  public EtcdMember.@Nullable RpcError end() {
+  public @Nullable RpcError end() {
     return end;
   }
 
   /// Ends the streams that are open now. The node may serve new ones later.
-  public void endOpen(EtcdMember.RpcError why) {
+  public void endOpen(RpcError why) {
     endListeners.forEach(listener -> listener.accept(why));
     var open = new LinkedHashMap<>(all);
     all.clear();
@@ -130,6 +132,6 @@ public final class LeaderlessStreams {
   }
 
   private static void fail(StreamRpc.Responses stream) {
-    stream.fail(EtcdMember.RpcError.NO_LEADER.code(), EtcdMember.RpcError.NO_LEADER.text());
+    stream.fail(RpcError.NO_LEADER.code(), RpcError.NO_LEADER.text());
   }
 }

@@ -9,12 +9,13 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.LeaseState;
-import io.quorate.node.Rpc;
-import io.quorate.node.RpcMethods;
-import io.quorate.node.StreamRpc;
 import io.quorate.node.lease.Lessor;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
@@ -27,13 +28,13 @@ import io.quorate.store.request.Request;
 final class LeaseService {
   private static final long NANOS = 1_000_000_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Quota quota;
   private final Lessor lessor;
   private final LeaderlessStreams leaderless;
 
-  LeaseService(EtcdMember member, Quota quota, Lessor lessor, LeaderlessStreams leaderless) {
-    this.member = member;
+  LeaseService(ServedGroup served, Quota quota, Lessor lessor, LeaderlessStreams leaderless) {
+    this.served = served;
     this.quota = quota;
     this.lessor = lessor;
     this.leaderless = leaderless;
@@ -49,16 +50,16 @@ final class LeaseService {
         .put(
             "quorate.v1.Sessions/TieLease",
             (metadata, responses) ->
-                new LeaseTie(member, responses, lease -> revokeTied(metadata.caller(), lease)));
+                new LeaseTie(served, responses, lease -> revokeTied(metadata.caller(), lease)));
   }
 
   private void grant(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var asked = member.admit(metadata, bytes, Request.LeaseGrant::read, reply);
+    var asked = served.admit(metadata, bytes, Request.LeaseGrant::read, reply);
     if (asked == null || !quota.admits(asked, reply)) {
       return;
     }
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
-      EtcdMember.fail(Failure.LEASE_TTL_TOO_LARGE, reply);
+      reply.fail(Failure.LEASE_TTL_TOO_LARGE);
     } else {
       grant(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()), asked.id(), metadata, reply);
     }
@@ -68,8 +69,8 @@ final class LeaseService {
   ///   a session, where the first answer is final
   private void grant(long ttlSeconds, long id, Rpc.Metadata metadata, Rpc.Reply reply) {
     var grant = new Request.LeaseGrant(ttlSeconds, id == 0 ? pick() : id);
-    var answer = member.replyTo(reply);
-    member.propose(
+    var answer = served.replyTo(reply);
+    served.propose(
         Command.Type.LEASE_GRANT,
         metadata,
         grant,
@@ -94,20 +95,20 @@ final class LeaseService {
   }
 
   private long pick() {
-    return 1 + (member.node().random().nextLong() >>> 1) % Long.MAX_VALUE;
+    return 1 + (served.node().random().nextLong() >>> 1) % Long.MAX_VALUE;
   }
 
   private void revoke(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var revoke = member.admit(metadata, bytes, Request.LeaseRevoke::read, reply);
+    var revoke = served.admit(metadata, bytes, Request.LeaseRevoke::read, reply);
     if (revoke != null) {
-      member.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, member.replyTo(reply));
+      served.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, served.replyTo(reply));
     }
   }
 
   /// Nobody waits for the outcome. After a failure, the lease expires.
   private void revokeTied(Caller caller, long lease) {
     var request = LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray();
-    member.propose(
+    served.propose(
         caller,
         Command.of(Command.Type.LEASE_REVOKE, Bytes.of(request)),
         Callback.of(
@@ -123,7 +124,7 @@ final class LeaseService {
 
   private void timeToLive(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> LeaseTimeToLiveRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -136,13 +137,13 @@ final class LeaseService {
 
   /// Reads the keys first: a lease that exists afterwards also existed when its keys were read.
   private void withKeys(long lease, KeySet readable, Rpc.Reply reply) {
-    member
+    served
         .group()
         .barrier(
             new Callback<>() {
               @Override
               public void onResult(Long index) {
-                member
+                served
                     .store()
                     .leaseKeys(
                         lease,
@@ -151,7 +152,7 @@ final class LeaseService {
                         outcome -> {
                           switch (outcome) {
                             case Outcome.Done(long _, Bytes keys) -> timeToLive(lease, keys, reply);
-                            case Outcome other -> member.answer(other, reply);
+                            case Outcome other -> served.answer(other, reply);
                           }
                         });
               }
@@ -165,7 +166,7 @@ final class LeaseService {
 
   /// @param keys the encoded keys, which end the response
   private void timeToLive(long lease, Bytes keys, Rpc.Reply reply) {
-    member
+    served
         .group()
         .askLessor(
             false,
@@ -176,7 +177,7 @@ final class LeaseService {
               public void onResult(LeaseState state) {
                 var response =
                     LeaseTimeToLiveResponse.newBuilder()
-                        .setHeader(member.header(member.store().revision()))
+                        .setHeader(served.header(served.store().revision()))
                         .setID(lease)
                         .setTTL(secondsLeft(state))
                         .setGrantedTTL(state.ttlSeconds())
@@ -204,30 +205,28 @@ final class LeaseService {
   }
 
   /// The error of a request that the lessor did not answer (etcd-163, 167).
-  static EtcdMember.RpcError errorOf(CallFailure why) {
-    return why == CallFailure.NO_LEADER_IN_TIME
-        ? EtcdMember.RpcError.NO_LEADER
-        : EtcdMember.RpcError.of(why);
+  static RpcError errorOf(CallFailure why) {
+    return why == CallFailure.NO_LEADER_IN_TIME ? RpcError.NO_LEADER : RpcError.of(why);
   }
 
   private StreamRpc.Requests keepAlive(Rpc.Metadata metadata, StreamRpc.Responses responses) {
     return leaderless.open(
         metadata,
         responses,
-        () -> new KeepAliveStream(member, metadata.caller(), leaderless, responses));
+        () -> new KeepAliveStream(served, metadata.caller(), leaderless, responses));
   }
 
   // All leases
 
   private void leases(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (!member.hasLeader(metadata, reply)) {
+    if (!served.hasLeader(metadata, reply)) {
       return;
     }
     if (metadata.caller().permit().rights().isRoot()) {
       list(reply);
       return;
     }
-    member
+    served
         .store()
         .checkLeasedKeys(
             readable(metadata),
@@ -236,19 +235,19 @@ final class LeaseService {
               if (outcome instanceof Outcome.Done) {
                 list(reply);
               } else {
-                member.answer(outcome, reply);
+                served.answer(outcome, reply);
               }
             });
   }
 
   private void list(Rpc.Reply reply) {
     var response =
-        LeaseLeasesResponse.newBuilder().setHeader(member.header(member.store().revision()));
+        LeaseLeasesResponse.newBuilder().setHeader(served.header(served.store().revision()));
     lessor.leases().forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-    EtcdMember.complete(response, reply);
+    reply.complete(response);
   }
 
   private KeySet readable(Rpc.Metadata metadata) {
-    return metadata.caller().permit().rights().readable(member.group().number());
+    return metadata.caller().permit().rights().readable(served.group().number());
   }
 }

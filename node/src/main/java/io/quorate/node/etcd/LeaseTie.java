@@ -3,7 +3,7 @@ package io.quorate.node.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.quorate.TieLeaseRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Failure;
 import java.util.function.LongConsumer;
 
@@ -12,15 +12,15 @@ final class LeaseTie implements StreamRpc.Requests {
   /// A client that has only lost its connection tells its holders meanwhile.
   private static final long GRACE_NANOS = 200_000_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final StreamRpc.Responses responses;
   private final LongConsumer revocation;
 
   /// 0 until the request has come.
   private long lease;
 
-  LeaseTie(EtcdMember member, StreamRpc.Responses responses, LongConsumer revocation) {
-    this.member = member;
+  LeaseTie(ServedGroup served, StreamRpc.Responses responses, LongConsumer revocation) {
+    this.served = served;
     this.responses = responses;
     this.revocation = revocation;
     responses.requestNext();
@@ -30,7 +30,7 @@ final class LeaseTie implements StreamRpc.Requests {
   public void onRequest(Bytes request) {
     try {
       lease = TieLeaseRequest.parseFrom(request.asByteBuffer()).getLeaseId();
-      responses.send(member.response(member.store().revision(), Bytes.EMPTY));
+      responses.send(served.response(served.store().revision(), Bytes.EMPTY));
     } catch (InvalidProtocolBufferException e) {
       responses.fail(Failure.MALFORMED_REQUEST.code().number(), Failure.MALFORMED_REQUEST.text());
     }
@@ -39,7 +39,7 @@ final class LeaseTie implements StreamRpc.Requests {
   @Override
   public void onCancel() {
     if (lease != 0) {
-      member.node().after(GRACE_NANOS, () -> revocation.accept(lease));
+      served.node().after(GRACE_NANOS, () -> revocation.accept(lease));
     }
   }
 

@@ -8,7 +8,8 @@ import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.hash.StoreHash;
 import io.quorate.store.request.Code;
@@ -31,17 +32,17 @@ final class MaintenanceService {
     }
   }
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final ReadLatencies times;
   private final long quotaBytes;
   private final List<Transfer> moves = new ArrayList<>();
 
   /// @param quotaBytes negative: no quota
-  MaintenanceService(EtcdMember member, ReadLatencies times, long quotaBytes) {
-    this.member = member;
+  MaintenanceService(ServedGroup served, ReadLatencies times, long quotaBytes) {
+    this.served = served;
     this.times = times;
     this.quotaBytes = quotaBytes;
-    member.group().onLeadership(this::onLeadership);
+    served.group().onLeadership(this::onLeadership);
   }
 
   void addTo(Map<String, Rpc> rpcs) {
@@ -54,16 +55,16 @@ final class MaintenanceService {
   }
 
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (!member.hasLeader(metadata, reply)) {
+    if (!served.hasLeader(metadata, reply)) {
       return;
     }
-    var replica = member.group().replica();
-    var leadership = member.group().leadership();
-    var store = member.store();
+    var replica = served.group().replica();
+    var leadership = served.group().leadership();
+    var store = served.store();
     var leader = leadership.leader();
     var response =
         StatusResponse.newBuilder()
-            .setHeader(member.header(store.revision()))
+            .setHeader(served.header(store.revision()))
             .setVersion(EtcdServices.API_VERSION)
             .setStorageVersion(EtcdServices.API_VERSION)
             // Never 0, because `etcdctl` divides by it (etcd-M3).
@@ -73,10 +74,10 @@ final class MaintenanceService {
             .setRaftIndex(replica.decided())
             .setRaftAppliedIndex(replica.applied())
             .setRaftTerm(leadership.term())
-            .setIsLearner(member.node().isLearner(member.node().id()))
+            .setIsLearner(served.node().isLearner(served.node().id()))
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (leader == null) {
-      response.addErrors(EtcdMember.RpcError.NO_LEADER.text());
+      response.addErrors(RpcError.NO_LEADER.text());
     } else {
       response.setLeader(leader.node());
     }
@@ -84,41 +85,41 @@ final class MaintenanceService {
       response.addErrors(
           "memberID:%s alarm:%s ".formatted(Long.toUnsignedString(alarm.node()), alarm.name()));
     }
-    EtcdMember.complete(response, reply);
+    reply.complete(response);
   }
 
   private void hashKv(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> HashKVRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> HashKVRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
-    long start = member.node().now();
-    member
+    long start = served.node().now();
+    served
         .store()
         .hash(
             request.getRevision(),
             outcome -> {
-              times.onRead(outcome, member.node().now() - start);
+              times.onRead(outcome, served.node().now() - start);
               switch (outcome) {
-                case StoreHash hash -> reply.complete(member.response(hash.newest(), hash.body()));
-                case HashOutcome.Failed(var why) -> EtcdMember.fail(why, reply);
+                case StoreHash hash -> reply.complete(served.response(hash.newest(), hash.body()));
+                case HashOutcome.Failed(var why) -> reply.fail(why);
               }
             });
   }
 
   private void hash(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (member.hasLeader(metadata, reply)) {
-      member.store().hashAll(outcome -> member.answer(outcome, reply));
+    if (served.hasLeader(metadata, reply)) {
+      served.store().hashAll(outcome -> served.answer(outcome, reply));
     }
   }
 
   /// Answers when the space is free, so that an alarm can be disarmed afterwards. Reads and writes
   /// continue meanwhile (etcd-M10).
   private void defragment(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (member.hasLeader(metadata, reply)) {
-      member.log("defragmenting: the storage frees the space of removed data");
-      member
+    if (served.hasLeader(metadata, reply)) {
+      served.log("defragmenting: the storage frees the space of removed data");
+      served
           .store()
           .defragment(failure ->
               failure.ifPresentOrElse(
@@ -129,12 +130,12 @@ final class MaintenanceService {
 
   private void moveLeader(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> MoveLeaderRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
-    var group = member.group();
+    var group = served.group();
     var to = voter(request.getTargetID());
     if (!group.leadership().isLedBy(group.replica().id())) {
       reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: not leader");
@@ -143,7 +144,7 @@ final class MaintenanceService {
     } else if (to.equals(group.replica().id())) {
       confirmMove(reply);
     } else {
-      member.node().keepLeaders(EtcdMember.LEADERS_STAY_NANOS);
+      served.node().keepLeaders(ServedGroup.LEADERS_STAY_NANOS);
       await(new Transfer(to, reply));
       group.transferTo(to);
     }
@@ -153,10 +154,10 @@ final class MaintenanceService {
   /// the last moment, this node learns of it within another one.
   private void await(Transfer move) {
     moves.add(move);
-    member
+    served
         .node()
         .after(
-            2 * member.node().timing().electionNanos(),
+            2 * served.node().timing().electionNanos(),
             () -> {
               if (moves.remove(move)) {
                 move.failed();
@@ -165,7 +166,7 @@ final class MaintenanceService {
   }
 
   private @Nullable ReplicaId voter(long node) {
-    for (var voter : member.group().replica().voters()) {
+    for (var voter : served.group().replica().voters()) {
       if (voter.node() == node) {
         return voter;
       }

@@ -2,7 +2,7 @@ package io.quorate.node.etcd;
 
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
@@ -26,7 +26,7 @@ public final class Quota {
 
   private static final long MAX_UNMEASURED_REVISIONS = 1_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final long limitBytes;
   private final List<Rpc.Reply> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
@@ -36,15 +36,15 @@ public final class Quota {
   private long admittedBytes;
 
   /// @param bytes the quota; negative: none
-  Quota(EtcdMember member, long bytes) {
-    this.member = member;
+  Quota(ServedGroup served, long bytes) {
+    this.served = served;
     this.limitBytes = bytes;
     measure();
   }
 
   private void measure() {
-    measuredBytes = member.store().bytesOnDisk();
-    measuredRevision = member.store().revision();
+    measuredBytes = served.store().bytesOnDisk();
+    measuredRevision = served.store().revision();
     admittedBytes = 0;
   }
 
@@ -68,13 +68,13 @@ public final class Quota {
 
   private boolean isStale() {
     return admittedBytes >= MAX_UNMEASURED_BYTES
-        || member.store().revision() - measuredRevision >= MAX_UNMEASURED_REVISIONS;
+        || served.store().revision() - measuredRevision >= MAX_UNMEASURED_REVISIONS;
   }
 
   /// Raises the alarm first, so that a client that was refused finds it raised.
   private void refuse(Rpc.Reply reply) {
-    if (member.store().alarms().contains(noSpaceAlarm())) {
-      EtcdMember.fail(Failure.NO_SPACE, reply);
+    if (served.store().alarms().contains(noSpaceAlarm())) {
+      reply.fail(Failure.NO_SPACE);
       return;
     }
     refused.add(reply);
@@ -85,20 +85,20 @@ public final class Quota {
   }
 
   private Alarm noSpaceAlarm() {
-    return new Alarm(member.node().id(), Alarm.NO_SPACE);
+    return new Alarm(served.node().id(), Alarm.NO_SPACE);
   }
 
   private void raiseAlarm() {
-    var option = GroupEntry.option(member.groupName());
-    member.log(
+    var option = GroupEntry.option(served.groupName());
+    served.log(
         ("storage takes up %s bytes of a quota of %s: the alarm NOSPACE is raised, and writes are"
                 + " refused; delete keys, then run quorate compact REVISION%s, quorate defrag%s and"
                 + " quorate alarm disarm%s")
             .formatted(measuredBytes, limitBytes, option, option, option));
     var raise =
         new Request.ChangeAlarm(
-            Request.ChangeAlarm.Action.ACTIVATE, member.node().id(), Alarm.NO_SPACE);
-    member
+            Request.ChangeAlarm.Action.ACTIVATE, served.node().id(), Alarm.NO_SPACE);
+    served
         .group()
         .propose(
             Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
@@ -119,6 +119,6 @@ public final class Quota {
     isRaisingAlarm = false;
     var waiting = List.copyOf(refused);
     refused.clear();
-    waiting.forEach(reply -> EtcdMember.fail(Failure.NO_SPACE, reply));
+    waiting.forEach(reply -> reply.fail(Failure.NO_SPACE));
   }
 }

@@ -3,9 +3,9 @@ package io.quorate.node.etcd;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
-import io.quorate.node.Consistency;
-import io.quorate.node.Rpc;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
 import io.quorate.store.request.Code;
@@ -30,15 +30,15 @@ final class RangeStreamService {
       "quorate: too many large responses are waiting for their clients: request key order or a"
           + " limit";
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final ConsistentReads reads;
   private final LeaderlessStreams leaderless;
   private final int partBytes;
 
   /// @param partBytes maximum size of a message, unless a single key is larger
   RangeStreamService(
-      EtcdMember member, ConsistentReads reads, LeaderlessStreams leaderless, int partBytes) {
-    this.member = member;
+      ServedGroup served, ConsistentReads reads, LeaderlessStreams leaderless, int partBytes) {
+    this.served = served;
     this.reads = reads;
     this.leaderless = leaderless;
     this.partBytes = partBytes;
@@ -84,14 +84,14 @@ final class RangeStreamService {
       try {
         asked = Request.Range.read(bytes);
       } catch (MalformedException e) {
-        EtcdMember.fail(Failure.MALFORMED_REQUEST, this);
+        this.fail(Failure.MALFORMED_REQUEST);
         return;
       }
       range = asked;
       var invalid = Validation.check(asked, Integer.MAX_VALUE);
       var unsupported = unsupported(asked);
       if (invalid != null) {
-        EtcdMember.fail(invalid, this);
+        this.fail(invalid);
       } else if (unsupported != null) {
         fail(Code.UNIMPLEMENTED.number(), unsupported);
       } else {
@@ -116,17 +116,17 @@ final class RangeStreamService {
 
     private void readWhole(Request.Range asked) {
       Consumer<Consumer<Outcome>> read =
-          then -> member.store().range(asked, this::isCancelled, then);
+          then -> served.store().range(asked, this::isCancelled, then);
       if (ignoresLocks(asked)) {
         read.accept(this::sendWhole);
       } else {
-        member.locks().read(List.of(asked.keys()), read, this::sendWhole);
+        served.locks().read(List.of(asked.keys()), read, this::sendWhole);
       }
     }
 
     private void sendWhole(Outcome outcome) {
       if (responses.isReady()) {
-        member.answer(outcome, this);
+        served.answer(outcome, this);
       } else {
         fail(Code.RESOURCE_EXHAUSTED.number(), TOO_MUCH_UNREAD);
       }
@@ -142,21 +142,21 @@ final class RangeStreamService {
       }
       var size = new RangePart.Size(keys, partBytes);
       if (place == null && !ignoresLocks(asked)) {
-        member
+        served
             .locks()
             .readPart(
                 asked.keys(),
-                then -> member.store().rangePart(asked, null, size, this::isCancelled, then),
+                then -> served.store().rangePart(asked, null, size, this::isCancelled, then),
                 part -> read(asked, part));
       } else {
         // Further parts have the revision of the first one.
-        member.store().rangePart(asked, place, size, this::isCancelled, part -> read(asked, part));
+        served.store().rangePart(asked, place, size, this::isCancelled, part -> read(asked, part));
       }
     }
 
     private void read(Request.Range asked, PartOutcome outcome) {
       switch (outcome) {
-        case PartOutcome.Failed(var why) -> EtcdMember.fail(why, this);
+        case PartOutcome.Failed(var why) -> this.fail(why);
         case RangePart part when !over -> {
           waiting = !responses.isReady(); // the part will be read again
           if (!waiting) {
@@ -170,7 +170,7 @@ final class RangeStreamService {
     private void take(Request.Range asked, RangePart part) {
       var next = part.place();
       if (next == null) {
-        complete(member.response(part.revision(), part.body()));
+        complete(served.response(part.revision(), part.body()));
       } else {
         send(part.body());
         place = next;

@@ -12,9 +12,9 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
-import io.quorate.node.Rpc;
-import io.quorate.node.SessionId;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// Whether a session still exists is decided when the command is applied. This node's own state may
 /// be behind.
 public final class SessionService {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final AnswerRoom room;
 
-  SessionService(EtcdMember member) {
-    this.member = member;
-    this.room = new AnswerRoom(member);
+  SessionService(ServedGroup served) {
+    this.served = served;
+    this.room = new AnswerRoom(served);
   }
 
   AnswerRoom room() {
@@ -62,9 +62,9 @@ public final class SessionService {
   ///
   /// @param call gets the failure otherwise
   public void admit(SessionId session, Callback<Outcome> call, Runnable then) {
-    if (session.cluster() != member.node().members().cluster()) {
+    if (session.cluster() != served.node().members().cluster()) {
       call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
-    } else if (session.group() != member.group().number()) {
+    } else if (session.group() != served.group().number()) {
       call.onResult(new Outcome.Failed(Failure.SESSION_OF_ANOTHER_GROUP));
     } else {
       admit(call, then);
@@ -72,7 +72,7 @@ public final class SessionService {
   }
 
   private void admit(Callback<Outcome> call, Runnable then) {
-    member.whenSupported(FeatureLevel.SESSIONS, Failure.NO_SESSIONS_YET, call, then);
+    served.whenSupported(FeatureLevel.SESSIONS, Failure.NO_SESSIONS_YET, call, then);
   }
 
   /// Continues if the caller may use a session. Other groups than the session's own cannot check
@@ -87,7 +87,7 @@ public final class SessionService {
     }
     Runnable check =
         () -> {
-          var guard = member.store().guard();
+          var guard = served.store().guard();
           if (!guard.isOpen(session)) {
             call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
           } else if (guard.belongsToAnother(session, user.id())) {
@@ -96,16 +96,16 @@ public final class SessionService {
             then.run();
           }
         };
-    if (member.store().guard().isOpen(session)) {
+    if (served.store().guard().isOpen(session)) {
       check.run();
     } else {
-      member.afterBarrier(call, check);
+      served.afterBarrier(call, check);
     }
   }
 
   private void open(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> OpenSessionRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -113,21 +113,21 @@ public final class SessionService {
     var lease = new WireWriter(Long.BYTES);
     lease.u64(request.getLeaseId());
     var command = Command.of(Command.Type.OPEN_SESSION, lease.toBytes());
-    var call = EtcdMember.replyTo(reply, outcome -> onOpened(outcome, reply));
-    admit(call, () -> member.propose(metadata.caller(), command, call));
+    var call = ServedGroup.replyTo(reply, outcome -> onOpened(outcome, reply));
+    admit(call, () -> served.propose(metadata.caller(), command, call));
   }
 
   private void onOpened(Outcome outcome, Rpc.Reply reply) {
     if (!(outcome instanceof Outcome.Done(long revision, Bytes id))) {
-      member.answer(outcome, reply);
+      served.answer(outcome, reply);
       return;
     }
     var session =
-        new SessionId(member.node().members().cluster(), member.group().number(), numberIn(id));
+        new SessionId(served.node().members().cluster(), served.group().number(), numberIn(id));
     reply.complete(
         Bytes.of(
             OpenSessionResponse.newBuilder()
-                .setHeader(member.header(revision))
+                .setHeader(served.header(revision))
                 .setSession(session.toString())
                 .build()
                 .toByteArray()));
@@ -143,7 +143,7 @@ public final class SessionService {
 
   private void settle(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> SettleRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> SettleRequest.parseFrom(each.asByteBuffer()), reply);
     var sequence =
         request == null
             ? null
@@ -172,16 +172,16 @@ public final class SessionService {
 
   private void onSettled(Outcome outcome, Rpc.Reply reply) {
     if (!(outcome instanceof Outcome.Settled(var answer, _))) {
-      member.answer(outcome, reply);
+      served.answer(outcome, reply);
       return;
     }
     boolean tookEffect = answer instanceof Outcome.Done;
     long revision =
-        answer instanceof Outcome.Done(long written, _) ? written : member.store().revision();
+        answer instanceof Outcome.Done(long written, _) ? written : served.store().revision();
     reply.complete(
         Bytes.of(
             SettleResponse.newBuilder()
-                .setHeader(member.header(revision))
+                .setHeader(served.header(revision))
                 .setTookEffect(tookEffect)
                 .build()
                 .toByteArray()));
@@ -189,7 +189,7 @@ public final class SessionService {
 
   private void acknowledge(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> AcknowledgeRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -212,11 +212,11 @@ public final class SessionService {
       reply.complete(
           Bytes.of(
               AcknowledgeResponse.newBuilder()
-                  .setHeader(member.header(revision))
+                  .setHeader(served.header(revision))
                   .build()
                   .toByteArray()));
     } else {
-      member.answer(outcome, reply);
+      served.answer(outcome, reply);
     }
   }
 
@@ -227,7 +227,7 @@ public final class SessionService {
       SessionId.Sequence sequence,
       Rpc.Reply reply,
       Consumer<Outcome> then) {
-    var call = EtcdMember.replyTo(reply, then);
+    var call = ServedGroup.replyTo(reply, then);
     var command = command(type, sequence, Bytes.EMPTY);
     admit(
         sequence.session(),
@@ -235,9 +235,9 @@ public final class SessionService {
         () -> {
           if (type == Command.Type.SETTLE) {
             room.admit(
-                caller, sequence, true, call, counted -> member.propose(caller, command, counted));
+                caller, sequence, true, call, counted -> served.propose(caller, command, counted));
           } else {
-            member.propose(caller, command, call);
+            served.propose(caller, command, call);
           }
         });
   }

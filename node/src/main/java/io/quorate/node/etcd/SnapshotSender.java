@@ -2,7 +2,7 @@ package io.quorate.node.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.SnapshotResponse;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.snapshot.StoreSnapshot;
 
 /// Reads a snapshot in pieces, as fast as the client of a stream takes them.

@@ -2,8 +2,9 @@ package io.quorate.node.etcd;
 
 import io.quorate.api.SnapshotResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Failure;
 import io.quorate.store.snapshot.StoreSnapshot;
 import java.util.LinkedHashSet;
@@ -17,13 +18,13 @@ final class SnapshotService {
   /// Maximum number of open snapshots. Each keeps the files of its state.
   private static final int MAX_STREAMS = 16;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LeaderlessStreams leaderless;
   private final ReadLatencies times;
   private final Set<Stream> streams = new LinkedHashSet<>();
 
-  SnapshotService(EtcdMember member, LeaderlessStreams leaderless, ReadLatencies times) {
-    this.member = member;
+  SnapshotService(ServedGroup served, LeaderlessStreams leaderless, ReadLatencies times) {
+    this.served = served;
     this.leaderless = leaderless;
     this.times = times;
   }
@@ -64,7 +65,7 @@ final class SnapshotService {
     public void onRequest(Bytes bytes) {
       if (!asked) {
         asked = true;
-        member.store().snapshot(member.node().members().cluster(), this::onTaken);
+        served.store().snapshot(served.node().members().cluster(), this::onTaken);
       }
     }
 
@@ -72,7 +73,7 @@ final class SnapshotService {
       if (over) {
         of.close();
       } else {
-        taken = member.node().now();
+        taken = served.node().now();
         sender = new SnapshotSender(of, responses, this::send);
       }
     }
@@ -92,7 +93,7 @@ final class SnapshotService {
       if (sender != null) {
         sender.close();
         sender = null;
-        times.onSnapshotClosed(member.node().now() - taken);
+        times.onSnapshotClosed(served.node().now() - taken);
       }
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.node.etcd;
 
-import io.quorate.node.Rpc;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.WatchHub;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,7 +13,7 @@ final class WatchService {
   /// Ticks per interval of progress notifications.
   private static final int TICKS = 10;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final WatchHub hub;
   private final LeaderlessStreams leaderless;
   private final int fragmentBytes;
@@ -25,17 +25,17 @@ final class WatchService {
   /// @param fragmentBytes responses of at least this size are fragmented for clients that request
   ///   it
   WatchService(
-      EtcdMember member,
+      ServedGroup served,
       WatchHub hub,
       LeaderlessStreams leaderless,
       long progressInterval,
       int fragmentBytes) {
-    this.member = member;
+    this.served = served;
     this.hub = hub;
     this.leaderless = leaderless;
     this.fragmentBytes = fragmentBytes;
     this.tick = progressInterval / TICKS;
-    member.group().onProgress(hub::flush);
+    served.group().onProgress(hub::flush);
   }
 
   void addTo(Map<String, StreamRpc> rpcs) {
@@ -47,7 +47,7 @@ final class WatchService {
   }
 
   private WatchStream open(StreamRpc.Responses responses) {
-    var stream = new WatchStream(member, hub, responses, fragmentBytes, TICKS, this::onClosed);
+    var stream = new WatchStream(served, hub, responses, fragmentBytes, TICKS, this::onClosed);
     streams.add(stream);
     responses.requestNext();
     tick();
@@ -65,7 +65,7 @@ final class WatchService {
       return;
     }
     ticking = true;
-    member
+    served
         .node()
         .after(
             tick,

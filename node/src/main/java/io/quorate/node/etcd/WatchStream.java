@@ -5,7 +5,7 @@ import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchCreateRequest.FilterType;
 import io.quorate.api.WatchRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.StreamRpc;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.EventList;
 import io.quorate.node.watch.EventSink;
 import io.quorate.node.watch.WatchHub;
@@ -47,7 +47,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     }
   }
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final WatchHub hub;
   private final StreamRpc.Responses responses;
   private final int fragmentBytes;
@@ -71,13 +71,13 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// @param ticks ticks per interval of progress notifications
   /// @param closed called when the stream has ended
   WatchStream(
-      EtcdMember member,
+      ServedGroup served,
       WatchHub hub,
       StreamRpc.Responses responses,
       int fragmentBytes,
       int ticks,
       BiConsumer<WatchStream, StreamRpc.Responses> closed) {
-    this.member = member;
+    this.served = served;
     this.hub = hub;
     this.responses = responses;
     this.fragmentBytes = fragmentBytes;
@@ -327,7 +327,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   }
 
   private Bytes head(long revision) {
-    return member.response(revision, Bytes.EMPTY);
+    return served.response(revision, Bytes.EMPTY);
   }
 
   private void send(Bytes response) {

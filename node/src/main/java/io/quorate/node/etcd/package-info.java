@@ -1,5 +1,5 @@
 /// The services that etcd's clients call, as plain asynchronous calls on the node's loop.
-/// [EtcdServices] lists them, and [EtcdMember] has what they share.
+/// [EtcdServices] lists them, and [ServedGroup] has what they share.
 ///
 /// **Quota and alarms**
 ///
@@ -15,7 +15,7 @@
 ///
 /// **Sessions**
 ///
-/// [SessionService] opens sessions. [EtcdMember] adds the session of a request to its command, and
+/// [SessionService] opens sessions. [ServedGroup] adds the session of a request to its command, and
 /// marks the answer as final if the applied command gave it. A refusal by this node is never final,
 /// because the client may have sent the same write to another node.
 ///

@@ -61,7 +61,7 @@ final class ConsistentCut {
       GroupKeeper groups,
       Consumer<List<Part>> then,
       Consumer<String> failed) {
-    this.node = ofDefault.member().node();
+    this.node = ofDefault.served().node();
     this.ofDefault = ofDefault;
     this.groups = groups;
     this.then = then;

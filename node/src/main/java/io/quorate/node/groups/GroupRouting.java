@@ -2,12 +2,11 @@ package io.quorate.node.groups;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
-import io.quorate.node.RpcMethods;
-import io.quorate.node.StreamRpc;
-import io.quorate.node.etcd.EtcdMember;
-import io.quorate.node.etcd.EtcdMember.RpcError;
-import io.quorate.node.etcd.IgnoredRequests;
+import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -79,7 +78,7 @@ public final class GroupRouting {
     var name = Objects.requireNonNull(metadata.group());
     groups.find(
         name,
-        why -> EtcdMember.fail(why, reply),
+        why -> reply.fail(why),
         services -> {
           var rpc = services == null ? null : services.rpcs().unary().get(method);
           if (services == null) {

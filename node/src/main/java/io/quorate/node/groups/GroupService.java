@@ -13,12 +13,12 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Caller;
 import io.quorate.node.Group;
 import io.quorate.node.Protocols;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
@@ -36,11 +36,11 @@ import java.util.function.LongFunction;
 final class GroupService {
   private static final long CLOSE_RETRY_NANOS = 200_000_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final GroupKeeper groups;
 
-  GroupService(EtcdMember member, GroupKeeper groups) {
-    this.member = member;
+  GroupService(ServedGroup served, GroupKeeper groups) {
+    this.served = served;
     this.groups = groups;
   }
 
@@ -52,18 +52,18 @@ final class GroupService {
 
   private void create(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> CreateGroupRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
-    var own = member.group().replica().era();
+    var own = served.group().replica().era();
     var voters = staying(own.voters());
     // The removal of another node would wait forever for a group without a quorum.
-    if (member.store().plan().hasBegun()
-        && voters.stream().filter(voter -> member.node().isReachable(voter.node())).count()
+    if (served.store().plan().hasBegun()
+        && voters.stream().filter(voter -> served.node().isReachable(voter.node())).count()
             <= voters.size() / 2) {
-      EtcdMember.fail(Failure.MEMBERS_CHANGED, reply);
+      reply.fail(Failure.MEMBERS_CHANGED);
       return;
     }
     Era era;
@@ -77,7 +77,7 @@ final class GroupService {
         metadata.caller(),
         Command.Type.CREATE_GROUP,
         GroupEntry.CODEC.encode(new GroupEntry(0, request.getName(), era)),
-        revision -> CreateGroupResponse.newBuilder().setHeader(member.header(revision)).build(),
+        revision -> CreateGroupResponse.newBuilder().setHeader(served.header(revision)).build(),
         reply);
   }
 
@@ -104,14 +104,14 @@ final class GroupService {
   /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads
   /// two groups more than another, which would cause a hand-over a few seconds later.
   private ReplicaId firstLeader(List<ReplicaId> voters) {
-    var leader = member.group().leadership().leader();
+    var leader = served.group().leadership().leader();
     int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));
-    return voters.get(Math.floorMod(place + member.store().groups().lastNumber(), voters.size()));
+    return voters.get(Math.floorMod(place + served.store().groups().lastNumber(), voters.size()));
   }
 
   /// The first replicas of a new group on those nodes that are not leaving.
   private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
-    var plan = member.store().plan();
+    var plan = served.store().plan();
     return ofDefault.stream()
         .filter(each -> !plan.hasBegun() || plan.isMember(each.node()))
         .map(each -> new ReplicaId(each.node(), 1))
@@ -120,7 +120,7 @@ final class GroupService {
 
   private void delete(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> DeleteGroupRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -131,20 +131,20 @@ final class GroupService {
       return;
     }
     if (request.getForce()) {
-      member.afterBarrier(reply, () -> deleteByForce(metadata.caller(), request.getName(), reply));
+      served.afterBarrier(reply, () -> deleteByForce(metadata.caller(), request.getName(), reply));
       return;
     }
     groups.find(
         request.getName(),
-        why -> EtcdMember.fail(why, reply),
+        why -> reply.fail(why),
         services -> {
           if (services == null) {
-            EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+            reply.fail(Failure.GROUP_NOT_FOUND);
           } else {
             endTransactions(
                 metadata.caller(),
                 services,
-                member.node().now(),
+                served.node().now(),
                 reply,
                 // The closed group is as good as deleted, whatever becomes of the caller's rights.
                 () -> delete(Caller.NODE, services.name(), services.number(), reply));
@@ -157,40 +157,40 @@ final class GroupService {
       Caller caller, GroupServices deleted, long since, Rpc.Reply reply, Runnable then) {
     var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY);
     var call =
-        EtcdMember.replyTo(
+        ServedGroup.replyTo(
             reply,
             outcome -> {
-              long now = member.node().now();
+              long now = served.node().now();
               if (outcome instanceof Outcome.Done) {
                 then.run();
               } else if (!outcome.equals(new Outcome.Failed(Failure.POLICY_CHANGED))
-                  && now - since < member.group().timeoutNanos()) {
-                member
+                  && now - since < served.group().timeoutNanos()) {
+                served
                     .node()
                     .after(
                         CLOSE_RETRY_NANOS,
                         () -> endTransactions(caller, deleted, since, reply, then));
               } else {
-                member.answer(outcome, reply);
+                served.answer(outcome, reply);
               }
             });
     deleted
-        .member()
+        .served()
         .whenSupported(
             FeatureLevel.TRANSACTIONS,
             Failure.NO_TRANSACTIONS_YET,
             call,
             () ->
                 deleted
-                    .member()
+                    .served()
                     .authorize(
                         caller, close, call, encoded -> deleted.group().propose(encoded, call)));
   }
 
   private void deleteByForce(Caller caller, String name, Rpc.Reply reply) {
-    var entry = member.store().groups().named(name);
+    var entry = served.store().groups().named(name);
     if (entry == null) {
-      EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+      reply.fail(Failure.GROUP_NOT_FOUND);
     } else {
       delete(caller, name, entry.number(), reply);
     }
@@ -198,14 +198,14 @@ final class GroupService {
 
   private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
     long number =
-        FeatureLevel.NUMBERED_DELETIONS.isReachedAt(member.store().featureLevel())
+        FeatureLevel.NUMBERED_DELETIONS.isReachedAt(served.store().featureLevel())
             ? group
             : GroupDeletion.ANY;
     propose(
         caller,
         Command.Type.DELETE_GROUP,
         GroupDeletion.CODEC.encode(new GroupDeletion(name, number)),
-        revision -> DeleteGroupResponse.newBuilder().setHeader(member.header(revision)).build(),
+        revision -> DeleteGroupResponse.newBuilder().setHeader(served.header(revision)).build(),
         reply);
   }
 
@@ -216,51 +216,51 @@ final class GroupService {
       LongFunction<MessageLite> response,
       Rpc.Reply reply) {
     var call =
-        EtcdMember.replyTo(
+        ServedGroup.replyTo(
             reply,
             outcome -> {
               if (outcome instanceof Outcome.Done(long revision, _)) {
                 reply.complete(Bytes.of(response.apply(revision).toByteArray()));
               } else {
-                member.answer(outcome, reply);
+                served.answer(outcome, reply);
               }
             });
-    member.whenSupported(
+    served.whenSupported(
         FeatureLevel.GROUPS,
         Failure.NO_GROUPS_YET,
         call,
-        () -> member.propose(caller, Command.of(type, request), call));
+        () -> served.propose(caller, Command.of(type, request), call));
   }
 
   private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> ListGroupsRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     } else if (request.getSerializable()) {
       list(metadata.caller(), reply);
     } else {
-      member.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));
+      served.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));
     }
   }
 
   /// Lists the groups that the caller may use.
   private void list(Caller caller, Rpc.Reply reply) {
     var response =
-        ListGroupsResponse.newBuilder().setHeader(member.header(member.store().revision()));
-    response.addGroups(status(GroupEntry.DEFAULT, member.group(), member.store()));
-    for (var entry : member.store().groups().groups()) {
+        ListGroupsResponse.newBuilder().setHeader(served.header(served.store().revision()));
+    response.addGroups(status(GroupEntry.DEFAULT, served.group(), served.store()));
+    for (var entry : served.store().groups().groups()) {
       if (!caller.permit().rights().mayUse(entry.number())) {
         continue;
       }
       var here = groups.numbered(entry.number());
       response.addGroups(
           here == null
-              ? statusOf(entry.name(), member.store().plan().confirmed(entry)).build()
+              ? statusOf(entry.name(), served.store().plan().confirmed(entry)).build()
               : status(entry.name(), here.group(), here.store()));
     }
-    EtcdMember.complete(response, reply);
+    reply.complete(response);
   }
 
   private static GroupStatus status(String name, Group<Outcome> group, KvStore store) {

@@ -3,8 +3,8 @@ package io.quorate.node.groups;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.api.quorate.MoveGroupLeaderResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.Map;
 final class LeaderMoveService {
   private static final long CHECK_NANOS = 20_000_000;
 
-  private final EtcdMember ofDefault;
+  private final ServedGroup ofDefault;
   private final GroupKeeper groups;
 
-  LeaderMoveService(EtcdMember ofDefault, GroupKeeper groups) {
+  LeaderMoveService(ServedGroup ofDefault, GroupKeeper groups) {
     this.ofDefault = ofDefault;
     this.groups = groups;
   }
@@ -37,31 +37,31 @@ final class LeaderMoveService {
     }
     groups.find(
         request.getName(),
-        why -> EtcdMember.fail(why, reply),
+        why -> reply.fail(why),
         services -> {
           if (services == null) {
             GroupRouting.unknown(request.getName()).sendTo(reply);
           } else {
-            move(services.member(), request.getNodeId(), reply);
+            move(services.served(), request.getNodeId(), reply);
           }
         });
   }
 
   /// The barrier wakes the group, and shows that this node knows its present leader.
-  private void move(EtcdMember member, long target, Rpc.Reply reply) {
-    var node = member.node();
-    member.afterBarrier(
+  private void move(ServedGroup served, long target, Rpc.Reply reply) {
+    var node = served.node();
+    served.afterBarrier(
         reply,
         () -> {
           var name = node.members().label(target);
-          if (member.group().replica().voters().stream().noneMatch(each -> each.node() == target)) {
+          if (served.group().replica().voters().stream().noneMatch(each -> each.node() == target)) {
             refuse("%s has no vote in the group: see quorate member list".formatted(name), reply);
           } else if (!node.isReachable(target)) {
             refuse("%s does not answer: start it, or choose another node".formatted(name), reply);
           } else {
-            node.keepLeaders(EtcdMember.LEADERS_STAY_NANOS);
-            member.group().askForTransfer(target);
-            await(member, target, node.now() + 2 * node.timing().electionNanos(), reply);
+            node.keepLeaders(ServedGroup.LEADERS_STAY_NANOS);
+            served.group().askForTransfer(target);
+            await(served, target, node.now() + 2 * node.timing().electionNanos(), reply);
           }
         });
   }
@@ -70,13 +70,13 @@ final class LeaderMoveService {
     reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + why);
   }
 
-  private static void await(EtcdMember member, long target, long deadline, Rpc.Reply reply) {
-    var node = member.node();
-    var leader = member.group().leadership().leader();
+  private static void await(ServedGroup served, long target, long deadline, Rpc.Reply reply) {
+    var node = served.node();
+    var leader = served.group().leadership().leader();
     if (leader != null && leader.node() == target) {
-      EtcdMember.complete(MoveGroupLeaderResponse.newBuilder().setHeader(member.header(0)), reply);
+      reply.complete(MoveGroupLeaderResponse.newBuilder().setHeader(served.header(0)));
     } else if (node.now() < deadline) {
-      node.after(CHECK_NANOS, () -> await(member, target, deadline, reply));
+      node.after(CHECK_NANOS, () -> await(served, target, deadline, reply));
     } else {
       reply.fail(
           Code.UNAVAILABLE.number(),

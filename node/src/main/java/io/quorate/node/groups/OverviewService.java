@@ -5,10 +5,10 @@ import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaLag;
 import io.quorate.base.Bytes;
-import io.quorate.node.Caller;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,15 +16,15 @@ import java.util.TreeMap;
 
 /// Shows which replicas lag, and why leaders have changed.
 final class OverviewService {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LeaderHistory history;
   private final Positions positions;
 
-  /// @param member that of the group `default`
-  OverviewService(EtcdMember member, LeaderHistory history) {
-    this.member = member;
+  /// @param served that of the group `default`
+  OverviewService(ServedGroup served, LeaderHistory history) {
+    this.served = served;
     this.history = history;
-    this.positions = new Positions(member.node());
+    this.positions = new Positions(served.node());
   }
 
   void addTo(Map<String, Rpc> rpcs) {
@@ -33,16 +33,16 @@ final class OverviewService {
 
   private void overview(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> OverviewRequest.parseFrom(each.asByteBuffer()), reply);
     if (request != null) {
-      positions.collect(byNode -> EtcdMember.complete(response(metadata.caller(), byNode), reply));
+      positions.collect(byNode -> reply.complete(response(metadata.caller(), byNode)));
     }
   }
 
   private OverviewResponse.Builder response(
       Caller caller, Map<Long, SortedMap<Long, Long>> byNode) {
-    var node = member.node();
+    var node = served.node();
     var groups = groupsOf(caller);
     var furthest = new TreeMap<Long, Long>();
     for (var applied : byNode.values()) {
@@ -50,7 +50,7 @@ final class OverviewService {
     }
     var response =
         OverviewResponse.newBuilder()
-            .setHeader(member.header(member.store().revision()))
+            .setHeader(served.header(served.store().revision()))
             .addAllEvents(history.latest(node.now(), group -> groups.containsKey((long) group)));
     for (var each : node.members().nodes().values()) {
       var applied = byNode.get(each.id());
@@ -77,7 +77,7 @@ final class OverviewService {
   private Map<Long, String> groupsOf(Caller caller) {
     var names = new TreeMap<Long, String>();
     names.put((long) Node.DEFAULT_GROUP, GroupEntry.DEFAULT);
-    for (var entry : member.store().groups().groups()) {
+    for (var entry : served.store().groups().groups()) {
       if (caller.permit().rights().mayUse(entry.number())) {
         names.put((long) entry.number(), entry.name());
       }

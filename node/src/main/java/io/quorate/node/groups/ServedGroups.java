@@ -5,7 +5,6 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DamageException;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
-import io.quorate.node.RpcMethods;
 import io.quorate.node.auth.AuthPorts;
 import io.quorate.node.auth.Floors;
 import io.quorate.node.auth.Gate;
@@ -20,6 +19,7 @@ import io.quorate.node.etcd.ReadLatencies;
 import io.quorate.node.lease.Lessor;
 import io.quorate.node.members.MemberServices;
 import io.quorate.node.queue.QueueServices;
+import io.quorate.node.rpc.RpcMethods;
 import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.node.upkeep.CorruptionCheck;
 import io.quorate.node.upkeep.DirectoryPublisher;
@@ -82,10 +82,10 @@ public final class ServedGroups {
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.keeper = new GroupKeeper(node, ofDefault.services(), this::start);
-    this.floors = new Floors(ofDefault.services().member(), keeper);
+    this.floors = new Floors(ofDefault.services().served(), keeper);
     this.members =
         new MemberServices(
-            ofDefault.services().member(),
+            ofDefault.services().served(),
             keeper::storedBytes,
             settings.services(),
             reports.info());
@@ -98,16 +98,16 @@ public final class ServedGroups {
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
     var own = ofDefault.services().rpcs();
-    var member = ofDefault.services().member();
-    var gate = new Gate(member, floors, auth, settings.services().maxTxnOps());
+    var served = ofDefault.services().served();
+    var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
     gate.addTo(own.unary());
     members.addTo(own.unary());
-    new GroupService(member, keeper).addTo(own.unary());
-    new OverviewService(member, history).addTo(own.unary());
-    new LeaderMoveService(member, keeper).addTo(own.unary());
-    new TransactionService(member, keeper, reports.transactions(), settings.services())
+    new GroupService(served, keeper).addTo(own.unary());
+    new OverviewService(served, history).addTo(own.unary());
+    new LeaderMoveService(served, keeper).addTo(own.unary());
+    new TransactionService(served, keeper, reports.transactions(), settings.services())
         .addTo(own.unary());
-    new UnfinishedTransactions(member, keeper).addTo(own.unary());
+    new UnfinishedTransactions(served, keeper).addTo(own.unary());
     var all = GroupRouting.of(node, own, keeper);
     new BackupService(ofDefault.services(), keeper).addTo(all.streams());
     return gate.guard(all);

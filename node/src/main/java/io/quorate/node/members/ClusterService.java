@@ -12,8 +12,8 @@ import io.quorate.api.MemberRemoveResponse;
 import io.quorate.api.MemberUpdateRequest;
 import io.quorate.api.MemberUpdateResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Failure;
@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
 /// etcd's `Cluster` (etcd-C2 to C9, C13, C14). Its clients see roles, not eras: an added voter is
 /// listed as a voter at once, but counts in no quorum until it is in step.
 final class ClusterService {
-  private final EtcdMember member;
-  private final EtcdMember ofDefault;
+  private final ServedGroup served;
+  private final ServedGroup ofDefault;
   private final Planner planner;
   private final int maxLearners;
   private final BooleanSupplier isRemoved;
 
-  /// @param member that of the group which the calls name; it only gives the headers
+  /// @param served that of the group which the calls name; it only gives the headers
   /// @param isRemoved whether another node has told this one that it is removed
   ClusterService(
-      EtcdMember member,
-      EtcdMember ofDefault,
+      ServedGroup served,
+      ServedGroup ofDefault,
       Planner planner,
       int maxLearners,
       BooleanSupplier isRemoved) {
-    this.member = member;
+    this.served = served;
     this.ofDefault = ofDefault;
     this.planner = planner;
     this.maxLearners = maxLearners;
@@ -56,15 +56,14 @@ final class ClusterService {
 
   private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> MemberListRequest.parseFrom(each.asByteBuffer()), reply);
     Runnable answer =
         () ->
-            EtcdMember.complete(
+            reply.complete(
                 MemberListResponse.newBuilder()
-                    .setHeader(member.header(0))
-                    .addAllMembers(members()),
-                reply);
+                    .setHeader(served.header(0))
+                    .addAllMembers(members()));
     if (request == null) {
       return;
     } else if (request.getLinearizable()) {
@@ -76,7 +75,7 @@ final class ClusterService {
 
   private void add(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> MemberAddRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null || !areValid(request.getPeerURLsList(), reply)) {
       return;
@@ -90,12 +89,11 @@ final class ClusterService {
             metadata,
             reply,
             () ->
-                EtcdMember.complete(
+                reply.complete(
                     MemberAddResponse.newBuilder()
-                        .setHeader(member.header(0))
+                        .setHeader(served.header(0))
                         .setMember(added)
-                        .addAllMembers(members()),
-                    reply));
+                        .addAllMembers(members())));
     planner.consider(
         result,
         check -> {
@@ -109,7 +107,7 @@ final class ClusterService {
 
   private void promote(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> MemberPromoteRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -120,17 +118,16 @@ final class ClusterService {
             metadata,
             reply,
             () ->
-                EtcdMember.complete(
+                reply.complete(
                     MemberPromoteResponse.newBuilder()
-                        .setHeader(member.header(0))
-                        .addAllMembers(members()),
-                    reply));
+                        .setHeader(served.header(0))
+                        .addAllMembers(members())));
     planner.consider(
         result,
         check -> {
           var seat = check.plan().seats().get(id);
           if (seat == null || seat.isLeaving()) {
-            EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
+            reply.fail(Failure.MEMBER_NOT_FOUND);
           } else if (!seat.isLearner()) {
             new Objection(Failure.NOT_A_LEARNER, check.members().label(id) + " is a voter already")
                 .sendWithEtcdsText(reply);
@@ -144,7 +141,7 @@ final class ClusterService {
   /// its disk.
   private void remove(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> MemberRemoveRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -154,14 +151,13 @@ final class ClusterService {
     BooleanSupplier isGone =
         () ->
             ofDefault.store().plan().removed().contains(id)
-                || (id == member.node().id() && isRemoved.getAsBoolean());
+                || (id == served.node().id() && isRemoved.getAsBoolean());
     Runnable answer =
         () ->
-            EtcdMember.complete(
+            reply.complete(
                 MemberRemoveResponse.newBuilder()
-                    .setHeader(member.header(0))
-                    .addAllMembers(members().stream().filter(each -> each.getID() != id).toList()),
-                reply);
+                    .setHeader(served.header(0))
+                    .addAllMembers(members().stream().filter(each -> each.getID() != id).toList()));
     var result =
         replyTo(metadata, reply, () -> planner.await(isGone, "the removal", reply, answer));
     planner.consider(
@@ -169,7 +165,7 @@ final class ClusterService {
         check -> {
           var seat = check.plan().seats().get(id);
           if (seat == null) {
-            EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
+            reply.fail(Failure.MEMBER_NOT_FOUND);
           } else if (seat.isLeaving()) {
             result.onPlanned();
           } else {
@@ -180,7 +176,7 @@ final class ClusterService {
 
   private void update(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> MemberUpdateRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null || !areValid(request.getPeerURLsList(), reply)) {
       return;
@@ -190,11 +186,10 @@ final class ClusterService {
             metadata,
             reply,
             () ->
-                EtcdMember.complete(
+                reply.complete(
                     MemberUpdateResponse.newBuilder()
-                        .setHeader(member.header(0))
-                        .addAllMembers(members()),
-                    reply));
+                        .setHeader(served.header(0))
+                        .addAllMembers(members())));
     var update = new PlanChange.Update(request.getID(), PeerUrls.sorted(request.getPeerURLsList()));
     planner.consider(
         result,
@@ -202,7 +197,7 @@ final class ClusterService {
           if (check.plan().seats().containsKey(update.node())) {
             proposeUnless(planner.checkFree(update.peerUrls(), update.node()), update, result);
           } else {
-            EtcdMember.fail(Failure.MEMBER_NOT_FOUND, reply);
+            reply.fail(Failure.MEMBER_NOT_FOUND);
           }
         });
   }

@@ -3,11 +3,11 @@ package io.quorate.node.members;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.journal.DiskId;
-import io.quorate.node.Caller;
 import io.quorate.node.Join;
 import io.quorate.node.Members;
 import io.quorate.node.Node;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.ClusterPlan;
@@ -189,7 +189,7 @@ final class JoinService implements Join.Handler {
     }
 
     @Override
-    public void onFailure(EtcdMember.RpcError error) {
+    public void onFailure(RpcError error) {
       // These mean that another node was faster.
       boolean isRace =
           Stream.of(Failure.MEMBER_EXISTS, Failure.PEER_URL_EXISTS, Failure.MEMBER_NOT_FOUND)

@@ -4,10 +4,10 @@ import io.quorate.journal.DiskId;
 import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.Roster;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 /// directory on to them.
 public final class MemberServices {
   private final Node<Outcome> node;
-  private final EtcdMember ofDefault;
+  private final ServedGroup ofDefault;
   private final KvStore store;
   private final EtcdServices.Settings settings;
   private final Consumer<String> info;
@@ -41,7 +41,7 @@ public final class MemberServices {
   /// @param storedBytes gives the size of the node's data
   /// @param info takes log lines about normal operation
   public MemberServices(
-      EtcdMember ofDefault,
+      ServedGroup ofDefault,
       LongSupplier storedBytes,
       EtcdServices.Settings settings,
       Consumer<String> info) {
@@ -71,7 +71,7 @@ public final class MemberServices {
   /// Steers a group whenever this node leads it, and adds etcd's `Cluster` to its methods.
   public void serve(GroupServices services) {
     new ClusterService(
-            services.member(), ofDefault, planner, settings.maxLearners(), () -> isRemoved)
+            services.served(), ofDefault, planner, settings.maxLearners(), () -> isRemoved)
         .addTo(services.rpcs().unary());
     services.group().onLeadership(now -> steering.onChange());
     services

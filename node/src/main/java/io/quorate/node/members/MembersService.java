@@ -11,8 +11,8 @@ import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.PlanChange;
@@ -23,13 +23,13 @@ import java.util.Map;
 
 /// Quorate's `Members`: replaces a member whose data are lost, and lists the changes under way.
 final class MembersService {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Planner planner;
   private final JoinService joins;
 
-  /// @param member that of the group `default`
-  MembersService(EtcdMember member, Planner planner, JoinService joins) {
-    this.member = member;
+  /// @param served that of the group `default`
+  MembersService(ServedGroup served, Planner planner, JoinService joins) {
+    this.served = served;
     this.planner = planner;
     this.joins = joins;
   }
@@ -41,7 +41,7 @@ final class MembersService {
 
   private void replace(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> ReplaceMemberRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
@@ -132,20 +132,19 @@ final class MembersService {
   }
 
   private void answer(long old, long successor, Rpc.Reply reply) {
-    EtcdMember.complete(
+    reply.complete(
         ReplaceMemberResponse.newBuilder()
-            .setHeader(member.header(0))
+            .setHeader(served.header(0))
             .setOldId(old)
-            .setNewId(successor),
-        reply);
+            .setNewId(successor));
   }
 
   // Changes under way
 
   private void changes(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (member.admit(metadata, bytes, each -> ChangesRequest.parseFrom(each.asByteBuffer()), reply)
+    if (served.admit(metadata, bytes, each -> ChangesRequest.parseFrom(each.asByteBuffer()), reply)
         != null) {
-      planner.survey(check -> EtcdMember.complete(changes(check), reply));
+      planner.survey(check -> reply.complete(changes(check)));
     }
   }
 
@@ -153,7 +152,7 @@ final class MembersService {
     var plan = check.plan();
     var response =
         ChangesResponse.newBuilder()
-            .setHeader(member.header(0))
+            .setHeader(served.header(0))
             .setGroupCount(plan.groups().size());
     for (var entry : planner.nodes()) {
       if (plan.seats().containsKey(entry.id())) {

@@ -1,7 +1,6 @@
 package io.quorate.node.members;
 
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 
@@ -16,7 +15,7 @@ record Objection(Failure failure, String reason) {
   /// Fails a call of etcd's API, whose clients match on the exact text.
   void sendWithEtcdsText(Rpc.Reply reply) {
     reply.metadata(REASON_KEY, reason);
-    EtcdMember.fail(failure, reply);
+    reply.fail(failure);
   }
 
   /// Fails a call of Quorate's own API.

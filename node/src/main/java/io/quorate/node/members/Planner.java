@@ -2,10 +2,11 @@ package io.quorate.node.members;
 
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.NodeEntry;
@@ -40,7 +41,7 @@ final class Planner {
     void onRefused(Objection objection);
 
     /// The change has failed, or may have.
-    void onFailure(EtcdMember.RpcError error);
+    void onFailure(RpcError error);
   }
 
   /// What a request wants, once this node is up to date.
@@ -52,16 +53,16 @@ final class Planner {
   private record Waiter(BooleanSupplier isDone, Runnable then) {}
 
   private final Node<Outcome> node;
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final KvStore store;
   private final Reports reports;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
 
-  /// @param member that of the group `default`
-  Planner(EtcdMember member, Reports reports) {
-    this.node = member.node();
-    this.member = member;
-    this.store = member.store();
+  /// @param served that of the group `default`
+  Planner(ServedGroup served, Reports reports) {
+    this.node = served.node();
+    this.served = served;
+    this.store = served.store();
     this.reports = reports;
   }
 
@@ -131,7 +132,7 @@ final class Planner {
       if (objection != null) {
         result.onRefused(objection);
       } else {
-        member.afterBarrier(
+        served.afterBarrier(
             step(result, () -> {}),
             () ->
                 intent.decide(new QuorumCheck(plan(), store.groups(), node.members(), check.up())));
@@ -145,14 +146,14 @@ final class Planner {
         () -> {
           var call = step(result, result::onPlanned);
           var command = Command.of(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(change));
-          member.authorize(
-              result.caller(), command, call, encoded -> member.group().propose(encoded, call));
+          served.authorize(
+              result.caller(), command, call, encoded -> served.group().propose(encoded, call));
         };
     if (store.plan().hasBegun()) {
       proposing.run();
       return;
     }
-    member.whenSupported(
+    served.whenSupported(
         FeatureLevel.CHANGES,
         Failure.NO_CHANGES_YET,
         step(result, () -> {}),
@@ -162,7 +163,7 @@ final class Planner {
                   .map(each -> new PlanChange.Update(each.id(), each.peerUrls()))
                   .toList();
           var begin = new PlanChange.Begin(plan().of(Node.DEFAULT_GROUP).confirmed(), addresses);
-          member.group().propose(begin.command(), step(result, proposing));
+          served.group().propose(begin.command(), step(result, proposing));
         });
   }
 
@@ -183,7 +184,7 @@ final class Planner {
       return;
     }
 
-    member
+    served
         .group()
         .propose(
             Publication.inNameOf(entry.get(), FeatureLevel.CHANGES.number()).command(),
@@ -194,13 +195,13 @@ final class Planner {
   private void raiseLevel(QuorumCheck check, Runnable then, Result result) {
     if (check.up().keySet().stream()
         .allMatch(each -> node.supports(each, FeatureLevel.CHANGES.number()))) {
-      member
+      served
           .group()
           .propose(
               Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.CHANGES.number()).encode(),
               step(result, then));
     } else {
-      result.onFailure(EtcdMember.RpcError.of(Failure.NO_CHANGES_YET));
+      result.onFailure(RpcError.of(Failure.NO_CHANGES_YET));
     }
   }
 
@@ -208,12 +209,12 @@ final class Planner {
     return Callback.of(
         outcome -> {
           if (outcome instanceof Outcome.Failed(var why)) {
-            result.onFailure(EtcdMember.RpcError.of(why));
+            result.onFailure(RpcError.of(why));
           } else {
             then.run();
           }
         },
-        why -> result.onFailure(EtcdMember.RpcError.of(why)));
+        why -> result.onFailure(RpcError.of(why)));
   }
 
   /// The result of a call.
@@ -239,7 +240,7 @@ final class Planner {
       }
 
       @Override
-      public void onFailure(EtcdMember.RpcError error) {
+      public void onFailure(RpcError error) {
         error.sendTo(reply);
       }
     };

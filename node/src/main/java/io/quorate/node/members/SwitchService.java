@@ -9,8 +9,8 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Target;
@@ -26,12 +26,12 @@ final class SwitchService {
   /// The clock drift of leader leases if the request names none, as for the flag.
   private static final int DEFAULT_DRIFT_PPM = 10_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final Planner planner;
 
-  /// @param member that of the group `default`
-  SwitchService(EtcdMember member, Planner planner) {
-    this.member = member;
+  /// @param served that of the group `default`
+  SwitchService(ServedGroup served, Planner planner) {
+    this.served = served;
     this.planner = planner;
   }
 
@@ -41,7 +41,7 @@ final class SwitchService {
 
   private void call(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> SwitchGroupRequest.parseFrom(each.asByteBuffer()), reply);
     if (request != null) {
       planner.consider(
@@ -56,7 +56,7 @@ final class SwitchService {
     if (entry == null
         && !request.getName().isEmpty()
         && !request.getName().equals(GroupEntry.DEFAULT)) {
-      EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+      reply.fail(Failure.GROUP_NOT_FOUND);
       return;
     }
     int number = entry == null ? Node.DEFAULT_GROUP : entry.number();
@@ -149,21 +149,20 @@ final class SwitchService {
   private void answer(int number, Target target, boolean isChange, Rpc.Reply reply) {
     var its = planner.plan().groups().get(number);
     if (its == null) {
-      EtcdMember.fail(Failure.GROUP_NOT_FOUND, reply);
+      reply.fail(Failure.GROUP_NOT_FOUND);
     } else if (!target.isMetBy(its.confirmed())) {
       reply.fail(
           Code.ABORTED.number(),
           "quorate: a later switch has replaced this one: see quorate status");
     } else {
       var era = its.confirmed();
-      EtcdMember.complete(
+      reply.complete(
           SwitchGroupResponse.newBuilder()
-              .setHeader(member.header(0))
+              .setHeader(served.header(0))
               .setEra(era.number())
               .setProtocol(era.protocol())
               .setOptions(era.options().describe())
-              .setChanged(isChange),
-          reply);
+              .setChanged(isChange));
     }
   }
 }

@@ -14,11 +14,11 @@ import io.quorate.api.election.ProclaimResponse;
 import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.RpcMethods;
-import io.quorate.node.StreamRpc;
-import io.quorate.node.etcd.EtcdMember;
 import io.quorate.node.etcd.LeaderlessStreams;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.Code;
 import java.util.function.Consumer;
@@ -30,19 +30,19 @@ final class ElectionService {
   private static final String NOT_LEADER = "election: not leader";
   private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LocalCalls calls;
   private final OwnerQueue queue;
   private final WatchHub hub;
   private final LeaderlessStreams leaderless;
 
   ElectionService(
-      EtcdMember member,
+      ServedGroup served,
       LocalCalls calls,
       OwnerQueue queue,
       WatchHub hub,
       LeaderlessStreams leaderless) {
-    this.member = member;
+    this.served = served;
     this.calls = calls;
     this.queue = queue;
     this.hub = hub;
@@ -63,7 +63,7 @@ final class ElectionService {
 
   private void campaign(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var campaign =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> CampaignRequest.parseFrom(each.asByteBuffer()), reply);
     if (campaign != null) {
       queue.enter(
@@ -86,7 +86,7 @@ final class ElectionService {
 
   private void proclaim(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var proclaim =
-        member.admit(
+        served.admit(
             metadata, bytes, each -> ProclaimRequest.parseFrom(each.asByteBuffer()), reply);
     if (proclaim == null) {
       return;
@@ -118,7 +118,7 @@ final class ElectionService {
 
   private void resign(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var resign =
-        member.admit(metadata, bytes, each -> ResignRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> ResignRequest.parseFrom(each.asByteBuffer()), reply);
     if (resign == null) {
       return;
     } else if (!resign.hasLeader()) {
@@ -153,7 +153,7 @@ final class ElectionService {
 
   private void leader(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> LeaderRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> LeaderRequest.parseFrom(each.asByteBuffer()), reply);
     if (request != null) {
       calls.range(
           OwnerQueue.first(request.getName()).build(),
@@ -164,7 +164,7 @@ final class ElectionService {
             } else {
               var response =
                   LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0));
-              EtcdMember.complete(response, reply);
+              reply.complete(response);
             }
           });
     }
@@ -176,7 +176,7 @@ final class ElectionService {
         responses,
         () -> {
           responses.requestNext();
-          return new LeaderStream(member, calls, hub, leaderless, responses);
+          return new LeaderStream(served, calls, hub, leaderless, responses);
         });
   }
 }

@@ -6,10 +6,10 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.election.LeaderResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.StreamRpc;
-import io.quorate.node.etcd.EtcdMember;
-import io.quorate.node.etcd.EtcdMember.RpcError;
 import io.quorate.node.etcd.LeaderlessStreams;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.EventSink;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.node.watch.Watcher;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// One client's view of an election: the current leader, each new value of it, and then the next
 /// leader (etcd-L8).
 final class LeaderStream implements StreamRpc.Requests, EventSink {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LocalCalls calls;
   private final WatchHub hub;
   private final LeaderlessStreams leaderless;
@@ -41,12 +41,12 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
   private boolean isOver;
 
   LeaderStream(
-      EtcdMember member,
+      ServedGroup served,
       LocalCalls calls,
       WatchHub hub,
       LeaderlessStreams leaderless,
       StreamRpc.Responses responses) {
-    this.member = member;
+    this.served = served;
     this.calls = calls;
     this.hub = hub;
     this.leaderless = leaderless;
@@ -124,7 +124,7 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
       }
       sent = event.revision();
       // The encoded event of a put is its key-value in field 2, as in the response.
-      responses.send(member.response(sent, event.encoded(false)));
+      responses.send(served.response(sent, event.encoded(false)));
     }
   }
 
@@ -137,7 +137,7 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
   /// because the hub may send events while a command is applied.
   private void findNext() {
     stopWatching();
-    member
+    served
         .node()
         .after(
             0,

@@ -6,18 +6,18 @@ import io.quorate.api.lock.LockResponse;
 import io.quorate.api.lock.UnlockRequest;
 import io.quorate.api.lock.UnlockResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
 import java.util.Map;
 
 /// etcd's `Lock`. The oldest key in the queue of a name holds the lock (etcd-L4, L5).
 final class LockService {
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LocalCalls calls;
   private final OwnerQueue queue;
 
-  LockService(EtcdMember member, LocalCalls calls, OwnerQueue queue) {
-    this.member = member;
+  LockService(ServedGroup served, LocalCalls calls, OwnerQueue queue) {
+    this.served = served;
     this.calls = calls;
     this.queue = queue;
   }
@@ -29,7 +29,7 @@ final class LockService {
 
   private void lock(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var lock =
-        member.admit(metadata, bytes, each -> LockRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> LockRequest.parseFrom(each.asByteBuffer()), reply);
     if (lock != null) {
       queue.enter(
           metadata,
@@ -42,7 +42,7 @@ final class LockService {
 
   private void unlock(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var unlock =
-        member.admit(metadata, bytes, each -> UnlockRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> UnlockRequest.parseFrom(each.asByteBuffer()), reply);
     if (unlock != null) {
       calls
           .of(metadata)

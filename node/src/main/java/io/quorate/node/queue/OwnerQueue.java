@@ -16,10 +16,10 @@ import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
-import io.quorate.node.etcd.EtcdMember.RpcError;
 import io.quorate.node.etcd.LeaderlessStreams;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.Code;
 import java.util.LinkedHashSet;
@@ -55,7 +55,7 @@ final class OwnerQueue {
   record Owned(
       ResponseHeader entered, ResponseHeader latest, ByteString key, long revision, long lease) {}
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LocalCalls calls;
   private final WatchHub hub;
   private final LeaderlessStreams streams;
@@ -63,8 +63,8 @@ final class OwnerQueue {
   /// The calls that watch the key before their own.
   private final Set<Place> waiting = new LinkedHashSet<>();
 
-  OwnerQueue(EtcdMember member, LocalCalls calls, WatchHub hub, LeaderlessStreams streams) {
-    this.member = member;
+  OwnerQueue(ServedGroup served, LocalCalls calls, WatchHub hub, LeaderlessStreams streams) {
+    this.served = served;
     this.calls = calls;
     this.hub = hub;
     this.streams = streams;
@@ -82,7 +82,7 @@ final class OwnerQueue {
 
   /// Why this node may miss a deletion in the group, so that no call may wait; null if it will not.
   private @Nullable RpcError obstacle() {
-    var why = member.node().outOfService();
+    var why = served.node().outOfService();
     return why == null ? streams.end() : RpcError.outOfService(why);
   }
 
@@ -337,7 +337,7 @@ final class OwnerQueue {
     private void onLeaveFailed(RpcError why) {
       answer(RpcError.STOPPED);
       if (LocalCalls.isTransient(why) && !why.equals(RpcError.STOPPED)) {
-        member.node().after(RETRY_NANOS, this::leave);
+        served.node().after(RETRY_NANOS, this::leave);
       }
     }
   }

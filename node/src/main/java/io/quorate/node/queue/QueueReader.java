@@ -9,7 +9,7 @@ import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.node.watch.EventSink;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.node.watch.Watcher;

@@ -12,9 +12,9 @@ import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.QueueRange;
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
-import io.quorate.node.etcd.EtcdMember;
-import io.quorate.node.etcd.EtcdMember.RpcError;
+import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.KeyRange;
 import java.util.Map;
@@ -30,16 +30,16 @@ final class QueueService {
   private static final long MILLISECOND = 1_000_000;
   private static final long MAX_WAIT_MILLIS = 60_000;
 
-  private final EtcdMember member;
+  private final ServedGroup served;
   private final LocalCalls calls;
   private final WatchHub hub;
   private final LiveQueues queues;
 
-  QueueService(EtcdMember member, LocalCalls calls, WatchHub hub) {
-    this.member = member;
+  QueueService(ServedGroup served, LocalCalls calls, WatchHub hub) {
+    this.served = served;
     this.calls = calls;
     this.hub = hub;
-    this.queues = new LiveQueues(member.node(), calls, hub);
+    this.queues = new LiveQueues(served.node(), calls, hub);
   }
 
   void addTo(Map<String, Rpc> rpcs) {
@@ -49,7 +49,7 @@ final class QueueService {
 
   private void enter(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> EnterRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> EnterRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
@@ -88,7 +88,7 @@ final class QueueService {
 
   private void await(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     var request =
-        member.admit(metadata, bytes, each -> AwaitRequest.parseFrom(each.asByteBuffer()), reply);
+        served.admit(metadata, bytes, each -> AwaitRequest.parseFrom(each.asByteBuffer()), reply);
     if (request == null) {
       return;
     }
@@ -128,7 +128,7 @@ final class QueueService {
       this.isLate = waitNanos == 0;
       if (!isLate) {
         reply.whenCancelled(() -> fail(RpcError.STOPPED));
-        member.node().after(waitNanos, this::onTimeout);
+        served.node().after(waitNanos, this::onTimeout);
       }
     }
 
@@ -164,7 +164,7 @@ final class QueueService {
       }
       var place = queue.placeOf(keyBytes, created);
       if (place != LiveQueue.Place.UNKNOWN && (place != LiveQueue.Place.WAITING || isLate)) {
-        var header = member.header(queue.revision());
+        var header = served.header(queue.revision());
         stopWaiting();
         answer(
             header, place == LiveQueue.Place.MISSING ? 0 : created, place == LiveQueue.Place.FIRST);
@@ -214,7 +214,7 @@ final class QueueService {
         isAnswered = true;
         var response =
             PlaceResponse.newBuilder().setHeader(header).setCreated(found).setFirst(isFirst);
-        EtcdMember.complete(response, reply);
+        reply.complete(response);
       }
     }
 

@@ -13,14 +13,14 @@ public final class QueueServices {
   ///
   /// @param hub sends the changes of the group's store to watchers
   public static void addTo(GroupServices services, WatchHub hub) {
-    var member = services.member();
+    var served = services.served();
     var rpcs = services.rpcs();
     var unary = rpcs.unary();
     var calls = new LocalCalls(unary);
-    new QueueService(member, calls, hub).addTo(unary);
-    var queue = new OwnerQueue(member, calls, hub, services.leaderless());
-    new LockService(member, calls, queue).addTo(unary);
-    new ElectionService(member, calls, queue, hub, services.leaderless()).addTo(rpcs);
+    new QueueService(served, calls, hub).addTo(unary);
+    var queue = new OwnerQueue(served, calls, hub, services.leaderless());
+    new LockService(served, calls, queue).addTo(unary);
+    new ElectionService(served, calls, queue, hub, services.leaderless()).addTo(rpcs);
   }
 
   /// The keys of a lock or an election.

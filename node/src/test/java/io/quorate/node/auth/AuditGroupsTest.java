@@ -10,7 +10,7 @@ import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import java.util.List;

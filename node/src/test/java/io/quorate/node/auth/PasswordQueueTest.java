@@ -3,7 +3,7 @@ package io.quorate.node.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Rpc;
+import io.quorate.node.rpc.Rpc;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Consistency;
+import io.quorate.node.rpc.Consistency;
 import io.quorate.simulation.Testbed;
 import java.util.Arrays;
 

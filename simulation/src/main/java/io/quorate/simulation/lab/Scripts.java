@@ -4,9 +4,9 @@ import static io.quorate.simulation.lab.Clients.get;
 import static io.quorate.simulation.lab.Clients.put;
 import static io.quorate.simulation.lab.Stage.MILLISECOND;
 
-import io.quorate.node.Consistency;
-import io.quorate.node.Consistency.Level;
 import io.quorate.node.Protocols;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Consistency.Level;
 import java.util.List;
 
 /// The requests and faults of the short scenes.

@@ -10,10 +10,10 @@ import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
-import io.quorate.node.Consistency;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
-import io.quorate.node.SessionId;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.SessionId;
 import io.quorate.simulation.lab.Clients.Request;
 import io.quorate.store.command.GroupEntry;
 

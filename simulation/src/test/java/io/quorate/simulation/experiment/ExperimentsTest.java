@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Consistency.Level;
 import io.quorate.node.Protocols;
+import io.quorate.node.rpc.Consistency.Level;
 import io.quorate.simulation.experiment.Cost.Load;
 import io.quorate.simulation.experiment.Takeover.Cause;
 import java.util.List;

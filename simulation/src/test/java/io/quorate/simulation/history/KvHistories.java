@@ -1,6 +1,6 @@
 package io.quorate.simulation.history;
 
-import io.quorate.node.Consistency;
+import io.quorate.node.rpc.Consistency;
 import io.quorate.simulation.Draw;
 import io.quorate.simulation.history.KvHistory.Call;
 import io.quorate.simulation.history.KvRequest.Condition;

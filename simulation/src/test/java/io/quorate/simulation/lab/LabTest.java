@@ -2,8 +2,8 @@ package io.quorate.simulation.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Consistency;
 import io.quorate.node.Protocols;
+import io.quorate.node.rpc.Consistency;
 import io.quorate.simulation.Profile;
 import io.quorate.simulation.Simulation.Plan;
 import io.quorate.simulation.Simulator;

@@ -1,9 +1,9 @@
-package io.quorate.node;
+package io.quorate.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.Consistency.Level;
+import io.quorate.node.rpc.Consistency.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

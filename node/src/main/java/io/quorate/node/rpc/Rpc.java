@@ -1,7 +1,10 @@
-package io.quorate.node;
+package io.quorate.node.rpc;
 
+import com.google.protobuf.MessageLite;
 import io.quorate.base.Bytes;
+import io.quorate.node.CallFailure;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Failure;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +112,19 @@ public interface Rpc {
     }
 
     void complete(Bytes response);
+
+    /// Answers with a response that did not come from the store.
+    default void complete(MessageLite.Builder response) {
+      complete(Bytes.of(response.build().toByteArray()));
+    }
+
+    default void fail(Failure why) {
+      RpcError.of(why).sendTo(this);
+    }
+
+    default void fail(CallFailure why) {
+      RpcError.of(why).sendTo(this);
+    }
 
     /// @param code the gRPC status code
     /// @param text the status message; clients match on its exact text

@@ -2,7 +2,6 @@ package io.quorate.node.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -10,15 +9,15 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.node.Caller;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
-import io.quorate.node.Rpc;
 import io.quorate.node.contention.LockWaits;
+import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
@@ -26,8 +25,9 @@ import io.quorate.store.request.Validation;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The node as etcd clients see it: response headers, error texts and the admission of requests.
-public final class EtcdMember {
+/// One group on this node, as its services use it: proposes the commands of callers, waits for
+/// barriers and feature levels, and encodes answers with the group's header.
+public final class ServedGroup {
   /// How long no other leader moves by itself after an operator has moved one, who may have a plan
   /// for all of them.
   public static final long LEADERS_STAY_NANOS = 600_000_000_000L;
@@ -61,7 +61,7 @@ public final class EtcdMember {
   private final SeniorDisks disks;
 
   /// @param maxRequestBytes maximum size of a command
-  EtcdMember(
+  ServedGroup(
       Node<Outcome> node,
       String groupName,
       Group<Outcome> group,
@@ -179,7 +179,7 @@ public final class EtcdMember {
     try {
       return reader.read(request);
     } catch (MalformedException | InvalidProtocolBufferException e) {
-      fail(Failure.MALFORMED_REQUEST, reply);
+      reply.fail(Failure.MALFORMED_REQUEST);
       return null;
     }
   }
@@ -187,7 +187,7 @@ public final class EtcdMember {
   public void answer(Outcome outcome, Rpc.Reply reply) {
     switch (outcome) {
       case Outcome.Done(long revision, Bytes body) -> reply.complete(response(revision, body));
-      case Outcome.Failed(var why) -> fail(why, reply);
+      case Outcome.Failed(var why) -> reply.fail(why);
       case Outcome.Settled(var answer, boolean isCut) -> {
         if (answer instanceof Outcome.Failed) {
           reply.metadata(SETTLED_KEY, "true");
@@ -197,7 +197,7 @@ public final class EtcdMember {
         }
         answer(answer, reply);
       }
-      case Outcome.Locked _ -> fail(Failure.LOCKED, reply);
+      case Outcome.Locked _ -> reply.fail(Failure.LOCKED);
     }
   }
 
@@ -296,7 +296,7 @@ public final class EtcdMember {
 
       @Override
       public void onFailure(CallFailure why) {
-        EtcdMember.fail(why, reply);
+        reply.fail(why);
       }
     };
   }
@@ -348,65 +348,5 @@ public final class EtcdMember {
                 call.onFailure(why);
               }
             });
-  }
-
-  /// Answers a call with a response that did not come from the store.
-  public static void complete(MessageLite.Builder response, Rpc.Reply reply) {
-    reply.complete(Bytes.of(response.build().toByteArray()));
-  }
-
-  public static void fail(Failure why, Rpc.Reply reply) {
-    RpcError.of(why).sendTo(reply);
-  }
-
-  public static void fail(CallFailure why, Rpc.Reply reply) {
-    RpcError.of(why).sendTo(reply);
-  }
-
-  /// Why a call failed.
-  ///
-  /// @param code the gRPC status code
-  /// @param text the status message; clients match on its exact text
-  public record RpcError(int code, String text) {
-    static final RpcError NO_LEADER = unavailable("no leader");
-    public static final RpcError STOPPED = unavailable("server stopped");
-
-    private static RpcError unavailable(String text) {
-      return new RpcError(Code.UNAVAILABLE.number(), "etcdserver: " + text);
-    }
-
-    /// A refusal without effect, after which clients try another node.
-    public static RpcError outOfService(String why) {
-      return unavailable("this node is out of service: " + why);
-    }
-
-    public static RpcError of(Failure why) {
-      return new RpcError(why.code().number(), why.text());
-    }
-
-    /// The error of a call without a result (etcd-14, 16, 17).
-    public static RpcError of(CallFailure why) {
-      return switch (why) {
-        case TOO_MANY_REQUESTS -> of(Failure.TOO_MANY_REQUESTS);
-        case NO_LEADER_IN_TIME ->
-            new RpcError(Code.DEADLINE_EXCEEDED.number(), "context deadline exceeded");
-        case NO_REPLICA ->
-            outOfService("it has no replica of the group at present: use another node");
-        case UNKNOWN -> unavailable("request timed out");
-        case UNKNOWN_LEADER_CHANGED ->
-            unavailable("request timed out, possibly due to previous leader failure");
-        case UNKNOWN_DISCONNECTED ->
-            unavailable("request timed out, possibly due to connection lost");
-        case STOPPED -> STOPPED;
-      };
-    }
-
-    public boolean is(Failure why) {
-      return text.equals(why.text());
-    }
-
-    public void sendTo(Rpc.Reply reply) {
-      reply.fail(code, text);
-    }
   }
 }

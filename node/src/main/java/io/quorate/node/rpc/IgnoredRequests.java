@@ -1,7 +1,6 @@
-package io.quorate.node.etcd;
+package io.quorate.node.rpc;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.StreamRpc;
 
 /// Ignores the requests of a stream that was refused.
 public enum IgnoredRequests implements StreamRpc.Requests {

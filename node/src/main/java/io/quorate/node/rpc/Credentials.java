@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.rpc;
 
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
-package io.quorate.node;
+package io.quorate.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.quorate.node.SessionId.Sequence;
+import io.quorate.node.rpc.SessionId.Sequence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.rpc;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.request.Failure;
