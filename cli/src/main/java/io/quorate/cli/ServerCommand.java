@@ -76,10 +76,10 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   private static int run(ServerConfig config) throws IOException, InterruptedException {
-    Logging.configure(config.logLevel(), config.logFormat());
+    Logging.configure(config.monitoring().logLevel(), config.monitoring().logFormat());
     CompilerPriority.lower();
     config.warnings().forEach(LOG::warn);
-    if (config.isOpenToOthers()) {
+    if (config.urls().isOpenToOthers()) {
       LOG.warn(
           "clients on other machines are served without TLS: their traffic is readable, and unless"
               + " auth is enabled, anyone who can reach the port can read and write everything");
@@ -175,7 +175,7 @@ final class ServerCommand implements Callable<Integer> {
     try {
       return WarmUp.run(config);
     } finally {
-      Logging.setLevel(config.logLevel());
+      Logging.setLevel(config.monitoring().logLevel());
     }
   }
 }

@@ -25,10 +25,10 @@ public final class Claim implements AutoCloseable {
     StartupChecks.requireWayIntoCluster(config);
     var directory = DirectoryLock.take(config.dataDir());
     try {
-      requireFree("client", config.listenClient());
-      requireFree("HTTP", config.listenHttp());
-      requireFree("metrics", config.listenMetrics());
-      requireFree("peer", config.listenPeer());
+      requireFree("client", config.urls().listenClient());
+      requireFree("HTTP", config.urls().listenHttp());
+      requireFree("metrics", config.urls().listenMetrics());
+      requireFree("peer", config.urls().listenPeer());
     } catch (IOException e) {
       directory.close();
       throw e;

@@ -77,18 +77,18 @@ final class ClientListeners {
         new RpcServices(
             rpcs, calls, loop::take, loops.next(), waitingBytes, config.tls().client().certAuth());
     if (config.gateway().enabled()) {
-      gateway = new Gateway(services, config.maxRequestBytes());
+      gateway = new Gateway(services, config.calls().maxRequestBytes());
       gateway.turnAwayWhile(turnsAway);
       all = all.with(gateway).withConsole();
     }
-    openGrpc(services, config.listenHttp().isEmpty() ? all : null, turnsAway);
-    openPages("HTTP", "listen-client-http-urls", config.listenHttp(), all);
-    openPages("metrics", "listen-metrics-urls", config.listenMetrics(), toWatch);
+    openGrpc(services, config.urls().listenHttp().isEmpty() ? all : null, turnsAway);
+    openPages("HTTP", "listen-client-http-urls", config.urls().listenHttp(), all);
+    openPages("metrics", "listen-metrics-urls", config.urls().listenMetrics(), toWatch);
   }
 
   /// @param whitelist empty for the metrics listener, which etcd does not restrict either
   private BrowserRules browserRules(List<String> whitelist) {
-    var advertised = config.advertiseClient().stream().map(Endpoint::host).toList();
+    var advertised = config.urls().advertiseClient().stream().map(Endpoint::host).toList();
     return new BrowserRules(config.gateway().cors(), whitelist, advertised);
   }
 
@@ -97,12 +97,14 @@ final class ClientListeners {
       throws IOException {
     var opened =
         new ClientPort(
-            Addresses.toBind(config.listenClient()),
+            Addresses.toBind(config.urls().listenClient()),
             new ClientPort.Limits(
-                config.maxRequestBytes(), config.maxStreams(), config.keepalive()),
+                config.calls().maxRequestBytes(),
+                config.calls().maxStreams(),
+                config.calls().keepalive()),
             new ClientPort.Parts(
                 loops,
-                listenersAt(config.listenClient()),
+                listenersAt(config.urls().listenClient()),
                 services,
                 () -> http == null ? List.of() : HttpHandler.handlers(http, loop::take, http1)));
     opened.turnAwayWhile(turnsAway);
@@ -111,9 +113,9 @@ final class ClientListeners {
       opened.start();
     } catch (IOException e) {
       grpc = null;
-      throw Addresses.cannotBind("client", config.listenClient(), e);
+      throw Addresses.cannotBind("client", config.urls().listenClient(), e);
     }
-    Addresses.chosenPorts("listen-client-urls", config.listenClient(), opened.addresses())
+    Addresses.chosenPorts("listen-client-urls", config.urls().listenClient(), opened.addresses())
         .ifPresent(LOG::info);
   }
 

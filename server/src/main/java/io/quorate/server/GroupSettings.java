@@ -15,17 +15,17 @@ final class GroupSettings {
   static ServedGroups.Settings of(ServerConfig config) {
     return new ServedGroups.Settings(
         config.name(),
-        config.advertiseClient().stream().map(Endpoint::url).toList(),
+        config.urls().advertiseClient().stream().map(Endpoint::url).toList(),
         new EtcdServices.Settings(
             Version.QUORATE,
-            config.maxRequestBytes(),
-            config.maxTxnOps(),
-            config.watchProgressNotifyInterval().toNanos(),
-            config.quotaBackendBytes(),
-            config.maxLearners(),
-            config.autoJoin()),
-        retention(config.autoCompaction()),
-        config.corruptCheckTime().toNanos());
+            config.calls().maxRequestBytes(),
+            config.calls().maxTxnOps(),
+            config.calls().watchProgressNotifyInterval().toNanos(),
+            config.storage().quotaBackendBytes(),
+            config.cluster().maxLearners(),
+            config.cluster().autoJoin()),
+        retention(config.storage().autoCompaction()),
+        config.storage().corruptCheckTime().toNanos());
   }
 
   private static AutoCompactor.@Nullable Retention retention(AutoCompaction compaction) {

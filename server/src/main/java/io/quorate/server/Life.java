@@ -57,7 +57,7 @@ final class Life {
     this.config = config;
     this.owner = owner;
     parts = new Parts(config, failed);
-    shutdown = new Shutdown(parts, config.electionMillis());
+    shutdown = new Shutdown(parts, config.consensus().electionMillis());
     try {
       parts.tls.start();
       started = startNode();
@@ -177,7 +177,7 @@ final class Life {
     // The node's waits for other nodes begin with its first turn.
     parts.loop.submit(parts.loop::start);
     // A loop that has failed takes no turn.
-    var _ = confirmed.await(2 * config.electionMillis(), TimeUnit.MILLISECONDS);
+    var _ = confirmed.await(2 * config.consensus().electionMillis(), TimeUnit.MILLISECONDS);
   }
 
   private ServerMetrics metrics() {
@@ -202,12 +202,13 @@ final class Life {
       var bound =
           parts.network.start(
               new LoopOwner(parts.loop, parts.node.networkOwner()),
-              Addresses.toBind(config.listenPeer()));
-      Addresses.chosenPorts("listen-peer-urls", config.listenPeer(), bound).ifPresent(LOG::info);
+              Addresses.toBind(config.urls().listenPeer()));
+      Addresses.chosenPorts("listen-peer-urls", config.urls().listenPeer(), bound)
+          .ifPresent(LOG::info);
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
-      throw Addresses.cannotBind("peer", config.listenPeer(), e);
+      throw Addresses.cannotBind("peer", config.urls().listenPeer(), e);
     }
   }
 
@@ -223,7 +224,7 @@ final class Life {
                 parts.listeners.serving();
                 LOG.info(
                     "ready to serve client requests at {}",
-                    Addresses.urls(config.advertiseClient()));
+                    Addresses.urls(config.urls().advertiseClient()));
                 owner.onReady();
               }
 

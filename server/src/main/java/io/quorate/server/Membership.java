@@ -38,7 +38,7 @@ public record Membership(Members members, long self) {
 
   /// The stored members, or those of the flags if the directory has none.
   public static Membership of(ServerConfig config, Disk disk) {
-    var configured = Members.of(config.token(), config.cluster());
+    var configured = config.cluster().members();
     var identity = identityOrNull(disk);
     if (identity != null && identity.cluster() != configured.cluster()) {
       var kept = read(disk);
@@ -58,8 +58,8 @@ public record Membership(Members members, long self) {
   /// node.
   private static @Nullable Membership ofEarlierVersion(ServerConfig config, Identity identity) {
     for (var quote : List.of("", "\"", "'")) {
-      var token = quote + config.token() + quote;
-      var configured = Members.of(token, config.cluster());
+      var token = quote + config.cluster().token() + quote;
+      var configured = Members.of(token, config.cluster().nodes());
       for (var members :
           List.of(configured, Members.alone(token, identity.node(), config.name(), configured))) {
         if (members.cluster() == identity.cluster() && members.contains(identity.node())) {
@@ -85,7 +85,7 @@ public record Membership(Members members, long self) {
     for (var member : kept.nodes().values()) {
       boolean isSelf = member.id() == own;
       var name = isSelf ? config.name() : member.name();
-      var urls = config.saysMembers() ? config.cluster().get(name) : null;
+      var urls = config.cluster().saysMembers() ? config.cluster().nodes().get(name) : null;
       nodes.put(
           member.id(),
           new Members.Member(member.id(), name, urls == null ? member.peerUrls() : urls));
@@ -95,8 +95,8 @@ public record Membership(Members members, long self) {
         self = member.id(); // the data belong to another member, and the start refuses them
       }
     }
-    if (config.saysMembers()) {
-      for (var name : config.cluster().keySet()) {
+    if (config.cluster().saysMembers()) {
+      for (var name : config.cluster().nodes().keySet()) {
         if (nodes.values().stream().noneMatch(member -> member.name().equals(name))) {
           LOG.warn("ignored {} in --initial-cluster: it is not a member of this cluster", name);
         }

@@ -72,12 +72,13 @@ final class Parts {
     network =
         new NettyNetwork(
             new NettyNetwork.Sockets(thread, sockets.clientType(), sockets.serverType(), guard),
-            new NettyNetwork.Patience(HELLO_MILLIS, Math.toIntExact(2 * config.electionMillis())));
+            new NettyNetwork.Patience(
+                HELLO_MILLIS, Math.toIntExact(2 * config.consensus().electionMillis())));
     engines =
         new RocksEngines(
             config.dataDir().resolve("store"),
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
-            config.caches().storage());
+            config.storage().caches().storage());
     var storageWorker = new ThreadWorker(storage, loop::submit);
 
     stores =
@@ -85,8 +86,9 @@ final class Parts {
             new KvStore.Ports(engines, storageWorker, readers.readers(), null),
             new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
             KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory())
-                .withCaches(config.caches().versions(), config.caches().values()),
-            config.caches().otherGroups(),
+                .withCaches(
+                    config.storage().caches().versions(), config.storage().caches().values()),
+            config.storage().caches().otherGroups(),
             measurements::observe);
     node =
         new Node<>(
@@ -117,23 +119,25 @@ final class Parts {
     return new Node.Settings(
         membership.self(),
         membership.members(),
-        config.firstEra(),
+        config.consensus().firstEra(),
         group -> Protocols::named,
         Version.QUORATE,
         new Self.Timing(
-            config.heartbeatMillis() * MILLISECOND, config.electionMillis() * MILLISECOND),
+            config.consensus().heartbeatMillis() * MILLISECOND,
+            config.consensus().electionMillis() * MILLISECOND),
         Self.Limits.DEFAULT,
-        new Journal.Options(config.segmentBytes()),
-        config.snapshotBytes(),
+        new Journal.Options(config.storage().segmentBytes()),
+        config.storage().snapshotBytes(),
         new Node.Start(
-            config.existing(), mayHaveGrown(config) ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
-        config.catchUpRate());
+            config.cluster().existing(),
+            mayHaveGrown(config) ? SOLE_FOUNDER_MILLIS * MILLISECOND : 0),
+        config.storage().catchUpRate());
   }
 
   /// A single node for development or tests starts without the wait.
   private static boolean mayHaveGrown(ServerConfig config) {
-    return config.hasInitialCluster()
-        || !config.listenPeer().stream().allMatch(Endpoint::isLoopback);
+    return config.cluster().hasInitialCluster()
+        || !config.urls().listenPeer().stream().allMatch(Endpoint::isLoopback);
   }
 
   private final class NodeTurns implements NodeLoop.Turns {

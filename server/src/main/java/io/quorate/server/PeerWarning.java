@@ -27,7 +27,7 @@ final class PeerWarning {
   PeerWarning(ServerConfig config, Optional<ServedGroups> groups) {
     this.arePeersVerified =
         config.tls().peer().trusted().isPresent()
-            && config.listenPeer().stream().allMatch(Endpoint::isTls);
+            && config.urls().listenPeer().stream().allMatch(Endpoint::isTls);
     this.groups = groups;
   }
 

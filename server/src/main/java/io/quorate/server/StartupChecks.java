@@ -3,7 +3,6 @@ package io.quorate.server;
 import io.quorate.consensus.Era;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
-import io.quorate.node.Members;
 import io.quorate.node.Protocols;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
@@ -41,24 +40,24 @@ final class StartupChecks {
                + " etcd's data away, or give an empty --data-dir and no --wal-dir")
               .formatted(ofEtcd));
     }
-    if (config.forceNewCluster()) {
+    if (config.cluster().forceNewCluster()) {
       throw new UsageException(
           "--force-new-cluster requires a node with data, and %s has none: check --data-dir, or remove the flag"
               .formatted(config.dataDir().toAbsolutePath()));
     }
-    if (config.existing()) {
+    if (config.cluster().existing()) {
       requireAddressToJoin(config);
       return;
     }
     try {
-      config.firstEra().requireMayBegin(Members.of(config.token(), config.cluster()));
+      config.consensus().firstEra().requireMayBegin(config.cluster().members());
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }
   }
 
   private static void requireAddressToJoin(ServerConfig config) {
-    if (config.cluster().size() == 1) {
+    if (config.cluster().nodes().size() == 1) {
       throw new UsageException(
           ("--initial-cluster-state=existing requires data or a cluster to join, but %s has no data"
                   + " and --initial-cluster names no other node: check --data-dir, name a running"
@@ -75,8 +74,8 @@ final class StartupChecks {
   /// @param kept the stored era
   /// @throws DiskException if the flags differ from the first era of a cluster of one node
   static void requireSameOptions(ServerConfig config, Era kept) {
-    var protocol = config.protocol().orElse(kept.protocol());
-    var options = config.options().orElse(kept.options());
+    var protocol = config.consensus().protocol().orElse(kept.protocol());
+    var options = config.consensus().options().orElse(kept.options());
     if (protocol.equals(kept.protocol()) && options.equals(kept.options())) {
       warnIfOutdated(kept);
     } else if (kept.number() > 1 || ForcedCluster.isForced(config.dataDir())) {

@@ -68,7 +68,7 @@ class ClaimTest {
               Claim.take(
                   config(
                       "--data-dir=" + directory.resolve("other"),
-                      "--listen-peer-urls=" + config.listenPeer().getFirst())))
+                      "--listen-peer-urls=" + config.urls().listenPeer().getFirst())))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("cannot bind the peer listener");
     } finally {
@@ -90,7 +90,7 @@ class ClaimTest {
     Claim.take(config("--initial-cluster-state=existing", "--initial-cluster=n2=" + freeUrl()))
         .close();
 
-    var peer = config.listenPeer().getFirst().url();
+    var peer = config.urls().listenPeer().getFirst().url();
     var begun = config("--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer);
     Server.start(begun, failure -> {}).stop();
     Claim.take(config).close();

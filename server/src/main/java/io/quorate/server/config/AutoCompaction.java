@@ -28,8 +28,7 @@ public sealed interface AutoCompaction {
         case "periodic" -> PERIODIC;
         case "revision" -> REVISION;
         default ->
-            throw new UsageException(
-                "--auto-compaction-mode must be periodic or revision, not \"%s\"".formatted(text));
+            throw UsageException.mustBe("auto-compaction-mode", "periodic or revision", text);
       };
     }
   }
@@ -74,7 +73,6 @@ public sealed interface AutoCompaction {
   }
 
   private static UsageException invalid(String expected, String text) {
-    return new UsageException(
-        "--auto-compaction-retention must be %s, not \"%s\"".formatted(expected, text));
+    return UsageException.mustBe("auto-compaction-retention", expected, text);
   }
 }

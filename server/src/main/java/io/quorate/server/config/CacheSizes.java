@@ -11,7 +11,6 @@ import java.lang.management.ManagementFactory;
 /// @param values the frequently read values of the group `default`
 /// @param otherGroups the versions and values of all other groups together
 public record CacheSizes(long storage, long versions, long values, long otherGroups) {
-  private static final String FLAG = "cache-size";
   private static final long MIB = 1 << 20;
   private static final long MIN_BUDGET = 32 * MIB;
   private static final long MAX_BUDGET = 1L << 40;
@@ -22,49 +21,45 @@ public record CacheSizes(long storage, long versions, long values, long otherGro
   /// machine's or the container's memory.
   private static final int DEFAULT_PART = 16;
 
+  /// The type of `--cache-size`. The value 0 stands for `auto`.
+  static final FlagType<Long> BUDGET =
+      new FlagType<>("BYTES", FlagType.Notation.NUMBER, CacheSizes::budget)
+          .or(text -> text.strip().matches("(?i)auto|0"), 0L);
+
   /// @param heapBytes the maximum heap of the process
   /// @param nodes the number of nodes that share the process
   /// @throws UsageException if the flag is not valid
   static CacheSizes of(Flags flags, long heapBytes, int nodes) {
-    if (!flags.text(FLAG).strip().matches("(?i)auto|0")) {
-      long budget = budget(flags);
-      requireMemory(flags, budget, nodes);
-      return divide(budget, heapBytes / nodes);
+    var flag = ServerFlags.CACHE_SIZE;
+    if (flags.get(flag) != 0) {
+      return divide(
+          flags.get(flag, size -> withinMemory(size, flags.text(flag), nodes)), heapBytes / nodes);
     }
     long ofProcess = Math.clamp(heapBytes / DEFAULT_PART, MIN_DEFAULT, MAX_DEFAULT);
     return divide(Math.max(MIN_BUDGET, ofProcess / nodes), heapBytes / nodes);
   }
 
-  private static long budget(Flags flags) {
+  private static long budget(String flag, String text) {
     try {
-      return flags.bytes(FLAG, MIN_BUDGET, MAX_BUDGET);
+      return Quantities.bytes(flag, text, MIN_BUDGET, MAX_BUDGET);
     } catch (UsageException e) {
-      return flags.as(
-          FLAG,
-          (flag, text) -> {
-            throw new UsageException(
-                "--%s must be auto, or a size from 32MiB to 1TiB such as 512MiB or 1.5GiB, not \"%s\""
-                    .formatted(flag, text));
-          });
+      throw UsageException.mustBe(
+          flag, "auto, or a size from 32MiB to 1TiB such as 512MiB or 1.5GiB", text);
     }
   }
 
   /// Otherwise, the kernel would kill the node only when its caches have filled.
-  private static void requireMemory(Flags flags, long budget, int nodes) {
+  private static long withinMemory(long budget, String text, int nodes) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
         && budget > system.getTotalMemorySize() / nodes) {
-      flags.as(
-          FLAG,
-          (flag, text) -> {
-            throw new UsageException(
-                "--%s %s%s exceeds the %sMiB of memory of this machine or container: choose a smaller size, or auto"
-                    .formatted(
-                        flag,
-                        text,
-                        nodes == 1 ? "" : " for each of %s nodes".formatted(nodes),
-                        system.getTotalMemorySize() / MIB));
-          });
+      throw new UsageException(
+          "--cache-size %s%s exceeds the %sMiB of memory of this machine or container: choose a smaller size, or auto"
+              .formatted(
+                  text,
+                  nodes == 1 ? "" : " for each of %s nodes".formatted(nodes),
+                  system.getTotalMemorySize() / MIB));
     }
+    return budget;
   }
 
   /// Live versions get the most, because a put reads from the storage unless all of them fit. The

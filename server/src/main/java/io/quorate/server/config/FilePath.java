@@ -52,6 +52,15 @@ public final class FilePath {
     return path;
   }
 
+  /// The same for the value of a flag, which the message names.
+  static Path parse(String flag, String text) {
+    try {
+      return parse(text);
+    } catch (UsageException e) {
+      throw new UsageException("--%s: %s".formatted(flag, e.getMessage()));
+    }
+  }
+
   private static UsageException unreadable(String what) {
     return new UsageException(
         "%s is not valid in the locale's encoding %s: set LC_ALL=C.UTF-8, or rename it"

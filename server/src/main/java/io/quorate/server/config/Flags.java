@@ -1,20 +1,15 @@
 package io.quorate.server.config;
 
 import io.quorate.server.config.ConfigFile.Form;
-import java.math.BigDecimal;
-import java.nio.file.Path;
-import java.time.Duration;
+import io.quorate.server.config.FlagType.Notation;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads settings like etcd: flags (`--name value`, `--name=value`, `-name value`), environment
@@ -23,38 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// Unlike in etcd, flags and variables override the file. Unknown flags and keys are errors,
 /// unknown variables cause a warning.
 final class Flags {
-  /// A flag of this server.
-  ///
-  /// @param value placeholder for the value in the help
-  record Flag(String name, String value, String fallback, String help) {
-    /// Whether the value is a duration. In a file it may be a number of nanoseconds (etcd-F2).
-    boolean isDuration() {
-      return value.equals("DURATION");
-    }
-
-    /// Whether the value is a comma-separated list, which may be a YAML list in a file.
-    boolean isList() {
-      return value.equals("URLS") || value.endsWith(",…");
-    }
-
-    /// Whether the value is true or false. On the command line, the flag alone means true.
-    boolean isBoolean() {
-      return value.equals("true|false");
-    }
-
-    /// Whether the value is a number, which has several notations in YAML.
-    boolean isNumber() {
-      return Set.of("BYTES", "MS", "N", "PPM", "SECONDS", "TIME|N", "YEARS").contains(value);
-    }
-  }
-
   /// Variables with the prefix of flags that are not flags. Variables of the launcher, the other
   /// commands and etcd's images.
   private static final Set<String> NO_FLAGS =
       Set.of("QUORATE_JAVA_OPTS", "QUORATE_ENDPOINTS", "QUORATE_GROUP", "ETCD_VERSION");
 
-  private static final String NANOSECONDS = "ns";
-  private static final String CONFIG_FILE = "config-file";
   private static final String OURS = "QUORATE_";
   private static final String ETCDS = "ETCD_";
 
@@ -68,27 +36,7 @@ final class Flags {
   /// @param origin ` (SOURCE)` for messages; empty for the command line
   private record Given(String text, String origin) {}
 
-  private static final Set<String> YES = Set.of("true", "t", "yes", "y", "on", "1");
-  private static final Set<String> NO = Set.of("false", "f", "no", "n", "off", "0");
-
-  /// Values that programs write for nothing, but that are names of files.
-  private static final Set<String> MEANT_AS_NOTHING =
-      Set.of("none", "null", "nil", "undefined", "~");
-
-  /// Large numbers as printed by Go and Helm: 1.048576e+06.
-  private static final Pattern FROM_GO = Pattern.compile("[-+]?\\d(\\.\\d+)?[eE]\\+\\d{1,2}");
-
-  private static final Pattern BINARY_SIZE =
-      Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([KMGTkmgt])[iI][bB]?");
-  private static final Pattern SIZE = Pattern.compile("[0-9.]+\\s*[KMGTkmgt][iI]?[bB]?");
-  private static final String UNITS = "KMGT";
-  private static final String SIZES =
-      "; write sizes like 8GiB (8589934592 bytes); 8GB is ambiguous";
-
-  /// A positive duration below 100 ms.
-  private static final Pattern SMALL_NUMBER = Pattern.compile("[1-9]\\d{0,7}" + NANOSECONDS);
-
-  private final Map<String, Flag> known = new LinkedHashMap<>();
+  private final Map<String, Flag<?>> known = new LinkedHashMap<>();
   private final Map<String, Given> given = new TreeMap<>();
   private final Map<String, Given> defaults = new TreeMap<>();
 
@@ -97,8 +45,8 @@ final class Flags {
 
   private final List<String> warnings = new ArrayList<>();
 
-  Flags(List<Flag> flags) {
-    flags.forEach(flag -> known.put(flag.name, flag));
+  Flags(List<Flag<?>> flags) {
+    flags.forEach(flag -> known.put(flag.name(), flag));
   }
 
   /// Warnings about settings without effect, one sentence each.
@@ -119,12 +67,12 @@ final class Flags {
       var variable = DEFAULTS + suffix(flag);
       var value = environment.getOrDefault(variable, "");
       if (!value.isEmpty()) {
-        defaults.put(flag.name, variable(variable, value));
+        defaults.put(flag.name(), variable(variable, value));
       }
     }
     new TreeMap<>(environment).forEach(this::otherVariable);
-    if (known.containsKey(CONFIG_FILE) && !text(CONFIG_FILE).isEmpty()) {
-      var file = text(CONFIG_FILE);
+    var file = get(ServerFlags.CONFIG_FILE);
+    if (!file.isEmpty()) {
       var settings = ConfigFile.read(file);
       if (settings.isEmpty()) {
         warnings.add(
@@ -150,7 +98,9 @@ final class Flags {
     var name = equals < 0 ? text : text.substring(0, equals);
     var flag = flagOrNull(name);
     boolean isSwitch =
-        flag == null ? EtcdFlags.isSwitch(name) : flag.isBoolean() && !isValue(arguments, at + 1);
+        flag == null
+            ? EtcdFlags.isSwitch(name)
+            : flag.type().notation() == Notation.SWITCH && !isValue(arguments, at + 1);
     if (flag == null && !EtcdFlags.isKnown(name)) {
       throw new UsageException(
           "flag provided but not defined: -%s%s; see quorate server --help"
@@ -167,10 +117,11 @@ final class Flags {
       further = 1;
     } else {
       throw new UsageException(
-          "flag needs an argument: --%s %s".formatted(name, flag == null ? "VALUE" : flag.value));
+          "flag needs an argument: --%s %s"
+              .formatted(name, flag == null ? "VALUE" : flag.type().placeholder()));
     }
     if (flag != null) {
-      given.put(flag.name, new Given(bare(value), ""));
+      given.put(flag.name(), new Given(bare(value), ""));
     } else {
       withoutUse(name, bare(value), "--%s is an etcd flag".formatted(name), "");
     }
@@ -182,7 +133,7 @@ final class Flags {
   }
 
   /// The flag with this name, or with its former experimental name in etcd.
-  private @Nullable Flag flagOrNull(String name) {
+  private @Nullable Flag<?> flagOrNull(String name) {
     return known.get(EtcdFlags.withoutExperimentalPrefix(name));
   }
 
@@ -204,8 +155,8 @@ final class Flags {
 
   // Environment
 
-  private static String suffix(Flag flag) {
-    return flag.name.toUpperCase(Locale.ROOT).replace('-', '_');
+  private static String suffix(Flag<?> flag) {
+    return flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   private static Given variable(String name, String value) {
@@ -226,18 +177,18 @@ final class Flags {
     return isQuoted ? text.substring(1, text.length() - 1) : text;
   }
 
-  private void fromEnvironment(Flag flag, Map<String, String> environment) {
+  private void fromEnvironment(Flag<?> flag, Map<String, String> environment) {
     var suffix = suffix(flag);
     for (var variable : List.of(OURS + suffix, ETCDS + suffix, ETCDS + "EXPERIMENTAL_" + suffix)) {
       var value = environment.get(variable);
       if (value == null || value.isEmpty()) {
         continue;
       }
-      if (given.containsKey(flag.name)) {
+      if (given.containsKey(flag.name())) {
         throw new UsageException(
-            "--%s and %s are both set: remove one of them".formatted(flag.name, variable));
+            "--%s and %s are both set: remove one of them".formatted(flag.name(), variable));
       }
-      given.put(flag.name, variable(variable, value));
+      given.put(flag.name(), variable(variable, value));
       return;
     }
   }
@@ -273,21 +224,22 @@ final class Flags {
     var flag = flagOrNull(EtcdFlags.flagOfKey(setting.key()));
     if (flag == null) {
       keyOfEtcds(setting, place);
-    } else if (flag.name.equals(CONFIG_FILE)) {
+    } else if (flag.equals(ServerFlags.CONFIG_FILE)) {
       throw new UsageException(place + ": a configuration file cannot include another one");
-    } else if (setting.form() == Form.LIST && !flag.isList()) {
+    } else if (setting.form() == Form.LIST && flag.type().notation() != Notation.LIST) {
       throw new UsageException(
           "%s: \"%s\" takes one value, not a list".formatted(place, setting.key()));
     } else if (setting.form() != Form.NOTHING) {
-      given.putIfAbsent(flag.name, new Given(text(flag, setting), " (%s)".formatted(place)));
+      given.putIfAbsent(
+          flag.name(), new Given(text(flag.type().notation(), setting), " (%s)".formatted(place)));
     }
   }
 
-  private static String text(Flag flag, ConfigFile.Setting setting) {
-    if (flag.isDuration() && setting.form() == Form.NUMBER) {
-      return setting.number() + NANOSECONDS;
+  private static String text(Notation notation, ConfigFile.Setting setting) {
+    if (notation == Notation.DURATION && setting.form() == Form.NUMBER) {
+      return setting.number() + Quantities.NANOSECONDS;
     }
-    return flag.isNumber() ? setting.number() : bare(setting.text());
+    return notation == Notation.NUMBER ? setting.number() : bare(setting.text());
   }
 
   private void keyOfEtcds(ConfigFile.Setting setting, String place) {
@@ -331,8 +283,8 @@ final class Flags {
   }
 
   /// Whether a flag has another value than its default.
-  boolean isChanged(String name) {
-    return !text(name).equals(flag(name).fallback);
+  boolean isChanged(Flag<?> flag) {
+    return !text(flag).equals(flag.fallback());
   }
 
   /// The values of a flag that only etcd uses.
@@ -340,221 +292,34 @@ final class Flags {
     return unused.getOrDefault(name, List.of());
   }
 
-  boolean isGiven(String name) {
-    return given.containsKey(name);
+  boolean isGiven(Flag<?> flag) {
+    return given.containsKey(flag.name());
   }
 
-  String text(String name) {
-    var value = givenOrDefault(name);
-    return value == null ? flag(name).fallback : value.text;
+  /// The value of a flag as it is written.
+  String text(Flag<?> flag) {
+    return valueOf(flag).text;
   }
 
-  private @Nullable Given givenOrDefault(String name) {
-    var value = given.get(name);
-    return value == null ? defaults.get(name) : value;
+  /// @throws UsageException if the value does not fit the flag's type; names its source
+  <T> T get(Flag<T> flag) {
+    return get(flag, value -> value);
   }
 
-  private Flag flag(String name) {
-    var flag = known.get(name);
-    if (flag == null) {
-      throw new IllegalArgumentException("unknown flag: " + name);
-    }
-    return flag;
-  }
-
-  /// Parses a value with a function of the flag's name and text.
+  /// Converts the value of a flag whose meaning depends on other settings.
   ///
-  /// @throws UsageException of that function, with the source of the value added
-  <T> T as(String name, BiFunction<String, String, T> parser) {
+  /// @throws UsageException of the type or the conversion, with the source of the value added
+  <T, R> R get(Flag<T> flag, Function<T, R> conversion) {
+    var value = valueOf(flag);
     try {
-      return parser.apply(name, text(name));
+      return conversion.apply(flag.type().parse(flag.name(), value.text));
     } catch (UsageException e) {
-      var value = givenOrDefault(name);
-      throw new UsageException(e.getMessage() + (value == null ? "" : value.origin));
+      throw new UsageException(e.getMessage() + value.origin);
     }
   }
 
-  /// A whole number within bounds.
-  long number(String name, long least, long most) {
-    return as(
-        name,
-        (flag, text) -> {
-          Long value = parse(text);
-          if (value == null || value < least || value > most) {
-            throw new UsageException(
-                "--%s must be a whole number from %s to %s, not \"%s\"%s"
-                    .formatted(flag, least, most, text, hint(flag(flag), text.strip())));
-          }
-          return value;
-        });
-  }
-
-  private static @Nullable Long parse(String text) {
-    var digits = text.strip();
-    try {
-      return Long.valueOf(
-          FROM_GO.matcher(digits).matches() ? WholeNumber.parse(digits).orElse(digits) : digits);
-    } catch (NumberFormatException e) {
-      return null;
-    }
-  }
-
-  /// How to write a value that has a unit.
-  private static String hint(Flag flag, String text) {
-    if (flag.value.equals("BYTES")) {
-      return SIZE.matcher(text).matches() ? SIZES : "";
-    }
-    if (flag.value.equals("MS")) {
-      try {
-        var time = GoDuration.parse(text);
-        return time.isZero() ? "" : "; write milliseconds without a unit: " + time.toMillis();
-      } catch (IllegalArgumentException e) {
-        return "";
-      }
-    }
-    return "";
-  }
-
-  /// A number of bytes, also written like `8GiB`. `8GB` is refused because programs disagree about
-  /// its meaning.
-  long bytes(String name, long least, long most) {
-    var size = BINARY_SIZE.matcher(text(name).strip());
-    if (size.matches()) {
-      int power = 1 + UNITS.indexOf(size.group(2).toUpperCase(Locale.ROOT));
-      var bytes = new BigDecimal(size.group(1)).multiply(BigDecimal.valueOf(1024).pow(power));
-      if (bytes.compareTo(BigDecimal.valueOf(least)) >= 0
-          && bytes.compareTo(BigDecimal.valueOf(most)) <= 0) {
-        return bytes.longValue();
-      }
-      return as(
-          name,
-          (flag, text) -> {
-            throw new UsageException(
-                "--%s must be from %s to %s, not \"%s\""
-                    .formatted(flag, inUnits(least), inUnits(most), text));
-          });
-    }
-    return number(name, least, most);
-  }
-
-  /// A number of bytes in the largest unit that divides it, such as 32MiB.
-  private static String inUnits(long bytes) {
-    long rest = bytes;
-    int power = 0;
-    while (power < UNITS.length() && rest != 0 && rest % 1024 == 0) {
-      rest /= 1024;
-      power++;
-    }
-    return power == 0 ? String.valueOf(bytes) : "%s%siB".formatted(rest, UNITS.charAt(power - 1));
-  }
-
-  boolean isTrue(String name) {
-    return as(
-        name,
-        (flag, text) -> {
-          var word = text.strip().toLowerCase(Locale.ROOT);
-          if (!YES.contains(word) && !NO.contains(word)) {
-            throw new UsageException(
-                "--%s must be true or false, not \"%s\"".formatted(flag, text));
-          }
-          return YES.contains(word);
-        });
-  }
-
-  /// A duration in Go's notation.
-  Duration duration(String name, Duration least) {
-    return duration(name, least, Duration.ZERO);
-  }
-
-  /// @param zero the value for 0, which is valid even if it is below the minimum
-  Duration duration(String name, Duration least, Duration zero) {
-    return as(
-        name,
-        (flag, text) -> {
-          requireNoSmallNumber(text);
-          try {
-            var value = GoDuration.parse(text.strip());
-            if (value.isZero() && !zero.isZero()) {
-              return zero;
-            }
-            if (value.compareTo(least) >= 0) {
-              return value;
-            }
-          } catch (IllegalArgumentException e) {
-            // Reported below.
-          }
-          throw new UsageException(
-              "--%s must be a duration of at least %sms, such as 90s or 1h30m, not \"%s\""
-                  .formatted(flag, least.toMillis(), text));
-        });
-  }
-
-  /// Refuses numbers like 7200, which are probably meant as seconds but would be nanoseconds
-  /// (etcd-F2).
-  private static void requireNoSmallNumber(String text) {
-    if (SMALL_NUMBER.matcher(text).matches()) {
-      var number = text.substring(0, text.length() - NANOSECONDS.length());
-      throw new UsageException(
-          "%s would be %s nanoseconds: write %ss for seconds, or %sms for milliseconds"
-              .formatted(number, number, number, number));
-    }
-  }
-
-  /// The elements of a comma-separated list. Blank elements are left out.
-  List<String> list(String name) {
-    return Arrays.stream(text(name).split(",", -1))
-        .map(String::strip)
-        .filter(element -> !element.isEmpty())
-        .toList();
-  }
-
-  /// The path of a file; empty if none is set.
-  Optional<Path> file(String name) {
-    return as(
-        name,
-        (flag, text) -> {
-          if (EtcdFlags.requestsNothing(text)) {
-            return Optional.empty();
-          }
-          if (MEANT_AS_NOTHING.contains(text.toLowerCase(Locale.ROOT))) {
-            throw new UsageException(
-                "--%s names the file \"%s\": remove the setting if none is meant"
-                    .formatted(flag, text));
-          }
-          try {
-            return Optional.of(FilePath.parse(text));
-          } catch (UsageException e) {
-            throw new UsageException("--%s: %s".formatted(flag, e.getMessage()));
-          }
-        });
-  }
-
-  /// One of several words. Case does not matter.
-  String oneOf(String name, List<String> choices) {
-    return as(
-        name,
-        (flag, text) -> {
-          var word = text.strip().toLowerCase(Locale.ROOT);
-          if (!choices.contains(word)) {
-            throw new UsageException(
-                "--%s must be one of %s, not \"%s\""
-                    .formatted(flag, String.join(", ", choices), text));
-          }
-          return word;
-        });
-  }
-
-  /// The help text of all flags.
-  static String help(List<Flag> flags) {
-    var text = new StringBuilder();
-    for (var flag : flags) {
-      text.append("  --%s %s%n".formatted(flag.name, flag.value));
-      text.append("        %s".formatted(flag.help));
-      if (!flag.fallback.isEmpty()) {
-        text.append(" (default %s)".formatted(flag.fallback));
-      }
-      text.append(System.lineSeparator());
-    }
-    return text.toString();
+  private Given valueOf(Flag<?> flag) {
+    var fallback = defaults.getOrDefault(flag.name(), new Given(flag.fallback(), ""));
+    return given.getOrDefault(flag.name(), fallback);
   }
 }

@@ -95,88 +95,94 @@ public record TlsConfig(
   }
 
   static TlsConfig of(Flags flags) {
-    int least = version(flags, "tls-min-version", 0);
-    int most = version(flags, "tls-max-version", VERSIONS.size() - 1);
+    int least = VERSIONS.indexOf(flags.get(ServerFlags.TLS_MIN_VERSION));
+    int most = VERSIONS.indexOf(flags.get(ServerFlags.TLS_MAX_VERSION));
     if (least > most) {
       throw new UsageException("--tls-min-version must not be above --tls-max-version");
     }
-    var suites = flags.list("cipher-suites");
+    var suites = flags.get(ServerFlags.CIPHER_SUITES);
     if (least > 0 && !suites.isEmpty()) {
       throw new UsageException(
           "--cipher-suites applies only to TLS 1.2, which --tls-min-version excludes: remove one of"
               + " them");
     }
-    var engine = flags.oneOf("tls-engine", List.of("auto", "boringssl", "jdk"));
+    var engine = flags.get(ServerFlags.TLS_ENGINE);
     return new TlsConfig(
-        side(
-            flags,
-            "",
-            "client-",
-            "listen-client-urls",
-            "listen-client-http-urls",
-            "listen-metrics-urls"),
-        side(flags, "peer-", "peer-", "listen-peer-urls"),
+        client(flags),
+        peer(flags),
         Engine.valueOf(engine.toUpperCase(Locale.ROOT)),
         suites,
         PROTOCOLS.subList(least, most + 1),
-        (int) flags.number("self-signed-cert-validity", 1, 1_000));
+        flags.get(ServerFlags.SELF_SIGNED_CERT_VALIDITY));
   }
 
-  private static int version(Flags flags, String name, int fallback) {
-    return flags.text(name).isBlank() ? fallback : VERSIONS.indexOf(flags.oneOf(name, VERSIONS));
-  }
-
-  /// @param prefix of the flags for this node's own files
-  /// @param others prefix of the flags for the certificates of others
-  /// @param listeners the flags with the listen URLs
-  private static Side side(Flags flags, String prefix, String others, String... listeners) {
-    boolean isPeer = !prefix.isEmpty();
-    var serving = keyFiles(flags, prefix);
+  private static Side client(Flags flags) {
+    var serving = keyFiles(flags, ServerFlags.CERT_FILE, ServerFlags.KEY_FILE);
     var side =
         new Side(
-            prefix,
+            "",
             serving,
-            isPeer ? keyFiles(flags, "peer-client-") : Optional.empty(),
-            file(flags, prefix + "trusted-ca-file"),
-            file(flags, others + "crl-file"),
-            isOn(flags, prefix + "client-cert-auth"),
-            isOn(flags, prefix + "auto-tls") && serving.isEmpty(),
-            names(flags, others + "cert-allowed-cn"),
-            names(flags, others + "cert-allowed-hostname"),
-            isPeer && isOn(flags, "peer-skip-client-san-verification"));
-    requireTrust(side, others);
+            Optional.empty(),
+            file(flags, ServerFlags.TRUSTED_CA_FILE),
+            file(flags, ServerFlags.CLIENT_CRL_FILE),
+            flags.get(ServerFlags.CLIENT_CERT_AUTH),
+            flags.get(ServerFlags.AUTO_TLS) && serving.isEmpty(),
+            flags.get(ServerFlags.CLIENT_CERT_ALLOWED_CN),
+            flags.get(ServerFlags.CLIENT_CERT_ALLOWED_HOSTNAME),
+            false);
+    requireTrust(side, "client-");
+    requireCertificate(
+        flags,
+        side,
+        List.of(
+            ServerFlags.LISTEN_CLIENT_URLS,
+            ServerFlags.LISTEN_CLIENT_HTTP_URLS,
+            ServerFlags.LISTEN_METRICS_URLS));
+    return side;
+  }
+
+  private static Side peer(Flags flags) {
+    var serving = keyFiles(flags, ServerFlags.PEER_CERT_FILE, ServerFlags.PEER_KEY_FILE);
+    var side =
+        new Side(
+            "peer-",
+            serving,
+            keyFiles(flags, ServerFlags.PEER_CLIENT_CERT_FILE, ServerFlags.PEER_CLIENT_KEY_FILE),
+            file(flags, ServerFlags.PEER_TRUSTED_CA_FILE),
+            file(flags, ServerFlags.PEER_CRL_FILE),
+            flags.get(ServerFlags.PEER_CLIENT_CERT_AUTH),
+            flags.get(ServerFlags.PEER_AUTO_TLS) && serving.isEmpty(),
+            flags.get(ServerFlags.PEER_CERT_ALLOWED_CN),
+            flags.get(ServerFlags.PEER_CERT_ALLOWED_HOSTNAME),
+            flags.get(ServerFlags.PEER_SKIP_CLIENT_SAN_VERIFICATION));
+    requireTrust(side, "peer-");
     if (side.certAuth && side.trusted.isEmpty()) {
       flags.warn(
           "--peer-client-cert-auth has no effect with --peer-auto-tls: other nodes are not"
               + " verified");
     }
-    requireCertificate(flags, side, List.of(listeners));
+    requireCertificate(flags, side, List.of(ServerFlags.LISTEN_PEER_URLS));
     return side;
   }
 
-  private static boolean isOn(Flags flags, String name) {
-    return !EtcdFlags.requestsNothing(flags.text(name)) && flags.isTrue(name);
+  private static Optional<File> file(Flags flags, Flag<Optional<Path>> flag) {
+    return flags.get(flag).map(path -> new File(flag.name(), path));
   }
 
-  private static List<String> names(Flags flags, String name) {
-    return EtcdFlags.requestsNothing(flags.text(name)) ? List.of() : flags.list(name);
-  }
-
-  private static Optional<File> file(Flags flags, String name) {
-    return flags.file(name).map(path -> new File(name, path));
-  }
-
-  private static Optional<KeyFiles> keyFiles(Flags flags, String prefix) {
-    var certificate = file(flags, prefix + "cert-file");
-    var key = file(flags, prefix + "key-file");
+  private static Optional<KeyFiles> keyFiles(
+      Flags flags, Flag<Optional<Path>> certFlag, Flag<Optional<Path>> keyFlag) {
+    var certificate = file(flags, certFlag);
+    var key = file(flags, keyFlag);
     if (certificate.isPresent() != key.isPresent()) {
       throw new UsageException(
-          "--%scert-file and --%skey-file belong together: set both".formatted(prefix, prefix));
+          "--%s and --%s belong together: set both".formatted(certFlag.name(), keyFlag.name()));
     }
     return certificate.map(file -> new KeyFiles(file, key.orElseThrow()));
   }
 
   /// Without a CA of the operator's choice, anybody could make a certificate that passes a check.
+  ///
+  /// @param others prefix of the flags for the certificates of others
   private static void requireTrust(Side side, String others) {
     String check;
     if (side.certAuth && !(side.selfSigned && side.isForPeers())) {
@@ -197,17 +203,17 @@ public record TlsConfig(
     }
   }
 
-  private static void requireCertificate(Flags flags, Side side, List<String> listeners) {
-    var secure = listeners.stream().filter(name -> flags.text(name).contains("https://")).toList();
+  private static void requireCertificate(Flags flags, Side side, List<Flag<?>> listeners) {
+    var secure = listeners.stream().filter(flag -> flags.text(flag).contains("https://")).toList();
     if (!secure.isEmpty() && !side.hasCertificate()) {
       throw new UsageException(
           "--%s has an https URL, which needs --%scert-file and --%skey-file, or --%sauto-tls; quorate certs makes certificates"
-              .formatted(secure.getFirst(), side.prefix, side.prefix, side.prefix));
+              .formatted(secure.getFirst().name(), side.prefix, side.prefix, side.prefix));
     }
     if (secure.isEmpty() && (side.hasCertificate() || side.trusted.isPresent())) {
       flags.warn(
           "--%s has no https URL, so this node listens there without TLS despite its certificates"
-              .formatted(listeners.getFirst()));
+              .formatted(listeners.getFirst().name()));
     }
   }
 }

@@ -16,4 +16,8 @@ public final class UsageException extends RuntimeException {
   public String getMessage() {
     return sentence;
   }
+
+  static UsageException mustBe(String flag, String expected, String text) {
+    return new UsageException("--%s must be %s, not \"%s\"".formatted(flag, expected, text));
+  }
 }

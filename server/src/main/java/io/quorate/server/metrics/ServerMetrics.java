@@ -49,13 +49,13 @@ public final class ServerMetrics {
     identity();
     node();
     reads();
-    StoreMetrics.addTo(metrics, sources, config.quotaBackendBytes());
+    StoreMetrics.addTo(metrics, sources, config.storage().quotaBackendBytes());
     DiskMetrics.addTo(metrics, sources.journal, sources.storage);
     LinkMetrics.addTo(metrics, sources.network, sources.node.id());
-    RpcMetrics.addTo(metrics, sources.calls, config.extensiveMetrics());
+    RpcMetrics.addTo(metrics, sources.calls, config.monitoring().extensiveMetrics());
     HealthMetrics.addTo(metrics, sources.probes);
     certificates();
-    caches(config.caches());
+    caches(config.storage().caches());
     process();
   }
 

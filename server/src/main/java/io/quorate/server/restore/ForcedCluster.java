@@ -70,7 +70,7 @@ public final class ForcedCluster {
     this.config = config;
     place = config.dataDir().toAbsolutePath();
     building = place.resolve(BUILDING);
-    journal = new Journal.Options(config.segmentBytes());
+    journal = new Journal.Options(config.storage().segmentBytes());
   }
 
   /// Runs before each start of a node, which must have data if the flag is set. Finishes an
@@ -104,7 +104,7 @@ public final class ForcedCluster {
     if (has(BUILDING) || has(COMPLETE) || has(SPENT)) {
       finish();
     }
-    if (!config.forceNewCluster()) {
+    if (!config.cluster().forceNewCluster()) {
       return;
     }
     if (has(SPENT)) {
@@ -138,7 +138,7 @@ public final class ForcedCluster {
       }
       Trees.delete(complete);
       Trees.delete(building);
-      if (!config.forceNewCluster()) {
+      if (!config.cluster().forceNewCluster()) {
         Files.deleteIfExists(place.resolve(SPENT));
       }
       Restore.force(place);
@@ -209,8 +209,8 @@ public final class ForcedCluster {
   private Members newMembers(FileDisk disk, Identity old) {
     var stored = Membership.of(config, disk).members().nodes().get(old.node());
     var urls =
-        stored == null || config.saysMembers()
-            ? requireNonNull(config.cluster().get(config.name()))
+        stored == null || config.cluster().saysMembers()
+            ? requireNonNull(config.cluster().nodes().get(config.name()))
             : stored.peerUrls();
     long id = random.nextLong(1, Long.MAX_VALUE);
     return new Members(

@@ -63,7 +63,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   /// @throws UsageException if the restore is impossible; then no directory is created
   public SequencedMap<String, SnapshotFile.Status> from(ClusterSnapshot snapshot) {
     var found = snapshot.check();
-    var members = Members.of(config.token(), config.cluster());
+    var members = config.cluster().members();
     var first = found.firstEntry().getValue();
     if (members.cluster() == first.summary().head().cluster()) {
       throw new UsageException(
@@ -164,7 +164,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
           self,
           members.cluster(),
           new SecureRandom(),
-          new Journal.Options(config.segmentBytes()));
+          new Journal.Options(config.storage().segmentBytes()));
       Membership.keep(disk, members);
     }
     try {

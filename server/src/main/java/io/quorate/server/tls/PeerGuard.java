@@ -35,7 +35,7 @@ public final class PeerGuard implements LinkGuard {
 
   @Override
   public void onListen(Channel listener) {
-    tls.guard(listener, config.listenPeer());
+    tls.guard(listener, config.urls().listenPeer());
   }
 
   @Override

@@ -32,20 +32,21 @@ public final class Tls {
   public Tls(ServerConfig config) {
     var tls = config.tls();
     var ownPeerUrls =
-        config.cluster().getOrDefault(config.name(), List.of()).stream()
+        config.cluster().nodes().getOrDefault(config.name(), List.of()).stream()
             .map(url -> Endpoint.parse("initial-advertise-peer-urls", url))
             .toList();
     var clientUrls =
         List.of(
-            config.advertiseClient(),
-            config.listenClient(),
-            config.listenHttp(),
-            config.listenMetrics());
+            config.urls().advertiseClient(),
+            config.urls().listenClient(),
+            config.urls().listenHttp(),
+            config.urls().listenMetrics());
     clients = new TlsSide(tls, SelfSigned.complete(tls.client(), config, clientUrls));
     peers =
         new TlsSide(
             tls,
-            SelfSigned.complete(tls.peer(), config, List.of(ownPeerUrls, config.listenPeer())));
+            SelfSigned.complete(
+                tls.peer(), config, List.of(ownPeerUrls, config.urls().listenPeer())));
   }
 
   /// Begins to follow the files.

@@ -118,14 +118,14 @@ public final class WarmUp {
   static Set<Integer> portsOf(ServerConfig config) {
     var own =
         Stream.of(
-                config.listenClient(),
-                config.advertiseClient(),
-                config.listenPeer(),
-                config.listenHttp(),
-                config.listenMetrics())
+                config.urls().listenClient(),
+                config.urls().advertiseClient(),
+                config.urls().listenPeer(),
+                config.urls().listenHttp(),
+                config.urls().listenMetrics())
             .flatMap(List::stream);
     var cluster =
-        config.cluster().values().stream()
+        config.cluster().nodes().values().stream()
             .flatMap(List::stream)
             .map(url -> Endpoint.parse("initial-cluster", url));
     return Stream.concat(own, cluster).map(Endpoint::port).collect(Collectors.toSet());
@@ -146,7 +146,7 @@ public final class WarmUp {
             "--initial-advertise-peer-urls=" + url(peers.get(node)),
             "--initial-cluster=" + String.join(",", cluster),
             "--initial-cluster-token=" + DIRECTORY,
-            "--protocol=" + config.firstEra().protocol(),
+            "--protocol=" + config.consensus().firstEra().protocol(),
             "--heartbeat-interval=20",
             "--election-timeout=100",
             "--segment-bytes=8388608"),

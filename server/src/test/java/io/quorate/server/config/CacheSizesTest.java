@@ -17,7 +17,7 @@ class CacheSizesTest {
   private static final long MIB = 1 << 20;
 
   private static CacheSizes sizes(String size, long heapMib, int nodes) {
-    var flags = new Flags(ServerFlags.ALL);
+    var flags = new Flags(ServerFlags.all());
     flags.read(List.of("--cache-size=" + size), Map.of());
     return CacheSizes.of(flags, heapMib * MIB, nodes);
   }
@@ -59,9 +59,13 @@ class CacheSizesTest {
     var file = Files.writeString(directory.resolve("c.yml"), "cache-size: 48MiB\n");
     var arguments = List.of("--config-file=" + file);
 
-    assertThat(ServerConfig.parse(arguments, Map.of()).caches().total()).isEqualTo(48 * MIB);
+    assertThat(ServerConfig.parse(arguments, Map.of()).storage().caches().total())
+        .isEqualTo(48 * MIB);
     assertThat(
-            ServerConfig.parse(arguments, Map.of("QUORATE_CACHE_SIZE", "40MiB")).caches().total())
+            ServerConfig.parse(arguments, Map.of("QUORATE_CACHE_SIZE", "40MiB"))
+                .storage()
+                .caches()
+                .total())
         .isEqualTo(40 * MIB);
   }
 

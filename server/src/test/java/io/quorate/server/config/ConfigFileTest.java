@@ -61,9 +61,9 @@ class ConfigFileTest {
             data-dir:
             """);
     assertThat(config.name()).isEqualTo("n1");
-    assertThat(config.heartbeatMillis()).isEqualTo(200);
-    assertThat(config.listenClient()).isEqualTo(config.advertiseClient());
-    assertThat(config.firstEra().options().leaderlessReads()).isTrue();
+    assertThat(config.consensus().heartbeatMillis()).isEqualTo(200);
+    assertThat(config.urls().listenClient()).isEqualTo(config.urls().advertiseClient());
+    assertThat(config.consensus().firstEra().options().leaderlessReads()).isTrue();
     assertThat(config.dataDir()).isEqualTo(Path.of("n1.quorate"));
     assertThat(config.warnings()).isEmpty();
   }
@@ -72,7 +72,7 @@ class ConfigFileTest {
   void jsonFileIsAccepted() {
     var config = parse("{\"name\": \"n1\", \"quota-backend-bytes\": 8589934592}");
     assertThat(config.name()).isEqualTo("n1");
-    assertThat(config.quotaBackendBytes()).isEqualTo(8L << 30);
+    assertThat(config.storage().quotaBackendBytes()).isEqualTo(8L << 30);
   }
 
   @ParameterizedTest
@@ -105,9 +105,9 @@ class ConfigFileTest {
             content,
             "--name=flag");
     assertThat(config.name()).isEqualTo("flag");
-    assertThat(config.token()).isEqualTo("ours");
-    assertThat(config.maxTxnOps()).isEqualTo(2);
-    assertThat(config.maxLearners()).isEqualTo(7);
+    assertThat(config.cluster().token()).isEqualTo("ours");
+    assertThat(config.calls().maxTxnOps()).isEqualTo(2);
+    assertThat(config.cluster().maxLearners()).isEqualTo(7);
   }
 
   @Test
@@ -125,9 +125,10 @@ class ConfigFileTest {
             watch-progress-notify-interval: 5s
             auto-compaction-retention: 1
             """);
-    assertThat(config.keepalive().timeout()).isEqualTo(Duration.ofSeconds(3));
-    assertThat(config.watchProgressNotifyInterval()).isEqualTo(Duration.ofSeconds(5));
-    assertThat(config.autoCompaction()).isEqualTo(new AutoCompaction.Periodic(Duration.ofHours(1)));
+    assertThat(config.calls().keepalive().timeout()).isEqualTo(Duration.ofSeconds(3));
+    assertThat(config.calls().watchProgressNotifyInterval()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(config.storage().autoCompaction())
+        .isEqualTo(new AutoCompaction.Periodic(Duration.ofHours(1)));
     refused(
         "watch-progress-notify-interval: '5000000000'",
         "--watch-progress-notify-interval must be a duration of at least 100ms, such as 90s or"
@@ -230,7 +231,7 @@ class ConfigFileTest {
   })
   void aWholeNumberMayBeWrittenInAnyWay(String text, int bytes) {
     var config = parse("max-request-bytes: %s\nname: %s".formatted(text, text));
-    assertThat(config.maxRequestBytes()).isEqualTo(bytes);
+    assertThat(config.calls().maxRequestBytes()).isEqualTo(bytes);
     assertThat(config.name()).isEqualTo(text);
   }
 
@@ -248,7 +249,7 @@ class ConfigFileTest {
               auto-tls: %s
             """
                 .formatted(off, off, off, off));
-    assertThat(config.options()).isEmpty();
+    assertThat(config.consensus().options()).isEmpty();
   }
 
   @Test
@@ -261,7 +262,10 @@ class ConfigFileTest {
         "warm-up: 1500",
         "1500 would be 1500 nanoseconds: write 1500s for seconds, or 1500ms for milliseconds (FILE,"
             + " line 1)");
-    assertThat(parse("watch-progress-notify-interval: 5000000000").watchProgressNotifyInterval())
+    assertThat(
+            parse("watch-progress-notify-interval: 5000000000")
+                .calls()
+                .watchProgressNotifyInterval())
         .isEqualTo(Duration.ofSeconds(5));
     assertThat(parse("warm-up: 0").warmUp()).isZero();
   }
@@ -317,8 +321,9 @@ class ConfigFileTest {
               TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
             ]
             """);
-    assertThat(config.autoCompaction()).isEqualTo(new AutoCompaction.Periodic(Duration.ofHours(1)));
-    assertThat(config.logLevel()).isEqualTo("debug");
+    assertThat(config.storage().autoCompaction())
+        .isEqualTo(new AutoCompaction.Periodic(Duration.ofHours(1)));
+    assertThat(config.monitoring().logLevel()).isEqualTo("debug");
     assertThat(config.warnings())
         .contains(
             "%s, line 4: \"snapshot-count\" is an etcd key that has no effect here: --snapshot-bytes controls when the store is flushed to disk"

@@ -3,7 +3,6 @@ package io.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.server.config.Flags.Flag;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,11 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagsTest {
-  private static final List<Flag> KNOWN =
-      List.of(
-          new Flag("name", "NAME", "default", "who it is"),
-          new Flag("heartbeat-interval", "MS", "100", "how often"),
-          new Flag("data-dir", "DIR", "", "where"));
+  private static final Flag<String> NAME =
+      new Flag<>("name", FlagType.text("NAME"), "default", "who it is");
+  private static final Flag<Long> HEARTBEAT =
+      new Flag<>("heartbeat-interval", FlagType.millis(5, 10), "100", "how often");
+  private static final Flag<String> DATA_DIR =
+      new Flag<>("data-dir", FlagType.text("DIR"), "", "where");
+  private static final List<Flag<?>> KNOWN = List.of(NAME, HEARTBEAT, DATA_DIR);
 
   private static Flags read(Map<String, String> environment, String... arguments) {
     var flags = new Flags(KNOWN);
@@ -47,30 +48,30 @@ class FlagsTest {
             List.of("-name", "n1"),
             List.of("-name=n1"))) {
       var flags = read(written.toArray(String[]::new));
-      assertThat(flags.text("name")).isEqualTo("n1");
-      assertThat(flags.isGiven("name")).isTrue();
+      assertThat(flags.get(NAME)).isEqualTo("n1");
+      assertThat(flags.isGiven(NAME)).isTrue();
     }
   }
 
   @Test
   void missingFlagHasItsDefault() {
     var flags = read();
-    assertThat(flags.text("name")).isEqualTo("default");
-    assertThat(flags.isGiven("name")).isFalse();
+    assertThat(flags.get(NAME)).isEqualTo("default");
+    assertThat(flags.isGiven(NAME)).isFalse();
     assertThat(flags.warnings()).isEmpty();
   }
 
   @Test
   void lastValueOfARepeatedFlagWins() {
-    assertThat(read("--name=a", "--name=b").text("name")).isEqualTo("b");
+    assertThat(read("--name=a", "--name=b").get(NAME)).isEqualTo("b");
   }
 
   @Test
   void valueMayContainAnything() {
-    assertThat(read("--name=a=b").text("name")).isEqualTo("a=b");
-    assertThat(read("--name=a\nb").text("name")).isEqualTo("a\nb");
-    assertThat(read("--name", "--data-dir").text("name")).isEqualTo("--data-dir");
-    assertThat(read("--data-dir=").text("data-dir")).isEmpty();
+    assertThat(read("--name=a=b").get(NAME)).isEqualTo("a=b");
+    assertThat(read("--name=a\nb").get(NAME)).isEqualTo("a\nb");
+    assertThat(read("--name", "--data-dir").get(NAME)).isEqualTo("--data-dir");
+    assertThat(read("--data-dir=").get(DATA_DIR)).isEmpty();
   }
 
   @Test
@@ -114,7 +115,7 @@ class FlagsTest {
     for (var written : List.of(List.of("--" + flag, "8h"), List.of("--" + flag + "=8h"))) {
       var flags = new Flags(KNOWN);
       flags.read(Stream.concat(written.stream(), Stream.of("--name", "n1")).toList(), Map.of());
-      assertThat(flags.text("name")).isEqualTo("n1");
+      assertThat(flags.get(NAME)).isEqualTo("n1");
       assertThat(flags.warnings())
           .containsExactly("--%s is an etcd flag that has no effect here".formatted(flag));
     }
@@ -132,7 +133,7 @@ class FlagsTest {
   void etcdSwitchTakesNoValue(String flag) {
     for (var written : List.of("--" + flag, "-" + flag, "--" + flag + "=false")) {
       var flags = read(written, "--name", "n1");
-      assertThat(flags.text("name")).isEqualTo("n1");
+      assertThat(flags.get(NAME)).isEqualTo("n1");
       assertThat(flags.warnings()).hasSize(1);
     }
     refused(
@@ -152,9 +153,9 @@ class FlagsTest {
   @Test
   void experimentalPrefixIsAccepted() {
     var flags = read("--experimental-heartbeat-interval", "7");
-    assertThat(flags.number("heartbeat-interval", 1, 10)).isEqualTo(7);
+    assertThat(flags.get(HEARTBEAT)).isEqualTo(7);
     assertThat(flags.warnings()).isEmpty();
-    assertThat(read(Map.of("ETCD_EXPERIMENTAL_NAME", "n1")).text("name")).isEqualTo("n1");
+    assertThat(read(Map.of("ETCD_EXPERIMENTAL_NAME", "n1")).get(NAME)).isEqualTo("n1");
   }
 
   @ParameterizedTest
@@ -185,48 +186,48 @@ class FlagsTest {
 
   @Test
   void variableSetsAFlag() {
-    assertThat(read(Map.of("ETCD_NAME", "e", "NAME", "x")).text("name")).isEqualTo("e");
+    assertThat(read(Map.of("ETCD_NAME", "e", "NAME", "x")).get(NAME)).isEqualTo("e");
     var flags = read(Map.of("QUORATE_HEARTBEAT_INTERVAL", "7"));
-    assertThat(flags.number("heartbeat-interval", 1, 10)).isEqualTo(7);
-    assertThat(flags.isGiven("heartbeat-interval")).isTrue();
+    assertThat(flags.get(HEARTBEAT)).isEqualTo(7);
+    assertThat(flags.isGiven(HEARTBEAT)).isTrue();
   }
 
   @Test
   void quorateVariableOverridesEtcds() {
-    assertThat(read(Map.of("ETCD_NAME", "e", "QUORATE_NAME", "q")).text("name")).isEqualTo("q");
-    assertThat(read(Map.of("ETCD_NAME", "e", "QUORATE_NAME", "")).text("name")).isEqualTo("e");
+    assertThat(read(Map.of("ETCD_NAME", "e", "QUORATE_NAME", "q")).get(NAME)).isEqualTo("q");
+    assertThat(read(Map.of("ETCD_NAME", "e", "QUORATE_NAME", "")).get(NAME)).isEqualTo("e");
   }
 
   @Test
   void emptyVariableIsIgnored() {
-    assertThat(read(Map.of("ETCD_NAME", "")).isGiven("name")).isFalse();
-    assertThat(read(Map.of("ETCD_NAME", ""), "--name=n1").text("name")).isEqualTo("n1");
+    assertThat(read(Map.of("ETCD_NAME", "")).isGiven(NAME)).isFalse();
+    assertThat(read(Map.of("ETCD_NAME", ""), "--name=n1").get(NAME)).isEqualTo("n1");
   }
 
   /// `docker run --env-file` passes quotes and spaces on.
   @ParameterizedTest
   @ValueSource(strings = {"\"n1\"", "'n1'", "n1\r", "\"n1\"\r", " n1 "})
   void quotesAndSpacesAroundAValueAreRemoved(String value) {
-    assertThat(read(Map.of("QUORATE_NAME", value)).text("name")).isEqualTo("n1");
-    assertThat(read("--name=" + value).text("name")).isEqualTo("n1");
+    assertThat(read(Map.of("QUORATE_NAME", value)).get(NAME)).isEqualTo("n1");
+    assertThat(read("--name=" + value).get(NAME)).isEqualTo("n1");
   }
 
   @Test
   void quotesWithinAValueAreKept() {
-    assertThat(read("--name=\"a\",\"b\"").text("name")).isEqualTo("\"a\",\"b\"");
-    assertThat(read("--name=\"").text("name")).isEqualTo("\"");
+    assertThat(read("--name=\"a\",\"b\"").get(NAME)).isEqualTo("\"a\",\"b\"");
+    assertThat(read("--name=\"").get(NAME)).isEqualTo("\"");
   }
 
   /// Defaults of an image are overridden by all settings of its user.
   @Test
   void defaultVariableHasTheLowestPrecedence() {
     var image = Map.of("QUORATE_DEFAULT_NAME", "image");
-    assertThat(read(image).text("name")).isEqualTo("image");
-    assertThat(read(image).isGiven("name")).isFalse();
+    assertThat(read(image).get(NAME)).isEqualTo("image");
+    assertThat(read(image).isGiven(NAME)).isFalse();
     assertThat(read(image).warnings()).isEmpty();
-    assertThat(read(image, "--name=n1").text("name")).isEqualTo("n1");
+    assertThat(read(image, "--name=n1").get(NAME)).isEqualTo("n1");
     var both = Map.of("QUORATE_DEFAULT_NAME", "image", "ETCD_NAME", "n2");
-    assertThat(read(both).text("name")).isEqualTo("n2");
+    assertThat(read(both).get(NAME)).isEqualTo("n2");
     assertThat(read(Map.of("QUORATE_DEFAULT_NAMES", "x")).warnings())
         .containsExactly(
             "QUORATE_DEFAULT_NAMES has no effect: unknown flag --names (did you mean"
@@ -285,8 +286,7 @@ class FlagsTest {
 
   @Test
   void wrongValueNamesItsVariable() {
-    assertThatThrownBy(
-            () -> read(Map.of("ETCD_HEARTBEAT_INTERVAL", "x")).number("heartbeat-interval", 5, 10))
+    assertThatThrownBy(() -> read(Map.of("ETCD_HEARTBEAT_INTERVAL", "x")).get(HEARTBEAT))
         .hasMessage(
             "--heartbeat-interval must be a whole number from 5 to 10, not \"x\" (set by"
                 + " ETCD_HEARTBEAT_INTERVAL)");
@@ -297,8 +297,7 @@ class FlagsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "4", "11", "-5", "5.5", "1e1", "0x7", "99999999999999999999"})
   void numberOutOfRangeIsRefused(String value) {
-    assertThatThrownBy(
-            () -> read("--heartbeat-interval=" + value).number("heartbeat-interval", 5, 10))
+    assertThatThrownBy(() -> read("--heartbeat-interval=" + value).get(HEARTBEAT))
         .isInstanceOf(UsageException.class)
         .hasMessage("--heartbeat-interval must be a whole number from 5 to 10, not \"%s\"", value);
   }
@@ -306,22 +305,22 @@ class FlagsTest {
   @ParameterizedTest
   @ValueSource(strings = {"5", "10", " 7 ", "+8", "007"})
   void numberInRangeIsAccepted(String value) {
-    assertThat(read("--heartbeat-interval=" + value).number("heartbeat-interval", 5, 10))
-        .isBetween(5L, 10L);
+    assertThat(read("--heartbeat-interval=" + value).get(HEARTBEAT)).isBetween(5L, 10L);
   }
 
   @Test
   void choiceMustBeListed() {
-    assertThat(read("--name=a").oneOf("name", List.of("a", "b"))).isEqualTo("a");
-    assertThat(read("--name=A").oneOf("name", List.of("a", "b"))).isEqualTo("a");
-    assertThatThrownBy(() -> read("--name=C").oneOf("name", List.of("a", "b")))
+    var choice = FlagType.oneOf(List.of("a", "b"));
+    assertThat(choice.parse("name", "a")).isEqualTo("a");
+    assertThat(choice.parse("name", "A")).isEqualTo("a");
+    assertThatThrownBy(() -> choice.parse("name", "C"))
         .isInstanceOf(UsageException.class)
         .hasMessage("--name must be one of a, b, not \"C\"");
   }
 
   @Test
   void helpHasTwoLinesPerFlag() {
-    assertThat(Flags.help(KNOWN))
+    assertThat(NAME.describe() + HEARTBEAT.describe() + DATA_DIR.describe())
         .isEqualTo(
             """
               --name NAME
@@ -335,7 +334,7 @@ class FlagsTest {
 
   @Test
   void quotesAroundValuesOfEtcdVariablesAreRemoved() {
-    var flags = new Flags(ServerFlags.ALL);
+    var flags = new Flags(ServerFlags.all());
     flags.read(
         List.of(),
         Map.of("ETCD_ENABLE_V2", "\"false\"", "ETCD_DISCOVERY", "\"\"", "ETCD_PROXY", "'off'"));

@@ -53,95 +53,105 @@ class ServerConfigTest {
               List.of(
                   "--listen-client-urls=http://127.0.0.1:1,http://[::1]:2",
                   "--advertise-client-urls=http://127.0.0.1:1"),
-              config -> config.listenClient().stream().map(Endpoint::port).toList(),
+              config -> config.urls().listenClient().stream().map(Endpoint::port).toList(),
               List.of(1, 2)),
           Example.of(
               "--advertise-client-urls=http://n1:1",
-              ServerConfig::advertiseClient,
+              config -> config.urls().advertiseClient(),
               List.of(new Endpoint("http://n1:1", "n1", 1))),
           Example.of(
               "--listen-client-http-urls=http://127.0.0.1:1",
-              config -> config.listenHttp().stream().map(Endpoint::port).toList(),
+              config -> config.urls().listenHttp().stream().map(Endpoint::port).toList(),
               List.of(1)),
           Example.of(
               "--listen-metrics-urls=http://127.0.0.1:1",
-              config -> config.listenMetrics().stream().map(Endpoint::port).toList(),
+              config -> config.urls().listenMetrics().stream().map(Endpoint::port).toList(),
               List.of(1)),
           Example.of(
               "--listen-peer-urls=http://0.0.0.0:1",
-              ServerConfig::listenPeer,
+              config -> config.urls().listenPeer(),
               List.of(new Endpoint("http://0.0.0.0:1", "0.0.0.0", 1))),
           Example.of(
               "--initial-advertise-peer-urls=" + PEER,
-              ServerConfig::cluster,
+              config -> config.cluster().nodes(),
               Map.of("default", List.of(PEER))),
           Example.of(
               "--initial-cluster=default=http://localhost:2380,b=http://b:1",
-              ServerConfig::cluster,
+              config -> config.cluster().nodes(),
               Map.of("default", List.of("http://localhost:2380"), "b", List.of("http://b:1"))),
-          Example.of("--initial-cluster-state=existing", ServerConfig::existing, true),
-          Example.of("--initial-cluster-token=t", ServerConfig::token, "t"),
-          Example.of("--auto-join=true", ServerConfig::autoJoin, true),
-          Example.of("--force-new-cluster=true", ServerConfig::forceNewCluster, true),
-          Example.of("--protocol=raft", ServerConfig::protocol, Optional.of("raft")),
+          Example.of(
+              "--initial-cluster-state=existing", config -> config.cluster().existing(), true),
+          Example.of("--initial-cluster-token=t", config -> config.cluster().token(), "t"),
+          Example.of("--auto-join=true", config -> config.cluster().autoJoin(), true),
+          Example.of(
+              "--force-new-cluster=true", config -> config.cluster().forceNewCluster(), true),
+          Example.of(
+              "--protocol=raft", config -> config.consensus().protocol(), Optional.of("raft")),
           new Example(
               List.of("--electing-quorum=1", "--deciding-quorum=1"),
-              config -> config.options().map(Era.Options::electing),
+              config -> config.consensus().options().map(Era.Options::electing),
               Optional.of(1)),
           new Example(
               List.of("--deciding-quorum=1", "--electing-quorum=1"),
-              config -> config.options().map(Era.Options::deciding),
+              config -> config.consensus().options().map(Era.Options::deciding),
               Optional.of(1)),
           Example.of(
               "--leader-lease=500",
-              config -> config.firstEra().options().describe(),
+              config -> config.consensus().firstEra().options().describe(),
               "leases of 500 ms with clocks within 10000 ppm"),
           new Example(
               List.of("--clock-drift=300", "--leader-lease=500"),
-              config -> config.options().map(Era.Options::leaseDriftPpm),
+              config -> config.consensus().options().map(Era.Options::leaseDriftPpm),
               Optional.of(300)),
           new Example(
               List.of("--leaderless-reads=true", "--protocol=paxos"),
-              config -> config.options().map(Era.Options::leaderlessReads),
+              config -> config.consensus().options().map(Era.Options::leaderlessReads),
               Optional.of(true)),
-          Example.of("--heartbeat-interval=200", ServerConfig::heartbeatMillis, 200L),
-          Example.of("--election-timeout=50000", ServerConfig::electionMillis, 50_000L),
-          Example.of("--max-learners=2", ServerConfig::maxLearners, 2),
+          Example.of(
+              "--heartbeat-interval=200", config -> config.consensus().heartbeatMillis(), 200L),
+          Example.of(
+              "--election-timeout=50000", config -> config.consensus().electionMillis(), 50_000L),
+          Example.of("--max-learners=2", config -> config.cluster().maxLearners(), 2),
           Example.of("--strict-reconfig-check=false", config -> config.warnings().size(), 1),
-          Example.of("--catch-up-rate=4MiB", ServerConfig::catchUpRate, 4L << 20),
-          Example.of("--max-request-bytes=1024", ServerConfig::maxRequestBytes, 1024),
-          Example.of("--max-txn-ops=1", ServerConfig::maxTxnOps, 1),
-          Example.of("--max-concurrent-streams=7", ServerConfig::maxStreams, 7L),
+          Example.of("--catch-up-rate=4MiB", config -> config.storage().catchUpRate(), 4L << 20),
+          Example.of("--max-request-bytes=1024", config -> config.calls().maxRequestBytes(), 1024),
+          Example.of("--max-txn-ops=1", config -> config.calls().maxTxnOps(), 1),
+          Example.of("--max-concurrent-streams=7", config -> config.calls().maxStreams(), 7L),
           Example.of(
               "--grpc-keepalive-min-time=1s",
-              config -> config.keepalive().minTime(),
+              config -> config.calls().keepalive().minTime(),
               Duration.ofSeconds(1)),
           Example.of(
               "--grpc-keepalive-interval=90m",
-              config -> config.keepalive().interval(),
+              config -> config.calls().keepalive().interval(),
               Duration.ofMinutes(90)),
           Example.of(
               "--grpc-keepalive-timeout=1.5s",
-              config -> config.keepalive().timeout(),
+              config -> config.calls().keepalive().timeout(),
               Duration.ofMillis(1_500)),
           Example.of(
               "--watch-progress-notify-interval=100ms",
-              ServerConfig::watchProgressNotifyInterval,
+              config -> config.calls().watchProgressNotifyInterval(),
               Duration.ofMillis(100)),
-          Example.of("--quota-backend-bytes=-1", ServerConfig::quotaBackendBytes, -1L),
-          Example.of("--cache-size=64MiB", config -> config.caches().total(), 64L << 20),
+          Example.of(
+              "--quota-backend-bytes=-1", config -> config.storage().quotaBackendBytes(), -1L),
+          Example.of("--cache-size=64MiB", config -> config.storage().caches().total(), 64L << 20),
           new Example(
               List.of("--auto-compaction-mode=Revision", "--auto-compaction-retention=5"),
-              ServerConfig::autoCompaction,
+              config -> config.storage().autoCompaction(),
               new AutoCompaction.Revisions(5)),
           Example.of(
               "--auto-compaction-retention=30m",
-              ServerConfig::autoCompaction,
+              config -> config.storage().autoCompaction(),
               new AutoCompaction.Periodic(Duration.ofMinutes(30))),
           Example.of(
-              "--corrupt-check-time=5m", ServerConfig::corruptCheckTime, Duration.ofMinutes(5)),
-          Example.of("--snapshot-bytes=1048576", ServerConfig::snapshotBytes, 1L << 20),
-          Example.of("--segment-bytes=1073741824", ServerConfig::segmentBytes, 1L << 30),
+              "--corrupt-check-time=5m",
+              config -> config.storage().corruptCheckTime(),
+              Duration.ofMinutes(5)),
+          Example.of(
+              "--snapshot-bytes=1048576", config -> config.storage().snapshotBytes(), 1L << 20),
+          Example.of(
+              "--segment-bytes=1073741824", config -> config.storage().segmentBytes(), 1L << 30),
           Example.of("--warm-up=1m", ServerConfig::warmUp, Duration.ofMinutes(1)),
           new Example(
               List.of("--cert-file=c", "--key-file=k"),
@@ -233,9 +243,9 @@ class ServerConfigTest {
               "--host-whitelist=a,b",
               config -> config.gateway().hostWhitelist(),
               List.of("a", "b")),
-          Example.of("--metrics=extensive", ServerConfig::extensiveMetrics, true),
-          Example.of("--log-level=debug", ServerConfig::logLevel, "debug"),
-          Example.of("--log-format=json", ServerConfig::logFormat, "json"));
+          Example.of("--metrics=extensive", config -> config.monitoring().extensiveMetrics(), true),
+          Example.of("--log-level=debug", config -> config.monitoring().logLevel(), "debug"),
+          Example.of("--log-format=json", config -> config.monitoring().logFormat(), "json"));
 
   private static Optional<TlsConfig.KeyFiles> keyFiles(String prefix) {
     return Optional.of(
@@ -261,7 +271,8 @@ class ServerConfigTest {
 
   @Test
   void consoleLogFormatMeansText() {
-    assertThat(ServerConfig.parse(List.of("--log-format=console"), Map.of()).logFormat())
+    assertThat(
+            ServerConfig.parse(List.of("--log-format=console"), Map.of()).monitoring().logFormat())
         .isEqualTo("text");
   }
 
@@ -291,15 +302,15 @@ class ServerConfigTest {
                 .isEqualTo(parse(directory)));
     assertThat(parse().dataDir()).isEqualTo(Path.of("default.quorate"));
     assertThat(parse("--name=n1").dataDir()).isEqualTo(Path.of("n1.quorate"));
-    assertThat(parse().cluster())
+    assertThat(parse().cluster().nodes())
         .containsExactly(entry("default", List.of("http://localhost:2380")));
     assertThat(parse().warnings()).isEmpty();
   }
 
   @Test
   void corruptionCheckCanBeDisabled() {
-    assertThat(parse("--corrupt-check-time=0").corruptCheckTime()).isZero();
-    assertThat(parse("--experimental-corrupt-check-time=0s").corruptCheckTime()).isZero();
+    assertThat(parse("--corrupt-check-time=0").storage().corruptCheckTime()).isZero();
+    assertThat(parse("--experimental-corrupt-check-time=0s").storage().corruptCheckTime()).isZero();
   }
 
   @Test
@@ -389,7 +400,7 @@ class ServerConfigTest {
   @CsvSource({"100, 500", "1, 5", "10000, 50000"})
   void electionTimeoutIsAtLeastFiveHeartbeats(long heartbeat, long election) {
     var config = parse("--heartbeat-interval=" + heartbeat, "--election-timeout=" + election);
-    assertThat(config.electionMillis()).isEqualTo(election);
+    assertThat(config.consensus().electionMillis()).isEqualTo(election);
     refused(
         "--election-timeout (%d ms) must be at least five times --heartbeat-interval (%d ms)"
             .formatted(election - 1, heartbeat),
@@ -406,13 +417,14 @@ class ServerConfigTest {
         "--auto-compaction-retention=10h");
     assertThat(
             parse("--auto-compaction-mode=revision", "--auto-compaction-retention=0")
+                .storage()
                 .autoCompaction())
         .isEqualTo(new AutoCompaction.Off());
   }
 
   @Test
   void numericRetentionIsInHours() {
-    assertThat(parse("--auto-compaction-retention=10").autoCompaction())
+    assertThat(parse("--auto-compaction-retention=10").storage().autoCompaction())
         .isEqualTo(new AutoCompaction.Periodic(Duration.ofHours(10)));
   }
 
@@ -427,18 +439,18 @@ class ServerConfigTest {
 
   @Test
   void booleanFlagAloneMeansTrue() {
-    assertThat(parse("--auto-join").autoJoin()).isTrue();
-    assertThat(parse("--auto-join", "--name", "n1").autoJoin()).isTrue();
-    assertThat(parse("--auto-join", "false").autoJoin()).isFalse();
+    assertThat(parse("--auto-join").cluster().autoJoin()).isTrue();
+    assertThat(parse("--auto-join", "--name", "n1").cluster().autoJoin()).isTrue();
+    assertThat(parse("--auto-join", "false").cluster().autoJoin()).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"--initial-cluster-state=existing", "--auto-join"})
   void nodeThatJoinsNeedNotNameItself(String flag) {
     var config = parse(flag, "--initial-cluster=b=http://b:1", "--deciding-quorum=3");
-    assertThat(config.existing()).isTrue();
-    assertThat(config.hasInitialCluster()).isTrue();
-    assertThat(config.cluster()).containsOnlyKeys("b", "default");
+    assertThat(config.cluster().existing()).isTrue();
+    assertThat(config.cluster().hasInitialCluster()).isTrue();
+    assertThat(config.cluster().nodes()).containsOnlyKeys("b", "default");
     assertThatThrownBy(() -> parse(flag, "--initial-cluster=b=http://localhost:2380"))
         .hasMessageContaining("has http://localhost:2380 for another node than default");
   }
@@ -446,15 +458,15 @@ class ServerConfigTest {
   @Test
   void founderWithAutoJoinBeginsACluster() {
     var cluster = "--initial-cluster=default=http://localhost:2380,b=http://b:1";
-    assertThat(parse("--auto-join", cluster).existing()).isFalse();
-    assertThat(parse("--auto-join").existing()).isFalse();
-    assertThat(parse("--auto-join").hasInitialCluster()).isFalse();
+    assertThat(parse("--auto-join", cluster).cluster().existing()).isFalse();
+    assertThat(parse("--auto-join").cluster().existing()).isFalse();
+    assertThat(parse("--auto-join").cluster().hasInitialCluster()).isFalse();
   }
 
   @Test
   void quotaHasADefault() {
-    assertThat(parse().quotaBackendBytes()).isEqualTo(2_147_483_648L);
-    assertThat(parse("--quota-backend-bytes=1").quotaBackendBytes()).isEqualTo(1);
+    assertThat(parse().storage().quotaBackendBytes()).isEqualTo(2_147_483_648L);
+    assertThat(parse("--quota-backend-bytes=1").storage().quotaBackendBytes()).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -466,7 +478,8 @@ class ServerConfigTest {
     "8.589934592e+09, 8589934592",
   })
   void bytesMayHaveAUnit(String size, long bytes) {
-    assertThat(parse("--quota-backend-bytes=" + size).quotaBackendBytes()).isEqualTo(bytes);
+    assertThat(parse("--quota-backend-bytes=" + size).storage().quotaBackendBytes())
+        .isEqualTo(bytes);
   }
 
   @ParameterizedTest
@@ -480,15 +493,15 @@ class ServerConfigTest {
   @ParameterizedTest
   @CsvSource({"INFO, info", "Warn, warn", "warning, warn", "FATAL, error", "Debug, debug"})
   void logLevelHasSeveralNotations(String text, String level) {
-    assertThat(parse("--log-level=" + text).logLevel()).isEqualTo(level);
+    assertThat(parse("--log-level=" + text).monitoring().logLevel()).isEqualTo(level);
   }
 
   @Test
   void zeroDurationsBehaveLikeInEtcd() {
-    assertThat(parse("--grpc-keepalive-timeout=0s").keepalive().interval()).isZero();
-    assertThat(parse("--grpc-keepalive-timeout=1s").keepalive().interval())
+    assertThat(parse("--grpc-keepalive-timeout=0s").calls().keepalive().interval()).isZero();
+    assertThat(parse("--grpc-keepalive-timeout=1s").calls().keepalive().interval())
         .isEqualTo(Duration.ofHours(2));
-    assertThat(parse("--watch-progress-notify-interval=0s").watchProgressNotifyInterval())
+    assertThat(parse("--watch-progress-notify-interval=0s").calls().watchProgressNotifyInterval())
         .isEqualTo(Duration.ofMinutes(10));
   }
 
@@ -531,7 +544,7 @@ class ServerConfigTest {
             "--name=n1",
             "--initial-advertise-peer-urls=http://10.0.0.9:2380," + PEER,
             "--initial-cluster= n1 = " + PEER + " , n2=http://n2:1,n1=http://10.0.0.9:2380");
-    assertThat(config.cluster())
+    assertThat(config.cluster().nodes())
         .containsExactly(
             entry("n1", List.of(PEER, "http://10.0.0.9:2380")),
             entry("n2", List.of("http://n2:1")));
@@ -549,7 +562,7 @@ class ServerConfigTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1=%s,", ",n1=%s", "n1=%s, ,"})
   void extraCommasAreIgnored(String cluster) {
-    assertThat(cluster(cluster.formatted(PEER)).cluster())
+    assertThat(cluster(cluster.formatted(PEER)).cluster().nodes())
         .containsExactly(entry("n1", List.of(PEER)));
   }
 
@@ -600,7 +613,7 @@ class ServerConfigTest {
   })
   void anAddressOfTheNetworkIsOpenToOthers(String urls, boolean open) {
     var config = parse("--listen-client-urls=" + urls, "--advertise-client-urls=http://n1:1");
-    assertThat(config.isOpenToOthers()).isEqualTo(open);
+    assertThat(config.urls().isOpenToOthers()).isEqualTo(open);
   }
 
   private static String[] ofFive(String... flags) {
@@ -617,7 +630,11 @@ class ServerConfigTest {
 
   @Test
   void clusterWithImpossibleQuorumsIsRefused() {
-    assertThat(parse(ofFive("--electing-quorum=4", "--deciding-quorum=2")).firstEra().options())
+    assertThat(
+            parse(ofFive("--electing-quorum=4", "--deciding-quorum=2"))
+                .consensus()
+                .firstEra()
+                .options())
         .isEqualTo(new Era.Options(4, 2, 0, 0, false));
     refused(
         "electing quorum 3 and deciding quorum 2 of 5 voters: they must overlap, so together they"

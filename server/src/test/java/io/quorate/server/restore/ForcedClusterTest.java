@@ -73,7 +73,7 @@ class ForcedClusterTest {
 
   private Members members() {
     var config = config(false);
-    return Members.of(config.token(), config.cluster());
+    return config.cluster().members();
   }
 
   private void journal(String protocol, long decided, JournalRecord... records) throws Exception {

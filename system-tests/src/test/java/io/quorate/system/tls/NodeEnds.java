@@ -63,8 +63,10 @@ final class NodeEnds implements AutoCloseable {
     tls = new Tls(config);
     tls.start();
     links = new PeerGuard(tls.peers(), config, _ -> List.of());
-    listen(config.listenClient(), port -> tls.clients().guard(port, config.listenClient()));
-    listen(config.listenPeer(), links::onListen);
+    listen(
+        config.urls().listenClient(),
+        port -> tls.clients().guard(port, config.urls().listenClient()));
+    listen(config.urls().listenPeer(), links::onListen);
     appender.start();
     log.addAppender(appender);
   }

@@ -1,0 +1,57 @@
+package io.quorate.server.config;
+
+import io.quorate.node.Members;
+import java.util.List;
+import java.util.Map;
+
+/// The settings for the members of the cluster, and for this node's way into it.
+///
+/// @param nodes the peer URLs of the initial members by name
+/// @param saysMembers whether the members were configured; otherwise a node with data uses the
+///   stored ones
+/// @param hasInitialCluster whether `--initial-cluster` was given
+/// @param token distinguishes clusters whose nodes have the same addresses
+/// @param existing whether the cluster exists already, so that a node without data joins it
+/// @param autoJoin whether this node adds or replaces a node without data that asks to join
+/// @param forceNewCluster whether the node makes a new cluster from its own data
+public record ClusterConfig(
+    Map<String, List<String>> nodes,
+    boolean saysMembers,
+    boolean hasInitialCluster,
+    String token,
+    boolean existing,
+    boolean autoJoin,
+    boolean forceNewCluster,
+    int maxLearners) {
+
+  /// @param hasBegun whether the node has data
+  static ClusterConfig of(Flags flags, String name, boolean hasBegun) {
+    if (!flags.get(ServerFlags.STRICT_RECONFIG_CHECK)) {
+      flags.warn(
+          "--strict-reconfig-check=false has no effect here: a change of members that would lose"
+              + " the quorum is always refused");
+    }
+    var advertised = flags.get(ServerFlags.INITIAL_ADVERTISE_PEER_URLS);
+    boolean existing = flags.get(ServerFlags.INITIAL_CLUSTER_STATE).equals("existing");
+    boolean autoJoin = flags.get(ServerFlags.AUTO_JOIN);
+    var initial =
+        flags.get(
+            ServerFlags.INITIAL_CLUSTER,
+            text -> InitialCluster.parse(text, name, advertised, hasBegun, existing || autoJoin));
+    return new ClusterConfig(
+        initial.nodes(),
+        flags.isChanged(ServerFlags.INITIAL_CLUSTER)
+            || flags.isChanged(ServerFlags.INITIAL_ADVERTISE_PEER_URLS),
+        !flags.get(ServerFlags.INITIAL_CLUSTER).isBlank(),
+        flags.get(ServerFlags.INITIAL_CLUSTER_TOKEN),
+        existing || (autoJoin && initial.omitsSelf()),
+        autoJoin,
+        flags.get(ServerFlags.FORCE_NEW_CLUSTER),
+        flags.get(ServerFlags.MAX_LEARNERS));
+  }
+
+  /// The initial members.
+  public Members members() {
+    return Members.of(token, nodes);
+  }
+}

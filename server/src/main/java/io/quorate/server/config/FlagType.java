@@ -1,0 +1,151 @@
+package io.quorate.server.config;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The values that a flag accepts.
+///
+/// @param placeholder stands for the value in the help
+/// @param parser takes the flag's name and text, and throws [UsageException] for a wrong text
+record FlagType<T>(String placeholder, Notation notation, BiFunction<String, String, T> parser) {
+  /// The ways to write a value, besides plain text.
+  enum Notation {
+    TEXT,
+    /// A file may have a YAML list.
+    LIST,
+    /// On the command line, the flag alone means true.
+    SWITCH,
+    /// A file may have any of YAML's notations for numbers.
+    NUMBER,
+    /// A file may have a number of nanoseconds (etcd-F2).
+    DURATION,
+  }
+
+  private static final Set<String> YES = Set.of("true", "t", "yes", "y", "on", "1");
+  private static final Set<String> NO = Set.of("false", "f", "no", "n", "off", "0");
+
+  /// Values that programs write for nothing, but that are names of files.
+  private static final Set<String> MEANT_AS_NOTHING =
+      Set.of("none", "null", "nil", "undefined", "~");
+
+  static final FlagType<Boolean> SWITCH =
+      new FlagType<>("true|false", Notation.SWITCH, FlagType::isTrue);
+
+  /// The path of a file; empty if none is set.
+  static final FlagType<Optional<Path>> FILE =
+      new FlagType<>("FILE", Notation.TEXT, FlagType::file);
+
+  static final FlagType<List<Endpoint>> URLS =
+      new FlagType<>("URLS", Notation.LIST, Endpoint::list);
+  static final FlagType<List<Endpoint>> LISTEN_URLS = URLS.parsedBy(Endpoint::listToBind);
+
+  /// A duration in Go's notation that is not negative.
+  static final FlagType<Duration> DURATION = duration(Duration.ZERO, Duration.ZERO);
+
+  static FlagType<String> text(String placeholder) {
+    return text(placeholder, Notation.TEXT);
+  }
+
+  static FlagType<String> text(String placeholder, Notation notation) {
+    return new FlagType<>(placeholder, notation, (_, text) -> text);
+  }
+
+  /// A comma-separated list. Blank elements are left out.
+  static FlagType<List<String>> list(String element) {
+    return text(element + ",…", Notation.LIST)
+        .map(text ->
+            Arrays.stream(text.split(",", -1))
+                .map(String::strip)
+                .filter(each -> !each.isEmpty())
+                .toList());
+  }
+
+  /// One of several words, in lower case. The case of the text does not matter.
+  static FlagType<String> oneOf(List<String> choices) {
+    return new FlagType<>(
+        String.join("|", choices),
+        Notation.TEXT,
+        (flag, text) -> {
+          var word = text.strip().toLowerCase(Locale.ROOT);
+          if (!choices.contains(word)) {
+            throw UsageException.mustBe(flag, "one of " + String.join(", ", choices), text);
+          }
+          return word;
+        });
+  }
+
+  static FlagType<Integer> count(int least, int most) {
+    return number(least, most).map(Math::toIntExact);
+  }
+
+  static FlagType<Long> number(long least, long most) {
+    return new FlagType<>(
+        "N", Notation.NUMBER, (flag, text) -> Quantities.number(flag, text, least, most, ""));
+  }
+
+  static FlagType<Long> millis(long least, long most) {
+    return new FlagType<>(
+        "MS", Notation.NUMBER, (flag, text) -> Quantities.millis(flag, text, least, most));
+  }
+
+  static FlagType<Long> bytes(long least, long most) {
+    return new FlagType<>(
+        "BYTES", Notation.NUMBER, (flag, text) -> Quantities.bytes(flag, text, least, most));
+  }
+
+  /// @param zero the value for 0, which is valid even if it is below the minimum
+  static FlagType<Duration> duration(Duration least, Duration zero) {
+    return new FlagType<>(
+        "DURATION",
+        Notation.DURATION,
+        (flag, text) -> Quantities.duration(flag, text, least, zero));
+  }
+
+  T parse(String flag, String text) {
+    return parser.apply(flag, text);
+  }
+
+  <R> FlagType<R> parsedBy(BiFunction<String, String, R> other) {
+    return new FlagType<>(placeholder, notation, other);
+  }
+
+  FlagType<T> shownAs(String other) {
+    return new FlagType<>(other, notation, parser);
+  }
+
+  <R> FlagType<R> map(Function<T, R> conversion) {
+    return parsedBy(parser.andThen(conversion));
+  }
+
+  /// Also accepts certain texts, which stand for one value.
+  FlagType<T> or(Predicate<String> texts, T value) {
+    return parsedBy((flag, text) -> texts.test(text) ? value : parse(flag, text));
+  }
+
+  private static boolean isTrue(String flag, String text) {
+    var word = text.strip().toLowerCase(Locale.ROOT);
+    if (!YES.contains(word) && !NO.contains(word)) {
+      throw UsageException.mustBe(flag, "true or false", text);
+    }
+    return YES.contains(word);
+  }
+
+  private static Optional<Path> file(String flag, String text) {
+    if (EtcdFlags.requestsNothing(text)) {
+      return Optional.empty();
+    }
+    if (MEANT_AS_NOTHING.contains(text.toLowerCase(Locale.ROOT))) {
+      throw new UsageException(
+          "--%s names the file \"%s\": remove the setting if none is meant".formatted(flag, text));
+    }
+    return Optional.of(FilePath.parse(flag, text));
+  }
+}
