@@ -4,16 +4,12 @@ import com.google.gson.JsonObject;
 import io.quorate.client.QuorateClient;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "alarm",
     description = "Lists or ends alarms. While one is raised, some requests are refused.",
-    subcommands = {AlarmCommand.ListAll.class, AlarmCommand.Disarm.class},
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    subcommands = {AlarmCommand.ListAll.class, AlarmCommand.Disarm.class})
 final class AlarmCommand extends CommandGroup {
   private static int print(Output output, List<GroupAlarm> alarms, String none) {
     if (output.isJson()) {
@@ -34,12 +30,8 @@ final class AlarmCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the raised alarms of all groups, or of the one that --group names.",
-      exitCodeList = {"0:listed, even if there are none", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class ListAll implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:listed, even if there are none", "1:failed", "2:wrong usage"})
+  static final class ListAll extends ClusterCommand {
 
     @Override
     public Integer call() {
@@ -56,12 +48,8 @@ final class AlarmCommand extends CommandGroup {
         "Remove the cause first: for NOSPACE, delete keys, then run quorate compact and quorate"
             + " defrag, with the same --group."
       },
-      exitCodeList = {"0:no alarm is raised in the group any more", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Disarm implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:no alarm is raised in the group any more", "1:failed", "2:wrong usage"})
+  static final class Disarm extends ClusterCommand {
 
     @Override
     public Integer call() {

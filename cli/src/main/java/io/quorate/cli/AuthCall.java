@@ -9,20 +9,12 @@ import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// A subcommand of `user`, `role` or `auth`.
-@Command(
-    exitCodeList = {"0:done", "1:failed, or not permitted", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-abstract class AuthCall implements Callable<Integer> {
+@Command(exitCodeList = {"0:done", "1:failed, or not permitted", "2:wrong usage"})
+abstract class AuthCall extends ClusterCommand {
   private static final String INVALID_MANAGEMENT = "etcdserver: invalid auth management";
-
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
 
   abstract void run(Auth auth) throws IOException;
 

@@ -8,9 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "auth",
     description = "Turns authentication on or off.",
-    subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class},
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    subcommands = {AuthCommand.Enable.class, AuthCommand.Disable.class, AuthCommand.Status.class})
 final class AuthCommand extends CommandGroup {
   static final String ROOT = "root";
 

@@ -16,13 +16,10 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "certs",
@@ -33,17 +30,13 @@ import picocli.CommandLine.Spec;
           + " certificate is overwritten."
     },
     footer = {"", "Example: quorate certs --node n1=10.0.0.1 --node n2=10.0.0.2 --client root"},
-    exitCodeList = {"0:done", "1:a file cannot be written", "2:wrong usage, or a file exists"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class CertsCommand implements Callable<Integer> {
+    exitCodeList = {"0:done", "1:a file cannot be written", "2:wrong usage, or a file exists"})
+final class CertsCommand extends BaseCommand {
   /// A common name has at most 64 characters (RFC 5280).
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.:@-]{0,63}");
 
   private static final Pattern HOST_NAME =
       Pattern.compile("(?![0-9.]+$)(\\*\\.)?[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63}){0,20}");
-
-  @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--dir",

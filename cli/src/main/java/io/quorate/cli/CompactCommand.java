@@ -1,21 +1,15 @@
 package io.quorate.cli;
 
 import com.google.gson.JsonObject;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "compact",
     description = "Discards history older than a revision. Cannot be undone.",
-    exitCodeList = {"0:compacted", "1:failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class CompactCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:compacted", "1:failed", "2:wrong usage"})
+final class CompactCommand extends ClusterCommand {
 
   @Parameters(
       index = "0",

@@ -22,9 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -40,10 +38,8 @@ import picocli.CommandLine.Option;
           + " leader.",
       "Prints tables, and writes a self-contained HTML page."
     },
-    exitCodeList = {"0:done", "1:a cluster failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class CompareCommand implements Callable<Integer> {
+    exitCodeList = {"0:done", "1:a cluster failed", "2:wrong usage"})
+final class CompareCommand extends BaseCommand {
   private static final int DEFAULT_SEEDS = 20;
   private static final int QUICK_SEEDS = 4;
   private static final List<Integer> DEFAULT_NODES = List.of(3, 5, 7);
@@ -104,8 +100,6 @@ final class CompareCommand implements Callable<Integer> {
         "(default: the system's temporary directory)."
       })
   Path dataDir = Path.of(System.getProperty("java.io.tmpdir"));
-
-  @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
   @Override
   public Integer call() throws InterruptedException {

@@ -1,8 +1,6 @@
 package io.quorate.cli;
 
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "defrag",
@@ -10,12 +8,8 @@ import picocli.CommandLine.Mixin;
       "Releases storage that deleted data still occupy, at one node after another.",
       "Asks all members unless --endpoints is given. Large stores need a longer --timeout."
     },
-    exitCodeList = {"0:done at every endpoint", "1:an endpoint failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class DefragCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:done at every endpoint", "1:an endpoint failed", "2:wrong usage"})
+final class DefragCommand extends ClusterCommand {
 
   @Override
   public Integer call() {

@@ -1,18 +1,13 @@
 package io.quorate.cli;
 
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(
     name = "del",
     description = "Deletes one or more keys, and prints how many were deleted.",
-    exitCodeList = {"0:deleted, or there was nothing to delete", "1:failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class DelCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:deleted, or there was nothing to delete", "1:failed", "2:wrong usage"})
+final class DelCommand extends ClusterCommand {
   @Mixin DelOptions del = new DelOptions();
 
   @Override

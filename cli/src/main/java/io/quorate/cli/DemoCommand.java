@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,9 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = "Shows what Quorate can do, on a cluster of its own with temporary data.",
-    subcommands = DemoCommand.BankDemo.class,
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    subcommands = DemoCommand.BankDemo.class)
 final class DemoCommand extends CommandGroup {
   @Command(
       name = "bank",
@@ -36,10 +33,8 @@ final class DemoCommand extends CommandGroup {
         "0:the sum was always correct",
         "1:it was not, or the demo failed",
         "2:wrong usage"
-      },
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class BankDemo implements Callable<Integer> {
+      })
+  static final class BankDemo extends BaseCommand {
     private static final int MIN_SECONDS = 6;
     private static final int MAX_SECONDS = 3_600;
     private static final int MAX_CLIENTS = 64;

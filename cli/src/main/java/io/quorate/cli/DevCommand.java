@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,14 +34,10 @@ import picocli.CommandLine.Parameters;
       "Runs a cluster on this machine until Ctrl-C. The data are kept for the next start.",
       "QUORATE_JAVA_OPTS sets JVM options."
     },
-    exitCodeList = {"0:ended by Ctrl-C", "1:failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class DevCommand implements Callable<Integer> {
+    exitCodeList = {"0:ended by Ctrl-C", "1:failed", "2:wrong usage"})
+final class DevCommand extends BaseCommand {
   private static final Logger LOG = LoggerFactory.getLogger(DevCommand.class);
   private static final int PORTS_PER_NODE = 2;
-
-  @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
   @Option(
       names = "--nodes",

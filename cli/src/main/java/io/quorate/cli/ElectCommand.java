@@ -12,15 +12,12 @@ import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "elect",
@@ -34,13 +31,8 @@ import picocli.CommandLine.Spec;
       "1:failed, or COMMAND lost the leadership",
       "2:wrong usage",
       "otherwise:that of COMMAND"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class ElectCommand implements Callable<Integer> {
-  @Spec CommandSpec spec = CommandSpec.create();
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    })
+final class ElectCommand extends ClusterCommand {
   @Mixin LockLease lease = new LockLease();
 
   @Parameters(index = "0", paramLabel = "NAME")

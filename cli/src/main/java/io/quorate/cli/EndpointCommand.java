@@ -5,30 +5,21 @@ import io.quorate.client.KeyRange;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
     name = "endpoint",
     description = "Checks nodes.",
-    subcommands = {EndpointCommand.Health.class, StatusCommand.class, HashKvCommand.class},
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    subcommands = {EndpointCommand.Health.class, StatusCommand.class, HashKvCommand.class})
 final class EndpointCommand extends CommandGroup {
   @Command(
       name = "health",
       description =
           "Reads from each node, which needs a leader and a quorum. Asks all members unless"
               + " --endpoints is given.",
-      exitCodeList = {"0:every endpoint is healthy", "1:an endpoint is not", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Health implements Callable<Integer> {
+      exitCodeList = {"0:every endpoint is healthy", "1:an endpoint is not", "2:wrong usage"})
+  static final class Health extends ClusterCommand {
     private static final Query ANY = Query.of(KeyRange.single(ByteSequence.of("health")));
-
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
 
     @Override
     public Integer call() {

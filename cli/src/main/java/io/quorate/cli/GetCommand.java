@@ -3,7 +3,6 @@ package io.quorate.cli;
 import io.quorate.client.Found;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -11,12 +10,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "get",
     description = "Prints the value of one key, or a table of several keys.",
-    exitCodeList = {"0:found", "1:not found, or failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class GetCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:found", "1:not found, or failed", "2:wrong usage"})
+final class GetCommand extends ClusterCommand {
   @Mixin GetOptions get = new GetOptions();
   @Mixin ConsistencyOptions level = new ConsistencyOptions();
 

@@ -9,10 +9,8 @@ import io.quorate.server.config.UsageException;
 import io.quorate.store.command.GroupEntry;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,9 +26,7 @@ import picocli.CommandLine.Parameters;
       GroupCommand.ListAll.class,
       GroupCommand.Describe.class,
       GroupCommand.Delete.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class GroupCommand extends CommandGroup {
   private static void requireName(String name) {
     if (!GroupEntry.isName(name)) {
@@ -52,12 +48,8 @@ final class GroupCommand extends CommandGroup {
   @Command(
       name = "create",
       description = "Creates a group with replicas on all nodes.",
-      exitCodeList = {"0:created", "1:failed, or the group exists already", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Create implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:created", "1:failed, or the group exists already", "2:wrong usage"})
+  static final class Create extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the new group.")
     String name = "";
@@ -84,12 +76,8 @@ final class GroupCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists all groups with their protocols and leaders.",
-      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class ListAll implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
+  static final class ListAll extends ClusterCommand {
 
     @Override
     public Integer call() {
@@ -144,12 +132,8 @@ final class GroupCommand extends CommandGroup {
   @Command(
       name = "describe",
       description = "Shows the replicas of a group, like quorate status --group NAME.",
-      exitCodeList = {"0:all replicas work", "1:there are problems", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Describe implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:all replicas work", "1:there are problems", "2:wrong usage"})
+  static final class Describe extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
     String name = "";
@@ -168,12 +152,8 @@ final class GroupCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = "Deletes a group with all its data.",
-      exitCodeList = {"0:deleted", "1:failed, or there is no such group", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Delete implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:deleted", "1:failed, or there is no such group", "2:wrong usage"})
+  static final class Delete extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
     String name = "";

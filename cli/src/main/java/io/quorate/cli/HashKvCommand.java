@@ -11,10 +11,8 @@ import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -26,17 +24,12 @@ import picocli.CommandLine.Option;
       "0:every endpoint answered, and all agree",
       "1:they differ or cannot be compared, or an endpoint did not answer",
       "2:wrong usage"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class HashKvCommand implements Callable<Integer> {
+    })
+final class HashKvCommand extends ClusterCommand {
   private static final Query REVISION =
       Query.of(KeyRange.single(ByteSequence.of(new byte[1])))
           .serializable(true)
           .part(Query.Part.COUNT);
-
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
 
   @Option(
       names = "--rev",

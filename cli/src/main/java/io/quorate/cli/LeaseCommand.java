@@ -5,9 +5,7 @@ import com.google.gson.JsonPrimitive;
 import io.quorate.client.LeaseListener;
 import io.quorate.client.LeaseStatus;
 import io.quorate.client.QuorateException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,9 +18,7 @@ import picocli.CommandLine.Parameters;
       LeaseCommand.KeepAlive.class,
       LeaseCommand.TimeToLive.class,
       LeaseCommand.ListAll.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class LeaseCommand extends CommandGroup {
   private static JsonObject json(long id, long seconds) {
     var object = new JsonObject();
@@ -34,12 +30,8 @@ final class LeaseCommand extends CommandGroup {
   @Command(
       name = "grant",
       description = "Grants a lease.",
-      exitCodeList = {"0:granted", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Grant implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:granted", "1:failed", "2:wrong usage"})
+  static final class Grant extends ClusterCommand {
 
     @Parameters(
         index = "0",
@@ -73,12 +65,8 @@ final class LeaseCommand extends CommandGroup {
   @Command(
       name = "revoke",
       description = "Revokes a lease, and deletes the keys attached to it.",
-      exitCodeList = {"0:revoked", "1:failed, or the lease does not exist", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Revoke implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:revoked", "1:failed, or the lease does not exist", "2:wrong usage"})
+  static final class Revoke extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "ID", converter = LeaseId.class)
     long id;
@@ -109,12 +97,8 @@ final class LeaseCommand extends CommandGroup {
         "0:interrupted, or renewed with --once",
         "1:failed, or the lease does not exist any more",
         "2:wrong usage"
-      },
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class KeepAlive implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      })
+  static final class KeepAlive extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "ID", converter = LeaseId.class)
     long id;
@@ -175,12 +159,8 @@ final class LeaseCommand extends CommandGroup {
         "0:the lease exists",
         "1:failed, or the lease does not exist",
         "2:wrong usage"
-      },
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class TimeToLive implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      })
+  static final class TimeToLive extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "ID", converter = LeaseId.class)
     long id;
@@ -234,12 +214,8 @@ final class LeaseCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists all leases.",
-      exitCodeList = {"0:listed, even if there are none", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class ListAll implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:listed, even if there are none", "1:failed", "2:wrong usage"})
+  static final class ListAll extends ClusterCommand {
 
     @Override
     public Integer call() {

@@ -28,12 +28,8 @@ import picocli.CommandLine.Parameters;
       "1:failed, the lock was lost, or not free within --wait",
       "2:wrong usage",
       "otherwise:that of COMMAND"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class LockCommand implements java.util.concurrent.Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    })
+final class LockCommand extends ClusterCommand {
 
   @Parameters(index = "0", paramLabel = "NAME")
   String name = "";

@@ -9,21 +9,15 @@ import io.quorate.client.QuorateException;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
     name = "locks",
     description = "Lists the locks that are held, or takes one away from its holder.",
-    exitCodeList = {"0:done", "1:failed, or no client holds the lock to break", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class LocksCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:done", "1:failed, or no client holds the lock to break", "2:wrong usage"})
+final class LocksCommand extends ClusterCommand {
 
   @Option(
       names = "--break",

@@ -22,8 +22,6 @@ import picocli.CommandLine.ParseResult;
 @Command(
     name = "quorate",
     description = "A strongly consistent, replicated key-value store that speaks the etcd v3 API.",
-    mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
       "quorate dev starts a cluster of three nodes on this machine.",

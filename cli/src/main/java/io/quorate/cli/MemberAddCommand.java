@@ -3,9 +3,7 @@ package io.quorate.cli;
 import com.google.gson.JsonPrimitive;
 import io.quorate.server.config.UsageException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -15,12 +13,8 @@ import picocli.CommandLine.Parameters;
       "Adds a member, and prints the flags with which to start its node.",
       "A voter counts in no quorum until it has caught up, so writes continue."
     },
-    exitCodeList = {"0:added", "1:failed", "2:wrong usage, or the name is taken"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class MemberAddCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:added", "1:failed", "2:wrong usage, or the name is taken"})
+final class MemberAddCommand extends ClusterCommand {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the new node.")
   String name = "";

@@ -5,9 +5,7 @@ import com.google.gson.JsonPrimitive;
 import io.quorate.client.Member;
 import io.quorate.client.QuorateException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,9 +19,7 @@ import picocli.CommandLine.Parameters;
       MemberCommand.Remove.class,
       MemberCommand.Update.class,
       MemberReplaceCommand.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class MemberCommand extends CommandGroup {
   static final String NAME_OR_ID = "Its name or hexadecimal ID. See quorate member list.";
 
@@ -51,12 +47,8 @@ final class MemberCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "Lists the members with their addresses.",
-      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class ListAll implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
+  static final class ListAll extends ClusterCommand {
 
     @Override
     public Integer call() {
@@ -90,12 +82,8 @@ final class MemberCommand extends CommandGroup {
         "0:promoted",
         "1:failed, or the learner has not caught up",
         "2:wrong usage, or there is no such member"
-      },
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Promote implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      })
+  static final class Promote extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "MEMBER", description = NAME_OR_ID)
     String member = "";
@@ -122,12 +110,8 @@ final class MemberCommand extends CommandGroup {
         "0:removed",
         "1:failed, or not finished yet",
         "2:wrong usage, or there is no such member"
-      },
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Remove implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      })
+  static final class Remove extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "MEMBER", description = NAME_OR_ID)
     String member = "";
@@ -148,12 +132,8 @@ final class MemberCommand extends CommandGroup {
   @Command(
       name = "update",
       description = "Changes the URLs at which the other nodes reach a member.",
-      exitCodeList = {"0:updated", "1:failed", "2:wrong usage, or there is no such member"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Update implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:updated", "1:failed", "2:wrong usage, or there is no such member"})
+  static final class Update extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "MEMBER", description = NAME_OR_ID)
     String member = "";

@@ -7,9 +7,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Replacement;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,14 +24,9 @@ import picocli.CommandLine.Parameters;
           + " begun",
       "1:failed",
       "2:wrong usage"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class MemberReplaceCommand implements Callable<Integer> {
+    })
+final class MemberReplaceCommand extends ClusterCommand {
   private static final Duration POLL = Duration.ofMillis(250);
-
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
 
   @Parameters(index = "0", paramLabel = "MEMBER", description = MemberCommand.NAME_OR_ID)
   String member = "";

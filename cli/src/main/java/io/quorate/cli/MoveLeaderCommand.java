@@ -3,9 +3,7 @@ package io.quorate.cli;
 import com.google.gson.JsonObject;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -16,12 +14,8 @@ import picocli.CommandLine.Parameters;
           + " fails.",
       "If you name endpoints, include the current leader."
     },
-    exitCodeList = {"0:the node leads", "1:failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class MoveLeaderCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:the node leads", "1:failed", "2:wrong usage"})
+final class MoveLeaderCommand extends ClusterCommand {
 
   @Parameters(
       index = "0",

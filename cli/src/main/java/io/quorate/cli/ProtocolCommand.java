@@ -5,19 +5,15 @@ import io.quorate.client.ProtocolSwitch;
 import io.quorate.client.QuorateException;
 import io.quorate.client.SwitchResult;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "protocol",
     description = "Changes the consensus protocol of a running group, or its options.",
-    subcommands = ProtocolCommand.Switch.class,
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    subcommands = ProtocolCommand.Switch.class)
 final class ProtocolCommand extends CommandGroup {
   @Command(
       name = "switch",
@@ -26,12 +22,8 @@ final class ProtocolCommand extends CommandGroup {
         "Watches, leases, locks, sessions and open transactions continue. Options that you leave"
             + " out stay as they are. To change only options, name the present protocol."
       },
-      exitCodeList = {"0:the group uses the protocol and the options", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Switch implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:the group uses the protocol and the options", "1:failed", "2:wrong usage"})
+  static final class Switch extends ClusterCommand {
 
     @Parameters(
         index = "0",

@@ -2,7 +2,6 @@ package io.quorate.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -12,12 +11,8 @@ import picocli.CommandLine.Mixin;
       "Stores a value under a key.",
       "quorate put KEY <FILE stores the content of a file, byte for byte."
     },
-    exitCodeList = {"0:stored", "1:failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class PutCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:stored", "1:failed", "2:wrong usage"})
+final class PutCommand extends ClusterCommand {
   @Mixin PutOptions put = new PutOptions();
 
   @Override

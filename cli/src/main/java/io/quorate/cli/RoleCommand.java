@@ -21,9 +21,7 @@ import picocli.CommandLine.Parameters;
       RoleCommand.ListAll.class,
       RoleCommand.Grant.class,
       RoleCommand.Revoke.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class RoleCommand extends CommandGroup {
   @Command(name = "add", description = "Adds a role without permissions.")
   static final class Add extends AuthCall {

@@ -9,7 +9,5 @@ import picocli.CommandLine.Command;
       SnapshotSaveCommand.class,
       SnapshotStatusCommand.class,
       SnapshotRestoreCommand.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class SnapshotCommand extends CommandGroup {}

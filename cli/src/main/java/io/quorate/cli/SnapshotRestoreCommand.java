@@ -6,7 +6,6 @@ import io.quorate.server.restore.Restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,10 +22,8 @@ import picocli.CommandLine.Option;
       "Keys, their history, leases, users and roles are restored. Members, alarms and tokens are"
           + " not."
     },
-    exitCodeList = {"0:the directory was created", "2:it was not; stderr says why"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class SnapshotRestoreCommand implements Callable<Integer> {
+    exitCodeList = {"0:the directory was created", "2:it was not; stderr says why"})
+final class SnapshotRestoreCommand extends BaseCommand {
   @Mixin Output output = new Output();
 
   @Mixin SnapshotOptions source = new SnapshotOptions();

@@ -12,9 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,13 +26,8 @@ import picocli.CommandLine.Parameters;
       "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified"
           + " and it is durable."
     },
-    exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class SnapshotSaveCommand implements Callable<Integer> {
-
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"})
+final class SnapshotSaveCommand extends ClusterCommand {
 
   @Parameters(index = "0", paramLabel = "FILE")
   Path file = Path.of("");

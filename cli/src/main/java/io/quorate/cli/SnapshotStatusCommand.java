@@ -6,7 +6,6 @@ import io.quorate.server.restore.SnapshotFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,10 +18,8 @@ import picocli.CommandLine.Mixin;
     exitCodeList = {
       "0:the file is intact",
       "2:it is damaged, or not a snapshot of a supported version"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class SnapshotStatusCommand implements Callable<Integer> {
+    })
+final class SnapshotStatusCommand extends BaseCommand {
   @Mixin Output output = new Output();
 
   @Mixin SnapshotOptions source = new SnapshotOptions();

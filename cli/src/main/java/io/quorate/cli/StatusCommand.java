@@ -10,9 +10,7 @@ import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -27,18 +25,13 @@ import picocli.CommandLine.Option;
       "0:every endpoint answered without problems",
       "1:an endpoint did not answer, or a group has an alarm or no leader",
       "2:wrong usage"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class StatusCommand implements Callable<Integer> {
+    })
+final class StatusCommand extends ClusterCommand {
   private static final long REFRESH_MILLIS = 1_000;
   private static final String GREEN = "\u001b[32m";
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
   private static final Changes NO_CHANGES = new Changes(List.of(), List.of(), 0);
-
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
 
   private record Row(String endpoint, NodeStatus node, NodeStatus.Replica replica) {
     boolean leads() {

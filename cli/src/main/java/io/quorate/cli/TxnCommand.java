@@ -11,9 +11,7 @@ import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -41,12 +39,8 @@ import picocli.CommandLine.Option;
       UnfinishedCommands.Show.class,
       UnfinishedCommands.Resolve.class
     },
-    exitCodeList = {"0:done, with either branch", "1:failed", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class TxnCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    exitCodeList = {"0:done, with either branch", "1:failed", "2:wrong usage"})
+final class TxnCommand extends ClusterCommand {
 
   @Option(names = "--if", paramLabel = "COMPARISON", description = "A condition.")
   List<String> when = List.of();

@@ -5,10 +5,8 @@ import com.google.gson.JsonObject;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.TransactionStatus;
 import io.quorate.store.request.TransactionId;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The subcommands of `quorate txn` for transactions across groups that are not finished.
@@ -52,12 +50,8 @@ final class UnfinishedCommands {
         "A prepared transaction has locked its keys. The cluster ends it within seconds, unless a"
             + " group has no leader. Then the list can be out of date for this group."
       },
-      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class ListAll implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
+  static final class ListAll extends ClusterCommand {
 
     @Override
     public Integer call() {
@@ -87,12 +81,8 @@ final class UnfinishedCommands {
   @Command(
       name = "show",
       description = "Shows the keys that a transaction across groups has locked.",
-      exitCodeList = {"0:shown", "1:failed, or the transaction is finished", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Show implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:shown", "1:failed, or the transaction is finished", "2:wrong usage"})
+  static final class Show extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "ID", description = "See quorate txn list.")
     String id = "";
@@ -133,12 +123,8 @@ final class UnfinishedCommands {
         "Ends a prepared transaction now, and releases its locks.",
         "It is aborted unless its coordinator has decided to commit it."
       },
-      exitCodeList = {"0:ended", "1:failed, or the transaction is finished", "2:wrong usage"},
-      exitCodeListHeading = "Exit codes:%n",
-      mixinStandardHelpOptions = true)
-  static final class Resolve implements Callable<Integer> {
-    @Mixin ClusterOptions cluster = new ClusterOptions();
-    @Mixin Output output = new Output();
+      exitCodeList = {"0:ended", "1:failed, or the transaction is finished", "2:wrong usage"})
+  static final class Resolve extends ClusterCommand {
 
     @Parameters(index = "0", paramLabel = "ID", description = "See quorate txn list.")
     String id = "";

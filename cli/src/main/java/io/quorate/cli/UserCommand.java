@@ -21,9 +21,7 @@ import picocli.CommandLine.Parameters;
       UserCommand.Passwd.class,
       UserCommand.GrantRole.class,
       UserCommand.RevokeRole.class
-    },
-    synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true)
+    })
 final class UserCommand extends CommandGroup {
   @Command(name = "add", description = "Adds a user. Asks for the password unless it is given.")
   static final class Add extends AuthCall {

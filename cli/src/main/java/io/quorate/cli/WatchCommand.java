@@ -8,7 +8,6 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,12 +23,8 @@ import picocli.CommandLine.Option;
       "0:interrupted, or the reader of stdout has gone",
       "1:failed, for example because the revision is compacted",
       "2:wrong usage"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-final class WatchCommand implements Callable<Integer> {
-  @Mixin ClusterOptions cluster = new ClusterOptions();
-  @Mixin Output output = new Output();
+    })
+final class WatchCommand extends ClusterCommand {
   @Mixin KeyRangeOptions keys = new KeyRangeOptions();
 
   @Option(
