@@ -5,7 +5,6 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
@@ -14,27 +13,22 @@ import io.quorate.store.apply.Fetcher;
 import io.quorate.store.apply.Layers;
 import io.quorate.store.apply.PendingDeletes;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Floor;
 import io.quorate.store.auth.Guard;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.PolicyChange;
-import io.quorate.store.auth.Token;
 import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.cache.VersionCacheLoader;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
-import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
-import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Notice;
-import io.quorate.store.command.Publication;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.Transactions;
 import io.quorate.store.directory.Directory;
-import io.quorate.store.directory.PlanChange;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.hash.HashJobs;
@@ -324,83 +318,66 @@ final class KvState {
   private Outcome outcome(Bytes bytes, boolean responseNeeded) {
     try {
       var command = Command.decode(bytes);
-      var refusal = guard.refusal(command);
+      var action = command.action();
+      var refusal = guard.refusal(command, action);
       if (refusal != null) {
         return new Outcome.Failed(refusal);
       }
       return command.session() == 0
-          ? apply(command, responseNeeded)
+          ? apply(command, action, responseNeeded)
           : sessions.apply(
               command,
               revisions.newest(),
               responseNeeded ? responseBytesLeft() : 0,
-              () -> apply(command, true));
+              () -> apply(command, action, true));
     } catch (MalformedException e) {
       return new Outcome.Failed(Failure.MALFORMED_REQUEST);
     }
   }
 
-  private Outcome apply(Command command, boolean responseNeeded) {
-    try {
-      return change(command, responseNeeded);
-    } catch (MalformedException e) {
-      return new Outcome.Failed(Failure.MALFORMED_REQUEST);
-    }
-  }
-
-  private Outcome change(Command command, boolean responseNeeded) throws MalformedException {
-    var bytes = command.request();
-    return switch (command.type()) {
-      case PUT -> write(command, Request.Put.read(bytes), responseNeeded);
-      case DELETE_RANGE -> write(command, Request.DeleteRange.read(bytes), responseNeeded);
-      case TXN -> write(command, Request.Txn.read(bytes), responseNeeded);
-      case COMPACT -> compact(Request.Compact.read(bytes));
-      case LEASE_GRANT -> grant(Request.LeaseGrant.read(bytes));
-      case LEASE_REVOKE -> revoke(Request.LeaseRevoke.read(bytes));
-      case BECOME_LESSOR -> becomeLessor(Lessorship.CODEC.decode(bytes));
-      case ALARM -> change(Request.ChangeAlarm.read(bytes));
-      case LEASE_EXPIRE -> expire(LeaseExpiry.CODEC.decode(bytes));
-      case OPEN_SESSION -> openSession(new WireReader(bytes).u64(), command.authority());
-      case SETTLE, ACKNOWLEDGE -> new Outcome.Failed(Failure.SESSION_ENDED);
-      case DIRECTORY -> doneUnless(cluster.create(NodeEntry.LIST_CODEC.decode(bytes)));
-      case PUBLISH -> doneUnless(cluster.publish(Publication.CODEC.decode(bytes)));
-      case RAISE_LEVEL -> raiseLevel(new WireReader(bytes).count());
-
-      case CREATE_GROUP -> doneUnless(cluster.createGroup(GroupEntry.CODEC.decode(bytes)));
-      case DELETE_GROUP -> deleteGroup(GroupDeletion.CODEC.decode(bytes));
-      case CHANGE_PLAN -> doneUnless(cluster.change(PlanChange.CODEC.decode(bytes), featureLevel));
-      case TXN_PREPARE -> {
-        var asked = TransactionCommands.Prepare.CODEC.decode(bytes);
-        yield isLate(asked.id())
-            ? new Outcome.Failed(Failure.TRANSACTION_CONFLICT)
-            : transactions.prepare(asked);
-      }
-      case TXN_DECIDE ->
-          transactions.decide(
-              command.session(),
-              command.sequence(),
-              TransactionCommands.Decide.CODEC.decode(bytes));
-      case TXN_FINISH -> transactions.finish(TransactionCommands.Finish.CODEC.decode(bytes));
-      case TXN_FORGET -> transactions.forget(TransactionCommands.FORGET_CODEC.decode(bytes));
-      case TXN_CLOSE ->
+  private Outcome apply(Command command, Action action, boolean responseNeeded) {
+    return switch (action) {
+      case Action.Write write -> write(command, write.op(), responseNeeded);
+      case Action.Compact(var request) -> compact(request);
+      case Action.Grant(var request) -> grant(request);
+      case Action.Revoke(var request) -> revoke(request);
+      case Action.BecomeLessor(var next) -> becomeLessor(next);
+      case Action.ChangeAlarm(var request) -> change(request);
+      case LeaseExpiry expiry -> expire(expiry);
+      case Action.OpenSession(long lease) -> openSession(lease, command.authority());
+      case Action.OfSession _ -> new Outcome.Failed(Failure.SESSION_ENDED);
+      case Action.CreateDirectory(var nodes) -> doneUnless(cluster.create(nodes));
+      case Action.Publish(var publication) -> doneUnless(cluster.publish(publication));
+      case Action.RaiseLevel(long level) -> raiseLevel(level);
+      case Action.CreateGroup(var group) -> doneUnless(cluster.createGroup(group));
+      case Action.DeleteGroup(var deletion) -> deleteGroup(deletion);
+      case Action.ChangePlan(var change) -> doneUnless(cluster.change(change, featureLevel));
+      case TransactionCommands.Prepare asked ->
+          isLate(asked.id())
+              ? new Outcome.Failed(Failure.TRANSACTION_CONFLICT)
+              : transactions.prepare(asked);
+      case TransactionCommands.Decide asked ->
+          transactions.decide(command.session(), command.sequence(), asked);
+      case Action.FinishTransaction(var finish) -> transactions.finish(finish);
+      case Action.ForgetTransactions(var ids) -> transactions.forget(ids);
+      case Action.CloseTransactions _ ->
           transactions.close(FeatureLevel.NUMBERED_DELETIONS.isReachedAt(featureLevel));
-      case TXN_RESERVE -> {
-        var asked = TransactionCommands.Reserve.CODEC.decode(bytes);
-        yield isLate(asked.id())
-            ? new Outcome.Failed(Failure.TRANSACTION_CONFLICT)
-            : transactions.reserve(asked);
-      }
-      case NOTICE -> announce(Notice.CODEC.decode(bytes));
-      case CHANGE_POLICY -> change(PolicyChange.CODEC.decode(bytes));
-      case RAISE_FLOOR -> {
-        guard.raise(Floor.CODEC.decode(bytes));
+      case TransactionCommands.Reserve asked ->
+          isLate(asked.id())
+              ? new Outcome.Failed(Failure.TRANSACTION_CONFLICT)
+              : transactions.reserve(asked);
+      case Action.Announce(var notice) -> announce(notice);
+      case Action.ChangePolicy(var change) -> change(change);
+      case Action.RaiseFloor(var floor) -> {
+        guard.raise(floor);
         yield done();
       }
-      case ISSUE_TOKEN -> doneUnless(policy.issue(Token.Issue.CODEC.decode(bytes)));
-      case EXTEND_TOKEN -> {
-        policy.tokens().extend(Token.CODEC.decode(bytes));
+      case Action.IssueToken(var issue) -> doneUnless(policy.issue(issue));
+      case Action.ExtendToken(var token) -> {
+        policy.tokens().extend(token);
         yield done();
       }
+      case Action.Malformed _ -> new Outcome.Failed(Failure.MALFORMED_REQUEST);
     };
   }
 

@@ -6,6 +6,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
 import io.quorate.store.commit.Footprint;
@@ -91,7 +92,8 @@ public final class LockWaits {
   public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
     var proposal = new Proposal(command, isWanted, call);
     var pauses = notices.pauses();
-    if (pauses.isEmpty() || Command.typeOf(command).filter(LockWaits::changesKeys).isEmpty()) {
+    if (pauses.isEmpty()
+        || Command.typeOf(command).filter(type -> type.is(Action.Writing.class)).isEmpty()) {
       proposal.attempt();
     } else if (pausedBytes >= MAX_PAUSED_BYTES) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
@@ -104,13 +106,6 @@ public final class LockWaits {
             proposal.attempt();
           });
     }
-  }
-
-  private static boolean changesKeys(Command.Type type) {
-    return switch (type) {
-      case PUT, DELETE_RANGE, TXN, LEASE_REVOKE, LEASE_EXPIRE -> true;
-      default -> false;
-    };
   }
 
   /// A request through all its attempts.
@@ -241,7 +236,7 @@ public final class LockWaits {
 
     @Override
     Footprint keys() {
-      return Footprint.ofCommand(command);
+      return Action.of(command).footprint();
     }
 
     @Override

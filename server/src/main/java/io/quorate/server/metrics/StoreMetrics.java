@@ -6,7 +6,6 @@ import io.quorate.node.lease.LeaseCounters;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Alarm;
-import io.quorate.store.command.Command;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
@@ -118,43 +117,8 @@ final class StoreMetrics {
   private void applied(NodeMetrics.Histograms histograms) {
     CommandCounts.Visitor add =
         (type, success, times) ->
-            histograms.add(times, "v3", nameOf(type), Boolean.toString(success));
+            histograms.add(times, "v3", type.label(), Boolean.toString(success));
     measured.commands().ifPresent(commands -> commands.forEachKind(add));
-  }
-
-  /// The command's name in etcd, if etcd has it.
-  private static String nameOf(Command.Type type) {
-    return switch (type) {
-      case PUT -> "Put";
-      case DELETE_RANGE -> "DeleteRange";
-      case TXN -> "Txn";
-      case COMPACT -> "Compaction";
-      case LEASE_GRANT -> "LeaseGrant";
-      case LEASE_REVOKE -> "LeaseRevoke";
-      case ALARM -> "Alarm";
-      case LEASE_EXPIRE -> "LeaseExpire";
-      case BECOME_LESSOR -> "BecomeLessor";
-      case DIRECTORY -> "ClusterMemberAttrSet";
-      case PUBLISH -> "Publish";
-      case OPEN_SESSION -> "OpenSession";
-      case SETTLE -> "Settle";
-      case ACKNOWLEDGE -> "Acknowledge";
-      case RAISE_LEVEL -> "ClusterVersionSet";
-      case CHANGE_PLAN -> "ChangePlan";
-      case CREATE_GROUP -> "CreateGroup";
-      case DELETE_GROUP -> "DeleteGroup";
-      case TXN_PREPARE -> "TxnPrepare";
-      case TXN_DECIDE -> "TxnDecide";
-      case TXN_FINISH -> "TxnFinish";
-      case TXN_FORGET -> "TxnForget";
-      case TXN_CLOSE -> "TxnClose";
-      case TXN_RESERVE -> "TxnReserve";
-      case NOTICE -> "Notice";
-      case CHANGE_POLICY -> "ChangePolicy";
-      case RAISE_FLOOR -> "RaiseFloor";
-      case ISSUE_TOKEN -> "Authenticate";
-      case EXTEND_TOKEN -> "ExtendToken";
-    };
   }
 
   private void reads() {

@@ -1,8 +1,8 @@
 package io.quorate.store.apply;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
 import io.quorate.store.cache.LiveKeyCache;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.engine.Engine.Family;
@@ -16,9 +16,7 @@ import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.query.ResponseBudget;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
-import io.quorate.store.request.Request;
 import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.txn.Write;
@@ -80,19 +78,14 @@ public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outco
 
   private static Outcome outcome(
       Bytes encoded, KvWrites writes, ResponseBudget budget, boolean responseNeeded) {
-    try {
-      var command = Command.decode(encoded);
-      var bytes = command.request();
-      return switch (command.type()) {
-        case DELETE_RANGE -> writes.apply(Request.DeleteRange.read(bytes), budget, responseNeeded);
-        case TXN -> writes.apply(Request.Txn.read(bytes), budget, responseNeeded);
-        case LEASE_REVOKE -> writes.revoke(List.of(Request.LeaseRevoke.read(bytes).id()));
-        case LEASE_EXPIRE -> writes.revoke(LeaseExpiry.CODEC.decode(bytes).leases());
-        default ->
-            throw new IllegalArgumentException("not a command that scans keys: " + command.type());
-      };
-    } catch (MalformedException e) {
-      return new Outcome.Failed(Failure.MALFORMED_REQUEST);
+    if (!(Action.of(encoded) instanceof Action.Writing action)) {
+      throw new IllegalArgumentException(
+          "not a command that scans keys: " + Command.typeOf(encoded));
     }
+    return switch (action) {
+      case Action.Write write -> writes.apply(write.op(), budget, responseNeeded);
+      case Action.Revoke revoke -> writes.revoke(List.of(revoke.request().id()));
+      case LeaseExpiry expiry -> writes.revoke(expiry.leases());
+    };
   }
 }

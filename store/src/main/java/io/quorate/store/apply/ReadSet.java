@@ -2,9 +2,8 @@ package io.quorate.store.apply;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.LeaseExpiry;
-import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.TransactionPart;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What has to be read from the engine before some commands are applied: keys, ranges and the keys
 /// of leases.
-public final class ReadSet {
+public final class ReadSet implements Action.Reads {
   /// @param withValues whether the values are needed as well
   record Range(KeyRange keys, boolean withValues) {}
 
@@ -57,9 +56,12 @@ public final class ReadSet {
   static ReadSet of(
       Iterable<Bytes> commands, LayeredKeys inMemory, @Nullable WriteObserver observer) {
     var readSet = new ReadSet(inMemory, observer);
-    for (var command : commands) {
+    for (var encoded : commands) {
       try {
-        readSet.command(Command.decode(command));
+        var command = Command.decode(encoded);
+        if (!command.type().is(Action.Naming.class)) {
+          command.action().declareReads(readSet);
+        }
       } catch (MalformedException e) {
         // The command will fail without reading anything.
       }
@@ -93,42 +95,13 @@ public final class ReadSet {
     return seen;
   }
 
-  private void command(Command command) throws MalformedException {
-    var request = command.request();
-    switch (command.type()) {
-      case PUT -> op(Request.Put.read(request));
-      case DELETE_RANGE -> op(Request.DeleteRange.read(request));
-      case TXN -> op(Request.Txn.read(request));
-      case LEASE_REVOKE -> leases.add(Request.LeaseRevoke.read(request).id());
-      case LEASE_EXPIRE -> leases.addAll(LeaseExpiry.CODEC.decode(request).leases());
-      case TXN_PREPARE -> part(TransactionCommands.Prepare.CODEC.decode(request).part());
-      case TXN_DECIDE -> part(TransactionCommands.Decide.CODEC.decode(request).part());
-      case COMPACT,
-          LEASE_GRANT,
-          BECOME_LESSOR,
-          ALARM,
-          OPEN_SESSION,
-          SETTLE,
-          ACKNOWLEDGE,
-          DIRECTORY,
-          PUBLISH,
-          RAISE_LEVEL,
-          CHANGE_PLAN,
-          CREATE_GROUP,
-          DELETE_GROUP,
-          TXN_FINISH,
-          TXN_FORGET,
-          TXN_CLOSE,
-          TXN_RESERVE,
-          NOTICE,
-          CHANGE_POLICY,
-          RAISE_FLOOR,
-          ISSUE_TOKEN,
-          EXTEND_TOKEN -> {}
-    }
+  @Override
+  public void keysOf(long lease) {
+    leases.add(lease);
   }
 
-  private void part(TransactionPart part) {
+  @Override
+  public void part(TransactionPart part) {
     if (part.check(Integer.MAX_VALUE) != null) {
       return; // The command will fail without reading anything.
     }
@@ -143,7 +116,8 @@ public final class ReadSet {
     op(part.writes());
   }
 
-  private void op(Request.Op op) {
+  @Override
+  public void op(Request.Op op) {
     switch (op) {
       case Request.Put put ->
           key(put.key(), put.prevKv() || put.ignoreValue() || isObserved(put.key()));

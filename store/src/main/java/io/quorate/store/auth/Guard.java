@@ -3,6 +3,7 @@ package io.quorate.store.auth;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.LayeredKeys;
@@ -59,7 +60,9 @@ public final class Guard {
   }
 
   /// Why a command must have no effect; null if it may be applied.
-  public @Nullable Failure refusal(Command command) {
+  ///
+  /// @param action the decoded request of the command
+  public @Nullable Failure refusal(Command command, Action action) {
     var authority = command.authority();
     if (!command.type().mayComeFromClients() || authority.isOfNode()) {
       return null;
@@ -72,7 +75,7 @@ public final class Guard {
     }
     boolean isAllowed =
         !belongsToAnother(command.session(), authority.user())
-            && mayUse(NamedLeases.of(command), authority);
+            && mayUse(action.namedLeases(), authority);
     return isAllowed ? null : Failure.PERMISSION_DENIED;
   }
 

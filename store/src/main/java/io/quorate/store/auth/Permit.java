@@ -24,6 +24,6 @@ public record Permit(long version, @Nullable User user, Rights rights) {
 
   /// The authority for a command in a group.
   public Authority authority(int group, Command command) {
-    return authority(group, !rights.isRoot() && !NamedLeases.of(command).isEmpty());
+    return authority(group, !rights.isRoot() && !command.action().namedLeases().isEmpty());
   }
 }

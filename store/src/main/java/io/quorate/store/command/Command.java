@@ -1,11 +1,14 @@
 package io.quorate.store.command;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.auth.Authority;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A command in a batch: its type, its place in a session, its authority, and the request as the
 /// client encoded it.
@@ -17,113 +20,97 @@ import java.util.Optional;
 public record Command(
     Type type, long session, long sequence, long acknowledged, Authority authority, Bytes request) {
 
+  /// Who can cause a command of a type.
+  private enum Sender {
+    /// A client's call, or a node by itself.
+    CLIENT,
+    /// Only a node by itself.
+    NODE
+  }
+
   /// The kind of a command. Numbers must never change.
   public enum Type {
-    PUT(1),
-    DELETE_RANGE(2),
-    TXN(3),
-    COMPACT(4),
-    LEASE_GRANT(5),
-    LEASE_REVOKE(6),
-    /// A node becomes the lessor, which keeps the time of leases.
-    BECOME_LESSOR(7),
-    ALARM(8),
-    /// Some leases have expired.
-    LEASE_EXPIRE(9),
-    /// Opens a session with the lease in the request (8 bytes).
-    OPEN_SESSION(10),
+    PUT(1, "Put", Sender.CLIENT, Action.Write.class),
+    DELETE_RANGE(2, "DeleteRange", Sender.CLIENT, Action.Write.class),
+    TXN(3, "Txn", Sender.CLIENT, Action.Write.class),
+    COMPACT(4, "Compaction", Sender.CLIENT, Action.Compact.class),
+    LEASE_GRANT(5, "LeaseGrant", Sender.CLIENT, Action.Grant.class),
+    LEASE_REVOKE(6, "LeaseRevoke", Sender.CLIENT, Action.Revoke.class),
+    BECOME_LESSOR(7, "BecomeLessor", Sender.NODE, Action.BecomeLessor.class),
+    ALARM(8, "Alarm", Sender.CLIENT, Action.ChangeAlarm.class),
+    LEASE_EXPIRE(9, "LeaseExpire", Sender.NODE, LeaseExpiry.class),
+    OPEN_SESSION(10, "OpenSession", Sender.CLIENT, Action.OpenSession.class),
     /// Ensures that the command with this number in the session has taken effect or never does.
-    SETTLE(11),
+    SETTLE(11, "Settle", Sender.CLIENT, Action.OfSession.class),
     /// Only acknowledges answers of the session.
-    ACKNOWLEDGE(12),
-    /// The initial nodes of the cluster. Takes effect once.
-    DIRECTORY(16),
-    /// What a node publishes about itself at each start.
-    PUBLISH(17),
-    /// The feature level rises to the number in the request, if every node supports that level.
-    RAISE_LEVEL(18),
-    /// A group begins. The request is a [GroupEntry].
-    CREATE_GROUP(19),
-    /// A group ends. The request is a [GroupDeletion].
-    DELETE_GROUP(20),
+    ACKNOWLEDGE(12, "Acknowledge", Sender.CLIENT, Action.OfSession.class),
+    DIRECTORY(16, "ClusterMemberAttrSet", Sender.NODE, Action.CreateDirectory.class),
+    PUBLISH(17, "Publish", Sender.NODE, Action.Publish.class),
+    RAISE_LEVEL(18, "ClusterVersionSet", Sender.NODE, Action.RaiseLevel.class),
+    CREATE_GROUP(19, "CreateGroup", Sender.CLIENT, Action.CreateGroup.class),
+    DELETE_GROUP(20, "DeleteGroup", Sender.CLIENT, Action.DeleteGroup.class),
     /// The package `commit` describes these commands, which belong to transactions across groups.
-    TXN_PREPARE(21),
-    TXN_DECIDE(22),
-    TXN_FINISH(23),
-    TXN_FORGET(24),
-    TXN_CLOSE(25),
-    TXN_RESERVE(26),
-    /// The request is a [Notice].
-    NOTICE(27),
-
-    /// Changes the members, or a group's protocol. The request is a `directory.PlanChange`.
-    CHANGE_PLAN(28),
-
+    TXN_PREPARE(21, "TxnPrepare", Sender.CLIENT, TransactionCommands.Prepare.class),
+    TXN_DECIDE(22, "TxnDecide", Sender.CLIENT, TransactionCommands.Decide.class),
+    TXN_FINISH(23, "TxnFinish", Sender.NODE, Action.FinishTransaction.class),
+    TXN_FORGET(24, "TxnForget", Sender.NODE, Action.ForgetTransactions.class),
+    TXN_CLOSE(25, "TxnClose", Sender.CLIENT, Action.CloseTransactions.class),
+    TXN_RESERVE(26, "TxnReserve", Sender.CLIENT, TransactionCommands.Reserve.class),
+    NOTICE(27, "Notice", Sender.NODE, Action.Announce.class),
+    CHANGE_PLAN(28, "ChangePlan", Sender.CLIENT, Action.ChangePlan.class),
     /// The package `auth` describes these commands, which concern users and roles.
-    CHANGE_POLICY(32),
-    RAISE_FLOOR(33),
-    ISSUE_TOKEN(34),
-    EXTEND_TOKEN(35);
+    CHANGE_POLICY(32, "ChangePolicy", Sender.CLIENT, Action.ChangePolicy.class),
+    RAISE_FLOOR(33, "RaiseFloor", Sender.NODE, Action.RaiseFloor.class),
+    ISSUE_TOKEN(34, "Authenticate", Sender.NODE, Action.IssueToken.class),
+    EXTEND_TOKEN(35, "ExtendToken", Sender.NODE, Action.ExtendToken.class);
+
+    private static final @Nullable Type[] BY_NUMBER = new Type[1 << Byte.SIZE];
+
+    static {
+      for (var type : values()) {
+        require(
+            BY_NUMBER[type.number] == null, "two command types have the number %s", type.number);
+        BY_NUMBER[type.number] = type;
+      }
+    }
 
     private final int number;
+    private final String label;
+    private final Sender sender;
+    private final Class<? extends Action> actionClass;
 
-    Type(int number) {
+    Type(int number, String label, Sender sender, Class<? extends Action> actionClass) {
       this.number = number;
+      this.label = label;
+      this.sender = sender;
+      this.actionClass = actionClass;
+    }
+
+    /// Its name in metrics, which is the name in etcd if etcd has the command.
+    public String label() {
+      return label;
     }
 
     /// Whether a client's call can cause such a command. If so, its [Authority] is checked.
     public boolean mayComeFromClients() {
-      return switch (this) {
-        case BECOME_LESSOR,
-            LEASE_EXPIRE,
-            DIRECTORY,
-            PUBLISH,
-            RAISE_LEVEL,
-            TXN_FINISH,
-            TXN_FORGET,
-            NOTICE,
-            RAISE_FLOOR,
-            ISSUE_TOKEN,
-            EXTEND_TOKEN ->
-            false;
-        default -> true;
-      };
+      return sender == Sender.CLIENT;
+    }
+
+    Class<? extends Action> actionClass() {
+      return actionClass;
+    }
+
+    /// Whether its action is of a kind. This needs no decoding.
+    public boolean is(Class<? extends Action> kind) {
+      return kind.isAssignableFrom(actionClass);
     }
 
     private static Type of(int number) throws MalformedException {
-      return switch (number) {
-        case 1 -> PUT;
-        case 2 -> DELETE_RANGE;
-        case 3 -> TXN;
-        case 4 -> COMPACT;
-        case 5 -> LEASE_GRANT;
-        case 6 -> LEASE_REVOKE;
-        case 7 -> BECOME_LESSOR;
-        case 8 -> ALARM;
-        case 9 -> LEASE_EXPIRE;
-        case 10 -> OPEN_SESSION;
-        case 11 -> SETTLE;
-        case 12 -> ACKNOWLEDGE;
-        case 16 -> DIRECTORY;
-        case 17 -> PUBLISH;
-        case 18 -> RAISE_LEVEL;
-        case 19 -> CREATE_GROUP;
-        case 20 -> DELETE_GROUP;
-        case 21 -> TXN_PREPARE;
-        case 22 -> TXN_DECIDE;
-        case 23 -> TXN_FINISH;
-        case 24 -> TXN_FORGET;
-        case 25 -> TXN_CLOSE;
-        case 26 -> TXN_RESERVE;
-        case 27 -> NOTICE;
-        case 28 -> CHANGE_PLAN;
-        case 32 -> CHANGE_POLICY;
-        case 33 -> RAISE_FLOOR;
-        case 34 -> ISSUE_TOKEN;
-        case 35 -> EXTEND_TOKEN;
-
-        default -> throw new MalformedException("unknown command type " + number);
-      };
+      var type = BY_NUMBER[number];
+      if (type == null) {
+        throw new MalformedException("unknown command type " + number);
+      }
+      return type;
     }
   }
 
@@ -151,6 +138,11 @@ public record Command(
     var request = new WireWriter();
     request.varint(number);
     return of(type, request.toBytes());
+  }
+
+  /// Decodes the request.
+  public Action action() {
+    return Action.of(type, request);
   }
 
   public Bytes encode() {

@@ -4,12 +4,14 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.commit.TransactionRecord.Participant;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// The requests of commands for transactions across groups.
 public final class TransactionCommands {
@@ -18,7 +20,8 @@ public final class TransactionCommands {
   /// Prepares a transaction in a participant.
   ///
   /// @param acknowledged the client needs no answers up to this number
-  public record Prepare(TransactionId id, long acknowledged, TransactionPart part) {
+  public record Prepare(TransactionId id, long acknowledged, TransactionPart part)
+      implements Action.OfPart {
     public static final Codec<Prepare> CODEC =
         new Codec<>() {
           @Override
@@ -39,7 +42,16 @@ public final class TransactionCommands {
   /// Reserves keys for a transaction that has met conflicts.
   ///
   /// @param acknowledged the client needs no answers up to this number
-  public record Reserve(TransactionId id, long acknowledged, List<KeyRange> ranges) {
+  public record Reserve(TransactionId id, long acknowledged, List<KeyRange> ranges)
+      implements Action.Naming {
+    @Override
+    public void declareLeases(Set<Long> leases) {}
+
+    @Override
+    public Footprint footprint() {
+      return Footprint.writing(ranges);
+    }
+
     public static final Codec<Reserve> CODEC =
         new Codec<>() {
           @Override
@@ -62,7 +74,8 @@ public final class TransactionCommands {
   ///
   /// @param coordinator the number of this group
   /// @param participants the other groups
-  public record Decide(int coordinator, TransactionPart part, List<Participant> participants) {
+  public record Decide(int coordinator, TransactionPart part, List<Participant> participants)
+      implements Action.OfPart {
     public static final Codec<Decide> CODEC =
         new Codec<>() {
           @Override

@@ -1,10 +1,6 @@
 package io.quorate.store.commit;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
-import io.quorate.store.command.Command;
-import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.command.TransactionCommands.Reserve;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Request;
@@ -29,31 +25,17 @@ public record Footprint(KeySet read, KeySet written) {
     return new Footprint(new KeySet(SeenRange.keysOf(part.reads())), of(part.writes()).written);
   }
 
-  private static Footprint of(Request.Op op) {
+  public static Footprint of(Request.Op op) {
     var read = new ArrayList<KeyRange>();
     var written = new ArrayList<KeyRange>();
     collect(op, read, written);
     return of(read, written);
   }
 
-  /// For a command that has met a lock. The end of a lease counts as a write of all keys, because
-  /// only the storage engine knows the keys of the lease.
-  public static Footprint ofCommand(Bytes encoded) {
-    try {
-      var command = Command.decode(encoded);
-      var request = command.request();
-      return switch (command.type()) {
-        case PUT -> of(Request.Put.read(request));
-        case DELETE_RANGE -> of(Request.DeleteRange.read(request));
-        case TXN -> of(Request.Txn.read(request));
-        case TXN_PREPARE -> of(Prepare.CODEC.decode(request).part());
-        case TXN_RESERVE -> writing(Reserve.CODEC.decode(request).ranges());
-        case LEASE_REVOKE, LEASE_EXPIRE -> writing(List.of(KeyRange.ALL));
-        default -> throw new IllegalArgumentException("no lock stops " + command.type());
-      };
-    } catch (MalformedException e) {
-      throw new IllegalArgumentException("no lock stops a malformed command", e);
-    }
+  /// The end of a lease counts as a write of all keys, because only the storage engine knows the
+  /// keys of the lease.
+  public static Footprint ofLeaseEnd() {
+    return writing(List.of(KeyRange.ALL));
   }
 
   private static void collect(Request.Op op, List<KeyRange> read, List<KeyRange> written) {

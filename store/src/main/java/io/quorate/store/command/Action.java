@@ -1,0 +1,256 @@
+package io.quorate.store.command;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.PolicyChange;
+import io.quorate.store.auth.Token;
+import io.quorate.store.command.TransactionCommands.Decide;
+import io.quorate.store.command.TransactionCommands.Finish;
+import io.quorate.store.command.TransactionCommands.Prepare;
+import io.quorate.store.command.TransactionCommands.Reserve;
+import io.quorate.store.commit.Footprint;
+import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Request;
+import io.quorate.store.request.TransactionId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What a [Command] asks for: its decoded request. An action states its keys and leases. The checks
+/// of rights, the waits for locks and backups, and the fetching of keys rely on that alone.
+///
+/// Each record implements one of four kinds: [Writing], [OfPart], [Naming] or [Keyless].
+public sealed interface Action {
+  /// Tells what applying it reads from the keys.
+  void declareReads(Reads reads);
+
+  /// Adds the leases that it revokes, or to which it may attach keys or a session. 0 means none.
+  void declareLeases(Set<Long> leases);
+
+  /// The keys at which it may meet the lock of a transaction across groups.
+  ///
+  /// @throws IllegalArgumentException if no lock stops it
+  Footprint footprint();
+
+  /// The leases that its sender must be allowed to use.
+  default Set<Long> namedLeases() {
+    var leases = new TreeSet<Long>();
+    declareLeases(leases);
+    leases.remove(0L);
+    return leases;
+  }
+
+  /// Receives what an action reads.
+  interface Reads {
+    void op(Request.Op op);
+
+    void part(TransactionPart part);
+
+    void keysOf(long lease);
+  }
+
+  /// Changes keys at once. So it waits while a backup pauses writes.
+  sealed interface Writing extends Action permits Write, Revoke, LeaseExpiry {}
+
+  /// Checks a group's part of a transaction across groups. A backup pauses the start of the whole
+  /// transaction instead.
+  sealed interface OfPart extends Action permits Prepare, Decide {
+    TransactionPart part();
+
+    @Override
+    default void declareReads(Reads reads) {
+      reads.part(part());
+    }
+
+    @Override
+    default void declareLeases(Set<Long> leases) {
+      addLeases(part().writes(), leases);
+    }
+
+    @Override
+    default Footprint footprint() {
+      return Footprint.of(part());
+    }
+  }
+
+  /// May name keys or leases, but needs no key fetched, and no backup waits for it.
+  sealed interface Naming extends Action permits OpenSession, Reserve, Keyless {
+    @Override
+    default void declareReads(Reads reads) {}
+  }
+
+  /// Names no key, and uses no lease that exists.
+  sealed interface Keyless extends Naming {
+    @Override
+    default void declareLeases(Set<Long> leases) {}
+
+    @Override
+    default Footprint footprint() {
+      throw new IllegalArgumentException("no lock stops " + getClass().getSimpleName());
+    }
+  }
+
+  /// A put, a delete or a transaction of etcd's API. Its records are the requests themselves, which
+  /// saves an object per write. Java cannot seal it, because they are in another package.
+  non-sealed interface Write extends Writing {
+    Request.Op op();
+
+    @Override
+    default void declareReads(Reads reads) {
+      reads.op(op());
+    }
+
+    @Override
+    default void declareLeases(Set<Long> leases) {
+      addLeases(op(), leases);
+    }
+
+    @Override
+    default Footprint footprint() {
+      return Footprint.of(op());
+    }
+  }
+
+  /// Ends a lease, and deletes its keys.
+  record Revoke(Request.LeaseRevoke request) implements Writing {
+    @Override
+    public void declareReads(Reads reads) {
+      reads.keysOf(request.id());
+    }
+
+    @Override
+    public void declareLeases(Set<Long> leases) {
+      leases.add(request.id());
+    }
+
+    @Override
+    public Footprint footprint() {
+      return Footprint.ofLeaseEnd();
+    }
+  }
+
+  /// Opens a session that ends with a lease. The request is the lease's id (8 bytes).
+  record OpenSession(long lease) implements Naming {
+    @Override
+    public void declareLeases(Set<Long> leases) {
+      leases.add(lease);
+    }
+
+    @Override
+    public Footprint footprint() {
+      throw new IllegalArgumentException("no lock stops the opening of a session");
+    }
+  }
+
+  record Compact(Request.Compact request) implements Keyless {}
+
+  record Grant(Request.LeaseGrant request) implements Keyless {}
+
+  record BecomeLessor(Lessorship next) implements Keyless {}
+
+  record ChangeAlarm(Request.ChangeAlarm request) implements Keyless {}
+
+  /// Has no request: the session acts on the numbers in the command.
+  record OfSession() implements Keyless {}
+
+  /// Names the initial nodes of the cluster. Takes effect once.
+  record CreateDirectory(List<NodeEntry> nodes) implements Keyless {}
+
+  record Publish(Publication publication) implements Keyless {}
+
+  /// Raises the feature level, if every node supports that level.
+  record RaiseLevel(long level) implements Keyless {}
+
+  record CreateGroup(GroupEntry group) implements Keyless {}
+
+  record DeleteGroup(GroupDeletion deletion) implements Keyless {}
+
+  record FinishTransaction(Finish finish) implements Keyless {}
+
+  record ForgetTransactions(List<TransactionId> ids) implements Keyless {}
+
+  record CloseTransactions() implements Keyless {}
+
+  record Announce(Notice notice) implements Keyless {}
+
+  record ChangePlan(PlanChange change) implements Keyless {}
+
+  record ChangePolicy(PolicyChange change) implements Keyless {}
+
+  record RaiseFloor(Floor floor) implements Keyless {}
+
+  record IssueToken(Token.Issue issue) implements Keyless {}
+
+  record ExtendToken(Token token) implements Keyless {}
+
+  /// This version cannot decode the command, so it fails.
+  record Malformed() implements Keyless {}
+
+  /// The action of an encoded command.
+  static Action of(Bytes command) {
+    try {
+      return Command.decode(command).action();
+    } catch (MalformedException e) {
+      return new Malformed();
+    }
+  }
+
+  /// Decodes the request of a command.
+  static Action of(Command.Type type, Bytes request) {
+    try {
+      // Puts are the hot path, and the switch is too long to be inlined.
+      return type == Command.Type.PUT
+          ? Request.Put.read(request)
+          : type.actionClass().cast(decode(type, request));
+    } catch (MalformedException e) {
+      return new Malformed();
+    }
+  }
+
+  private static Action decode(Command.Type type, Bytes bytes) throws MalformedException {
+    return switch (type) {
+      case PUT -> Request.Put.read(bytes);
+      case DELETE_RANGE -> Request.DeleteRange.read(bytes);
+      case TXN -> Request.Txn.read(bytes);
+      case COMPACT -> new Compact(Request.Compact.read(bytes));
+      case LEASE_GRANT -> new Grant(Request.LeaseGrant.read(bytes));
+      case LEASE_REVOKE -> new Revoke(Request.LeaseRevoke.read(bytes));
+      case BECOME_LESSOR -> new BecomeLessor(Lessorship.CODEC.decode(bytes));
+      case ALARM -> new ChangeAlarm(Request.ChangeAlarm.read(bytes));
+      case LEASE_EXPIRE -> LeaseExpiry.CODEC.decode(bytes);
+      case OPEN_SESSION -> new OpenSession(new WireReader(bytes).u64());
+      case SETTLE, ACKNOWLEDGE -> new OfSession();
+      case DIRECTORY -> new CreateDirectory(NodeEntry.LIST_CODEC.decode(bytes));
+      case PUBLISH -> new Publish(Publication.CODEC.decode(bytes));
+      case RAISE_LEVEL -> new RaiseLevel(new WireReader(bytes).count());
+      case CREATE_GROUP -> new CreateGroup(GroupEntry.CODEC.decode(bytes));
+      case DELETE_GROUP -> new DeleteGroup(GroupDeletion.CODEC.decode(bytes));
+      case TXN_PREPARE -> Prepare.CODEC.decode(bytes);
+      case TXN_DECIDE -> Decide.CODEC.decode(bytes);
+      case TXN_FINISH -> new FinishTransaction(Finish.CODEC.decode(bytes));
+      case TXN_FORGET -> new ForgetTransactions(TransactionCommands.FORGET_CODEC.decode(bytes));
+      case TXN_CLOSE -> new CloseTransactions();
+      case TXN_RESERVE -> Reserve.CODEC.decode(bytes);
+      case NOTICE -> new Announce(Notice.CODEC.decode(bytes));
+      case CHANGE_PLAN -> new ChangePlan(PlanChange.CODEC.decode(bytes));
+      case CHANGE_POLICY -> new ChangePolicy(PolicyChange.CODEC.decode(bytes));
+      case RAISE_FLOOR -> new RaiseFloor(Floor.CODEC.decode(bytes));
+      case ISSUE_TOKEN -> new IssueToken(Token.Issue.CODEC.decode(bytes));
+      case EXTEND_TOKEN -> new ExtendToken(Token.CODEC.decode(bytes));
+    };
+  }
+
+  private static void addLeases(Request.Op op, Set<Long> leases) {
+    switch (op) {
+      case Request.Put put -> leases.add(put.lease());
+      case Request.Txn txn -> {
+        txn.success().forEach(each -> addLeases(each, leases));
+        txn.failure().forEach(each -> addLeases(each, leases));
+      }
+      case Request.DeleteRange _, Request.Range _, Request.Nothing _ -> {}
+    }
+  }
+}
