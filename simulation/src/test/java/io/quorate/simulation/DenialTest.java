@@ -9,8 +9,8 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.auth.Permission;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.auth.Rules;
 import io.quorate.node.etcd.EtcdServices;
+import io.quorate.node.groups.ClientApi;
 import io.quorate.node.rpc.Credentials;
 import io.quorate.simulation.watch.Watch;
 import java.util.Set;
@@ -89,13 +89,12 @@ class DenialTest extends AuthFixture {
   }
 
   @Test
-  void eachMethodHasARule() {
+  void eachMethodIsDeclaredAndServed() {
     var described = methods().map(Named::getName).toList();
     var served = scenario.services(world.host(0));
-    assertThat(Rules.methods())
+    assertThat(Stream.concat(served.unary().keySet().stream(), served.streams().keySet().stream()))
         .containsExactlyInAnyOrderElementsOf(described)
-        .containsAll(served.unary().keySet())
-        .containsAll(served.streams().keySet());
+        .allMatch(name -> ClientApi.named(name).name().equals(name));
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.LockResponse;
+import io.quorate.api.quorate.SaveBackupRequest;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Members;
 import io.quorate.node.Node;
@@ -49,6 +50,15 @@ class ServiceEndTest {
       scenario.until("the read ends", read::isOver);
       assertThat(read.error()).contains("out of service", reason);
     }
+    var errors = new ArrayList<String>();
+    scenario.cluster.caller.open(
+        third.host,
+        BackupCall.METHOD,
+        SaveBackupRequest.getDefaultInstance(),
+        () -> new BackupCall(_ -> {}, errors::add),
+        _ -> {});
+    scenario.until("the backup ends", () -> !errors.isEmpty());
+    assertThat(errors.getFirst()).contains("out of service", reason);
   }
 
   /// Each node is out of service until its cluster has begun.

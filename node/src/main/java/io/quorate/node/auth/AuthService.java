@@ -1,11 +1,7 @@
 package io.quorate.node.auth;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.api.AuthDisableRequest;
-import io.quorate.api.AuthEnableRequest;
-import io.quorate.api.AuthRoleAddRequest;
-import io.quorate.api.AuthRoleDeleteRequest;
+import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthRoleGetRequest;
 import io.quorate.api.AuthRoleGetResponse;
 import io.quorate.api.AuthRoleGrantPermissionRequest;
@@ -16,13 +12,10 @@ import io.quorate.api.AuthStatusRequest;
 import io.quorate.api.AuthStatusResponse;
 import io.quorate.api.AuthUserAddRequest;
 import io.quorate.api.AuthUserChangePasswordRequest;
-import io.quorate.api.AuthUserDeleteRequest;
 import io.quorate.api.AuthUserGetRequest;
 import io.quorate.api.AuthUserGetResponse;
-import io.quorate.api.AuthUserGrantRoleRequest;
 import io.quorate.api.AuthUserListRequest;
 import io.quorate.api.AuthUserListResponse;
-import io.quorate.api.AuthUserRevokeRoleRequest;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -30,7 +23,13 @@ import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
 import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupRouting;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.KeyUses;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.PolicyChange;
@@ -38,18 +37,85 @@ import io.quorate.store.auth.Role;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Map;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `Auth`, except logins: reads and changes users and roles (etcd-A1, A11, A15, A19).
 /// Permissions belong to the group that the call's metadata name.
 final class AuthService {
+  static final MethodTable<AuthService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(AuthGrpc.getAuthEnableMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/enable")
+              .unary(change(_ -> new PolicyChange.Enable())),
+          ApiMethod.of(AuthGrpc.getAuthDisableMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/disable")
+              .unary(change(_ -> new PolicyChange.Disable())),
+          ApiMethod.of(AuthGrpc.getAuthStatusMethod(), Scope.CLUSTER, Right.OPEN)
+              .at("auth/status")
+              .unary(afterBarrier(AuthService::status)),
+          ApiMethod.of(AuthGrpc.getUserAddMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/user/add")
+              .auditTarget((it, _) -> it.getName())
+              .unary(atOnce(AuthService::addUser)),
+          ApiMethod.of(
+                  AuthGrpc.getUserGetMethod(),
+                  Scope.CLUSTER,
+                  call -> toGetUser(call.request().getName()))
+              .at("auth/user/get")
+              .auditTarget((it, _) -> it.getName())
+              .unary(afterBarrier(AuthService::user)),
+          ApiMethod.of(AuthGrpc.getUserListMethod(), Scope.CLUSTER, Right.ROOT_READS)
+              .at("auth/user/list")
+              .unary(afterBarrier(AuthService::users)),
+          ApiMethod.of(AuthGrpc.getUserDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/user/delete")
+              .auditTarget((it, _) -> it.getName())
+              .unary(change(it -> new PolicyChange.DeleteUser(it.getName()))),
+          ApiMethod.of(AuthGrpc.getUserChangePasswordMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/user/changepw")
+              .auditTarget((it, _) -> it.getName())
+              .unary(atOnce(AuthService::changePassword)),
+          ApiMethod.of(AuthGrpc.getUserGrantRoleMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/user/grant")
+              .auditTarget((it, _) -> it.getUser() + " " + it.getRole())
+              .unary(change(it -> new PolicyChange.GrantRole(it.getUser(), it.getRole()))),
+          ApiMethod.of(AuthGrpc.getUserRevokeRoleMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/user/revoke")
+              .auditTarget((it, _) -> it.getName() + " " + it.getRole())
+              .unary(change(it -> new PolicyChange.RevokeRole(it.getName(), it.getRole()))),
+          ApiMethod.of(AuthGrpc.getRoleAddMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/role/add")
+              .auditTarget((it, _) -> it.getName())
+              .unary(change(it -> new PolicyChange.AddRole(it.getName()))),
+          ApiMethod.of(
+                  AuthGrpc.getRoleGetMethod(),
+                  Scope.ABOUT_GROUP,
+                  call -> toGetRole(call.keys(), call.request().getRole()))
+              .at("auth/role/get")
+              .auditTarget((it, _) -> it.getRole())
+              .unary(afterBarrier((service, call) -> service.inGroup(call, service::role))),
+          ApiMethod.of(AuthGrpc.getRoleListMethod(), Scope.CLUSTER, Right.ROOT_READS)
+              .at("auth/role/list")
+              .unary(afterBarrier(AuthService::roles)),
+          ApiMethod.of(AuthGrpc.getRoleDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+              .at("auth/role/delete")
+              .auditTarget((it, _) -> it.getRole())
+              .unary(change(it -> new PolicyChange.DeleteRole(it.getRole()))),
+          ApiMethod.of(AuthGrpc.getRoleGrantPermissionMethod(), Scope.ABOUT_GROUP, Right.ROOT)
+              .at("auth/role/grant")
+              .auditTarget((it, _) -> it.getName())
+              .unary(afterBarrier((service, call) -> service.inGroup(call, service::grant))),
+          ApiMethod.of(AuthGrpc.getRoleRevokePermissionMethod(), Scope.ABOUT_GROUP, Right.ROOT)
+              .at("auth/role/revoke")
+              .auditTarget((it, _) -> it.getRole())
+              .unary(afterBarrier((service, call) -> service.inGroup(call, service::revoke))));
+
   /// bcrypt ignores further bytes.
   private static final int MAX_PASSWORD_BYTES = 72;
 
@@ -72,92 +138,41 @@ final class AuthService {
     this.queue = queue;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    var methods = new Methods(rpcs);
-    methods.change("AuthEnable", AuthEnableRequest::parseFrom, _ -> new PolicyChange.Enable());
-    methods.change("AuthDisable", AuthDisableRequest::parseFrom, _ -> new PolicyChange.Disable());
-    methods.afterBarrier("AuthStatus", AuthStatusRequest::parseFrom, this::status);
-    methods.add("UserAdd", AuthUserAddRequest::parseFrom, this::addUser);
-    methods.afterBarrier("UserGet", AuthUserGetRequest::parseFrom, this::user);
-    methods.afterBarrier("UserList", AuthUserListRequest::parseFrom, this::users);
-    methods.change(
-        "UserDelete",
-        AuthUserDeleteRequest::parseFrom,
-        it -> new PolicyChange.DeleteUser(it.getName()));
-    methods.add(
-        "UserChangePassword", AuthUserChangePasswordRequest::parseFrom, this::changePassword);
-    methods.change(
-        "UserGrantRole",
-        AuthUserGrantRoleRequest::parseFrom,
-        it -> new PolicyChange.GrantRole(it.getUser(), it.getRole()));
-    methods.change(
-        "UserRevokeRole",
-        AuthUserRevokeRoleRequest::parseFrom,
-        it -> new PolicyChange.RevokeRole(it.getName(), it.getRole()));
-    methods.change(
-        "RoleAdd", AuthRoleAddRequest::parseFrom, it -> new PolicyChange.AddRole(it.getName()));
-    methods.afterBarrier(
-        "RoleGet",
-        AuthRoleGetRequest::parseFrom,
-        call -> inGroup(call, group -> role(call, group)));
-    methods.afterBarrier("RoleList", AuthRoleListRequest::parseFrom, this::roles);
-    methods.change(
-        "RoleDelete",
-        AuthRoleDeleteRequest::parseFrom,
-        it -> new PolicyChange.DeleteRole(it.getRole()));
-    methods.afterBarrier(
-        "RoleGrantPermission",
-        AuthRoleGrantPermissionRequest::parseFrom,
-        call -> inGroup(call, group -> grant(call, group)));
-    methods.afterBarrier(
-        "RoleRevokePermission",
-        AuthRoleRevokePermissionRequest::parseFrom,
-        call -> inGroup(call, group -> revoke(call, group)));
+  private static Demand toGetUser(String name) {
+    return Demand.ofUser(user -> user.name().equals(name)).checked();
   }
 
-  /// Decodes a request.
-  private interface Decoder<T> {
-    T parse(ByteBuffer request) throws InvalidProtocolBufferException;
+  private static Demand toGetRole(KeyUses keys, String role) {
+    return new Demand(
+        user -> user.roles().contains(role), List.of(keys.use()), Demand.Answer.CHECKED, null);
   }
 
-  private final class Methods {
-    private final Map<String, Rpc> rpcs;
+  private static <T> ApiMethod.Handler<AuthService, T> atOnce(
+      BiConsumer<AuthService, Call<T>> then) {
+    return (service, metadata, request, reply) ->
+        then.accept(service, new Call<>(metadata, request, reply));
+  }
 
-    Methods(Map<String, Rpc> rpcs) {
-      this.rpcs = rpcs;
-    }
+  /// For a method that needs the newest users, roles and groups.
+  private static <T> ApiMethod.Handler<AuthService, T> afterBarrier(
+      BiConsumer<AuthService, Call<T>> then) {
+    return atOnce((service, call) ->
+        service.served.afterBarrier(call.reply, () -> then.accept(service, call)));
+  }
 
-    <T> void add(String name, Decoder<T> decoder, Consumer<Call<T>> handler) {
-      rpcs.put(
-          "etcdserverpb.Auth/" + name,
-          (metadata, bytes, reply) -> {
-            var request =
-                served.admit(metadata, bytes, each -> decoder.parse(each.asByteBuffer()), reply);
-            if (request != null) {
-              handler.accept(new Call<>(metadata, request, reply));
-            }
-          });
-    }
-
-    /// Adds a method that needs the newest users, roles and groups.
-    <T> void afterBarrier(String name, Decoder<T> decoder, Consumer<Call<T>> handler) {
-      add(name, decoder, call -> served.afterBarrier(call.reply, () -> handler.accept(call)));
-    }
-
-    <T> void change(String name, Decoder<T> decoder, Function<T, PolicyChange> change) {
-      add(name, decoder, call -> propose(call, change.apply(call.request)));
-    }
+  private static <T> ApiMethod.Handler<AuthService, T> change(Function<T, PolicyChange> change) {
+    return atOnce((service, call) -> service.propose(call, change.apply(call.request)));
   }
 
   private ResponseHeader header() {
     return served.header(served.store().revision());
   }
 
-  private void inGroup(Call<?> call, IntConsumer then) {
+  private <T> void inGroup(Call<T> call, ObjIntConsumer<Call<T>> then) {
     var name = call.metadata.groupName();
     var entry = served.store().groups().named(name);
     if (entry != null || name.equals(GroupEntry.DEFAULT)) {
-      then.accept(entry == null ? Node.DEFAULT_GROUP : entry.number());
+      then.accept(call, entry == null ? Node.DEFAULT_GROUP : entry.number());
     } else {
       GroupRouting.unknown(name).sendTo(call.reply);
     }

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.consensus.Refusal;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
 import io.quorate.node.rpc.Credentials;
+import io.quorate.node.rpc.Demand;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckedCaller implements Caller {
   private final Floors floors;
   private final Logins logins;
-  private final String method;
+  private final ApiMethod<?> method;
   private final Credentials credentials;
 
   /// Gives what the call needs as long as it lasts. It is only asked while authentication is on.
@@ -39,7 +41,7 @@ final class CheckedCaller implements Caller {
   CheckedCaller(
       Floors floors,
       Logins logins,
-      String method,
+      ApiMethod<?> method,
       Credentials credentials,
       Supplier<Demand> standing) {
     this.floors = floors;
@@ -81,7 +83,7 @@ final class CheckedCaller implements Caller {
   @Override
   public void checkAgain(Runnable allowed, Refusal refused) {
     Consumer<RpcError> failed = error -> refused.fail(error.code(), error.text());
-    checkNewest(standing, allowed, denial -> failed.accept(Rules.errorOf(method, denial)), failed);
+    checkNewest(standing, allowed, denial -> failed.accept(method.errorOf(denial)), failed);
   }
 
   /// The user whom the credentials name; null if this node knows none.

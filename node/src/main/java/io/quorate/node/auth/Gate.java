@@ -3,27 +3,32 @@ package io.quorate.node.auth;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcMethods;
 import io.quorate.store.request.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The one check that all calls of clients pass, before they are routed to a group.
 public final class Gate {
+  public static final List<MethodTable<?>> TABLES =
+      List.of(AuthService.METHODS, LoginService.METHODS);
+
   private final Node<Outcome> node;
   private final ServedGroup served;
   private final Floors floors;
   private final int maxTxnOps;
   private final LargeRequests large;
   private final Logins logins;
-  private final AuthService service;
-  private final LoginService login;
+
   private final @Nullable Consumer<AuthPorts.AuditRecord> audit;
 
   /// The open streams and waiting calls. Each is checked again when the policy has changed.
@@ -34,6 +39,8 @@ public final class Gate {
     void onPolicyChange();
   }
 
+  /// Also offers etcd's `Auth`.
+  ///
   /// @param served that of the group `default`
   public Gate(ServedGroup served, Floors floors, AuthPorts ports, int maxTxnOps) {
     this.node = served.node();
@@ -43,38 +50,25 @@ public final class Gate {
     this.floors = floors;
     this.logins = new Logins(served, ports);
     var passwords = new PasswordQueue(ports.worker());
-    this.service = new AuthService(served, floors, ports.passwords(), passwords);
-    this.login = new LoginService(served, logins, ports, passwords);
+    served.offer(
+        AuthService.METHODS, new AuthService(served, floors, ports.passwords(), passwords));
+    served.offer(LoginService.METHODS, new LoginService(served, logins, ports, passwords));
     this.audit = ports.audit();
     floors.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
   }
 
-  /// Adds etcd's `Auth` to the methods of the whole cluster.
-  public void addTo(Map<String, Rpc> rpcs) {
-    service.addTo(rpcs);
-    login.addTo(rpcs);
-  }
-
   /// The same methods, for callers who have the right.
-  public RpcMethods guard(RpcMethods all) {
-    var guarded = new RpcMethods();
-    all.unary()
-        .forEach((method, rpc) ->
-            guarded
-                .unary()
-                .put(
-                    method,
-                    (metadata, request, reply) ->
-                        new GuardedCall(this, method, rpc, metadata, request, reply).begin()));
-    all.streams()
-        .forEach((method, rpc) ->
-            guarded
-                .streams()
-                .put(
-                    method,
-                    (metadata, responses) ->
-                        new GuardedStream(this, method, rpc, metadata, responses).begin()));
-    return guarded;
+  ///
+  /// @param declared gives the declaration of a method by its full name
+  public RpcMethods guard(RpcMethods all, Function<String, ApiMethod<?>> declared) {
+    return all.map(
+        declared,
+        (method, rpc) ->
+            (metadata, request, reply) ->
+                new GuardedCall(this, method, rpc, metadata, request, reply).begin(),
+        (method, rpc) ->
+            (metadata, responses) ->
+                new GuardedStream(this, method, rpc, metadata, responses).begin());
   }
 
   Floors floors() {
@@ -86,16 +80,16 @@ public final class Gate {
     node.after(0, action);
   }
 
-  CheckedCaller caller(String method, Rpc.Metadata metadata, Supplier<Demand> standing) {
+  CheckedCaller caller(ApiMethod<?> method, Rpc.Metadata metadata, Supplier<Demand> standing) {
     return new CheckedCaller(floors, logins, method, metadata.credentials(), standing);
   }
 
-  LargeRequests.Intake intake(String method, CheckedCaller caller) {
+  LargeRequests.Intake intake(ApiMethod<?> method, CheckedCaller caller) {
     return large.new Intake(method, caller);
   }
 
-  Demand demand(String method, Rpc.Metadata metadata, Bytes request) {
-    return Rules.demand(method, metadata, request, maxTxnOps);
+  Demand demand(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
+    return method.demand(metadata, request, maxTxnOps);
   }
 
   void add(Lasting call) {
@@ -109,17 +103,18 @@ public final class Gate {
   /// Writes a line for each group of a call into the audit log, if there is one.
   ///
   /// @param code the gRPC status code; 0 for success
-  void audit(String method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
+  void audit(
+      ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
     if (audit != null) {
-      var target = AuditTarget.of(method, request, floors.policy());
-      for (var group : AuditGroups.of(method, metadata, request, served.store().groups())) {
+      var target = method.targetOf(request, floors.policy());
+      for (var group : method.groupsOf(metadata, request, served.store().groups())) {
         audit.accept(
             new AuthPorts.AuditRecord(
                 node.wallMillis(),
                 caller.name(),
                 metadata.credentials().address(),
                 group,
-                method,
+                method.name(),
                 target,
                 code));
       }

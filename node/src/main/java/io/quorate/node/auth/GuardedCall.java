@@ -1,6 +1,8 @@
 package io.quorate.node.auth;
 
 import io.quorate.base.Bytes;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.store.request.Code;
@@ -13,7 +15,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   private static final int MAX_RETRIES = 20;
 
   private final Gate gate;
-  private final String method;
+  private final ApiMethod<?> method;
   private final Rpc rpc;
   private final Rpc.Metadata metadata;
   private final Bytes request;
@@ -29,7 +31,12 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   private boolean isAnswered;
 
   GuardedCall(
-      Gate gate, String method, Rpc rpc, Rpc.Metadata metadata, Bytes request, Rpc.Reply reply) {
+      Gate gate,
+      ApiMethod<?> method,
+      Rpc rpc,
+      Rpc.Metadata metadata,
+      Bytes request,
+      Rpc.Reply reply) {
     this.gate = gate;
     this.method = method;
     this.rpc = rpc;
@@ -48,7 +55,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   }
 
   void begin() {
-    intake.take(request, this::check, why -> refuse(Rules.errorOf(method, why)), this::refuse);
+    intake.take(request, this::check, why -> refuse(method.errorOf(why)), this::refuse);
   }
 
   private void check() {
@@ -81,8 +88,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
         && demand().answer() != Demand.Answer.UNCHECKED
         && caller.denial(this::demand) != null) {
       // Without a quorum the call keeps waiting. Its answer is checked in any case.
-      caller.checkNewest(
-          this::demand, () -> {}, denial -> refuse(Rules.errorOf(method, denial)), _ -> {});
+      caller.checkNewest(this::demand, () -> {}, denial -> refuse(method.errorOf(denial)), _ -> {});
     }
   }
 

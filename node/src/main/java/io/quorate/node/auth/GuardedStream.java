@@ -3,6 +3,9 @@ package io.quorate.node.auth;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.KeyUses;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.node.rpc.StreamRpc;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// no events then, and none of its events have to be dropped.
 final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   private final Gate gate;
-  private final String method;
+  private final ApiMethod<?> method;
   private final StreamRpc rpc;
   private final Rpc.Metadata metadata;
   private final StreamRpc.Responses client;
@@ -47,7 +50,11 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   private boolean isOver;
 
   GuardedStream(
-      Gate gate, String method, StreamRpc rpc, Rpc.Metadata metadata, StreamRpc.Responses client) {
+      Gate gate,
+      ApiMethod<?> method,
+      StreamRpc rpc,
+      Rpc.Metadata metadata,
+      StreamRpc.Responses client) {
     this.gate = gate;
     this.method = method;
     this.rpc = rpc;
@@ -58,9 +65,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   }
 
   private Demand standing() {
-    return first == null
-        ? Rules.demandToOpen(method, metadata)
-        : gate.demand(method, metadata, first);
+    return first == null ? method.demandToOpen(metadata) : gate.demand(method, metadata, first);
   }
 
   StreamRpc.Requests begin() {
@@ -169,7 +174,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   }
 
   private void deny(Failure denial) {
-    abort(Rules.errorOf(method, denial));
+    abort(method.errorOf(denial));
   }
 
   private void abort(RpcError error) {

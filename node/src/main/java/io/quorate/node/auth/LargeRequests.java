@@ -1,6 +1,8 @@
 package io.quorate.node.auth;
 
+import io.quorate.api.KVGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.store.request.Failure;
 import java.util.Map;
@@ -40,13 +42,13 @@ final class LargeRequests {
 
   /// The large requests of one call or stream.
   final class Intake {
-    private final String method;
+    private final ApiMethod<?> method;
     private final CheckedCaller caller;
     private @Nullable String holder;
     private long bytes;
     private boolean mayParse = true;
 
-    Intake(String method, CheckedCaller caller) {
+    Intake(ApiMethod<?> method, CheckedCaller caller) {
       this.method = method;
       this.caller = caller;
     }
@@ -69,10 +71,11 @@ final class LargeRequests {
       if (parts < 0) {
         refused.accept(Failure.MALFORMED_REQUEST);
       } else if (parts > maxParts) {
-        refused.accept(method.equals(Rules.TXN) ? Failure.TOO_MANY_OPS : Failure.REQUEST_TOO_LARGE);
+        boolean isTxn = method.descriptor().equals(KVGrpc.getTxnMethod());
+        refused.accept(isTxn ? Failure.TOO_MANY_OPS : Failure.REQUEST_TOO_LARGE);
       } else if (!hold(request.length() + PART_BYTES * parts)) {
         refused.accept(Failure.TOO_MANY_REQUESTS);
-      } else if (Rules.needsUser(method)) {
+      } else if (method.needsUser()) {
         caller.requireUser(taken, refused, failed);
       } else {
         taken.run();

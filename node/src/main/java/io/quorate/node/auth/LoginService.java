@@ -1,16 +1,27 @@
 package io.quorate.node.auth;
 
+import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.AuthenticateResponse;
-import io.quorate.base.Bytes;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
+import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.User;
 import io.quorate.store.request.Failure;
-import java.util.Map;
 
 /// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16).
 final class LoginService {
+  static final MethodTable<LoginService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(AuthGrpc.getAuthenticateMethod(), Scope.CLUSTER, Right.OPEN)
+              .at("auth/authenticate")
+              .auditTarget(LoginService::knownName)
+              .unary(LoginService::authenticate));
+
   private final ServedGroup served;
   private final Logins logins;
   private final AuthPorts ports;
@@ -24,18 +35,14 @@ final class LoginService {
     this.queue = queue;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("etcdserverpb.Auth/Authenticate", this::authenticate);
+  /// An unknown name may be a password that was typed into the wrong field.
+  private static String knownName(AuthenticateRequest request, Policy policy) {
+    return policy.user(request.getName()) == null ? "" : request.getName();
   }
 
-  private void authenticate(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> AuthenticateRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request != null) {
-      served.afterBarrier(
-          reply, () -> check(metadata, request.getName(), request.getPassword(), reply));
-    }
+  private void authenticate(Rpc.Metadata metadata, AuthenticateRequest request, Rpc.Reply reply) {
+    served.afterBarrier(
+        reply, () -> check(metadata, request.getName(), request.getPassword(), reply));
   }
 
   private void check(Rpc.Metadata metadata, String name, String password, Rpc.Reply reply) {

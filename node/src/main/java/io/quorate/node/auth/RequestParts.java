@@ -6,8 +6,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.quorate.base.Bytes;
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.node.rpc.ApiMethod;
 import java.io.IOException;
+import java.util.Objects;
 
 /// Counts the *parts* of an encoded request: its messages, the elements of its lists, and its
 /// unknown fields. A parser makes objects for each part, and two bytes can encode one. The count
@@ -25,10 +26,9 @@ final class RequestParts {
     this.most = most;
   }
 
-  /// @param method the full name
   /// @param most the count stops above this number
   /// @return -1 if the request is malformed
-  static long of(String method, Bytes request, long most) {
+  static long of(ApiMethod<?> method, Bytes request, long most) {
     var parts = new RequestParts(request, most);
     try {
       return parts.add(typeOf(method), 0) ? parts.count : -1;
@@ -37,16 +37,9 @@ final class RequestParts {
     }
   }
 
-  private static Descriptor typeOf(String method) {
-    for (var service : EtcdServices.SERVICES) {
-      for (var each : service.getMethods()) {
-        if (each.getFullMethodName().equals(method)
-            && each.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
-          return schema.getMethodDescriptor().getInputType();
-        }
-      }
-    }
-    throw new IllegalArgumentException("no schema for " + method);
+  private static Descriptor typeOf(ApiMethod<?> method) {
+    var schema = Objects.requireNonNull(method.descriptor().getSchemaDescriptor());
+    return ((ProtoMethodDescriptorSupplier) schema).getMethodDescriptor().getInputType();
   }
 
   /// @return false if the message is nested too deeply

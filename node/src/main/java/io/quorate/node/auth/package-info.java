@@ -1,8 +1,8 @@
 /// Checks who calls and what they may do, and serves etcd's `Auth`.
 ///
-/// All calls of clients pass the [io.quorate.node.auth.Gate], whatever their transport.
-/// [io.quorate.node.auth.Rules] has the right that each method needs. The package `store.auth`
-/// explains versions of the policy and floors.
+/// All calls of clients pass the [io.quorate.node.auth.Gate], whatever their transport. The
+/// declaration of each method, an [io.quorate.node.rpc.ApiMethod], has the right that it needs. The
+/// package `store.auth` explains versions of the policy and floors.
 ///
 /// A large request is parsed only after [io.quorate.node.auth.LargeRequests] has checked its limits
 /// and its caller.

@@ -7,6 +7,7 @@ import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.ReserveResponse;
 import io.quorate.api.quorate.ReservedPart;
+import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -18,8 +19,11 @@ import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupKeeper;
 import io.quorate.node.groups.GroupRouting;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Reserve;
@@ -42,8 +46,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Takes transactions across groups. Like [GroupService], it serves the whole cluster.
+/// Takes transactions across groups. It serves the whole cluster.
 public final class TransactionService {
+  public static final MethodTable<TransactionService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  TransactionsGrpc.getCommitMethod(),
+                  Scope.CLUSTER,
+                  call -> TransactionAccess.toCommit(call.metadata(), call.request()))
+              .auditGroups(TransactionAccess::groupsOf)
+              .unaryWithBytes(TransactionService::commit),
+          ApiMethod.of(
+                  TransactionsGrpc.getReserveMethod(),
+                  Scope.CLUSTER,
+                  call -> TransactionAccess.toReserve(call.request()))
+              .auditGroups(TransactionAccess::groupsOf)
+              .unaryWithBytes(TransactionService::reserve));
+
   private final ServedGroup served;
   private final GroupKeeper groups;
   private final TransactionLatencies latencies;
@@ -61,23 +80,13 @@ public final class TransactionService {
     this.settings = settings;
   }
 
-  public void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Transactions/Commit", this::commit);
-    rpcs.put("quorate.v1.Transactions/Reserve", this::reserve);
-  }
-
   static void refuse(String why, Rpc.Reply reply) {
     reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + why);
   }
 
   // Commit
 
-  private void commit(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> CommitRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void commit(Rpc.Metadata metadata, CommitRequest request, Bytes bytes, Rpc.Reply reply) {
     var tooLarge = Validation.checkSize(bytes.length(), settings.maxRequestBytes());
     if (tooLarge != null) {
       reply.fail(tooLarge);
@@ -351,12 +360,8 @@ public final class TransactionService {
 
   private record Reservation(GroupServices group, List<KeyRange> ranges) {}
 
-  private void reserve(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> ReserveRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void reserve(
+      Rpc.Metadata metadata, ReserveRequest request, Bytes bytes, Rpc.Reply reply) {
     var tooLarge = Validation.checkSize(bytes.length(), settings.maxRequestBytes());
     if (tooLarge != null) {
       reply.fail(tooLarge);

@@ -7,14 +7,20 @@ import io.quorate.api.quorate.PreparedPart;
 import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.ResolveTransactionResponse;
 import io.quorate.api.quorate.TransactionStatus;
+import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ServedGroup;
 import io.quorate.node.groups.GroupKeeper;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.commit.TransactionRecord.Holding;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.TransactionRecord.Reserved;
@@ -24,7 +30,6 @@ import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -32,6 +37,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists transactions across groups that are not finished, and ends them for an operator.
 public final class UnfinishedTransactions {
+  public static final MethodTable<UnfinishedTransactions> METHODS =
+      MethodTable.of(
+          ApiMethod.of(TransactionsGrpc.getListMethod(), Scope.CLUSTER, Right.ROOT_READS)
+              .unary(UnfinishedTransactions::list),
+          ApiMethod.of(TransactionsGrpc.getResolveMethod(), Scope.CLUSTER, _ -> Demand.ANY_USER)
+              .auditGroups(TransactionAccess::groupsOf)
+              .unary(UnfinishedTransactions::resolve));
+
   /// Keys of a transaction that are listed for each group.
   private static final int MAX_LISTED_KEYS = 20;
 
@@ -47,18 +60,8 @@ public final class UnfinishedTransactions {
     this.groups = groups;
   }
 
-  public void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Transactions/List", this::list);
-    rpcs.put("quorate.v1.Transactions/Resolve", this::resolve);
-  }
-
-  private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> ListTransactionsRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request != null) {
-      whenCurrent(() -> list(reply));
-    }
+  private void list(Rpc.Metadata metadata, ListTransactionsRequest request, Rpc.Reply reply) {
+    whenCurrent(() -> list(reply));
   }
 
   /// Calls back when this node has caught up with all groups that have a leader. Before, it may
@@ -148,16 +151,7 @@ public final class UnfinishedTransactions {
             .anyMatch(each -> each.id().equals(id));
   }
 
-  private void resolve(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata,
-            bytes,
-            each -> ResolveTransactionRequest.parseFrom(each.asByteBuffer()),
-            reply);
-    if (request == null) {
-      return;
-    }
+  private void resolve(Rpc.Metadata metadata, ResolveTransactionRequest request, Rpc.Reply reply) {
     try {
       var id = TransactionId.parse(request.getId());
       whenCurrent(() -> resolve(metadata.caller(), id, reply));

@@ -1,30 +1,39 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.MaintenanceGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Request.ChangeAlarm;
 import java.util.List;
-import java.util.Map;
 
 /// etcd's `Alarm`: lists, raises and disarms alarms (etcd-M4, M5).
 final class AlarmService {
+  static final MethodTable<AlarmService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  MaintenanceGrpc.getAlarmMethod(),
+                  ChangeAlarm::read,
+                  Scope.GROUP,
+                  call ->
+                      call.request().action() == ChangeAlarm.Action.GET
+                          ? call.keys().demand()
+                          : Demand.ROOT)
+              .at("maintenance/alarm")
+              .unaryWithBytes(AlarmService::alarm));
+
   private final ServedGroup served;
 
   AlarmService(ServedGroup served) {
     this.served = served;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("etcdserverpb.Maintenance/Alarm", this::alarm);
-  }
-
-  private void alarm(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request = served.admit(metadata, bytes, ChangeAlarm::read, reply);
-    if (request == null) {
-      return;
-    }
+  private void alarm(Rpc.Metadata metadata, ChangeAlarm request, Bytes bytes, Rpc.Reply reply) {
     switch (request.action()) {
       case GET -> served.afterBarrier(reply, () -> list(request.type(), reply));
       case ACTIVATE, DEACTIVATE ->

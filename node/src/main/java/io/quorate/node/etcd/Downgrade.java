@@ -1,11 +1,8 @@
 package io.quorate.node.etcd;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.DowngradeRequest;
-import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.regex.Pattern;
 
 /// etcd's `Downgrade`, with its rules and error texts (etcd-M18). No target version is valid,
@@ -15,14 +12,7 @@ final class Downgrade {
 
   private Downgrade() {}
 
-  static void call(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    DowngradeRequest request;
-    try {
-      request = DowngradeRequest.parseFrom(bytes.asByteBuffer());
-    } catch (InvalidProtocolBufferException e) {
-      reply.fail(Failure.MALFORMED_REQUEST);
-      return;
-    }
+  static void refuse(DowngradeRequest request, Rpc.Reply reply) {
     switch (request.getAction()) {
       case VALIDATE, ENABLE ->
           reply.fail(

@@ -22,6 +22,7 @@ import io.quorate.node.Node;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.node.lease.Lessor;
 import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.node.rpc.RpcMethods;
 import io.quorate.node.rpc.StreamRpc;
@@ -30,7 +31,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 
-/// All methods that clients can call on a node, by full name.
+/// Assembles the services of one group.
 public final class EtcdServices {
   /// What is fixed for the life of a node.
   ///
@@ -77,6 +78,19 @@ public final class EtcdServices {
           BackupsGrpc.getServiceDescriptor(),
           TransactionsGrpc.getServiceDescriptor());
 
+  /// The methods of the services in this package.
+  public static final List<MethodTable<?>> TABLES =
+      List.of(
+          KeyValueService.METHODS,
+          RangeStreamService.METHODS,
+          WatchService.METHODS,
+          LeaseService.METHODS,
+          SessionService.METHODS,
+          MaintenanceService.METHODS,
+          AlarmService.METHODS,
+          SnapshotService.METHODS,
+          InspectService.METHODS);
+
   private EtcdServices() {}
 
   /// What a running node offers to the clients of one group, except locks, elections and queues.
@@ -95,30 +109,34 @@ public final class EtcdServices {
       Lessor lessor,
       ReadLatencies times,
       Settings settings) {
-    var member = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
-    var reads = new ConsistentReads(member);
-    var quota = new Quota(member, settings.quotaBytes());
+    var served = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
+    var reads = new ConsistentReads(served);
+    var quota = new Quota(served, settings.quotaBytes());
     var leaderless = new LeaderlessStreams(node, group);
-    var rpcs = new RpcMethods();
-    var unary = rpcs.unary();
-    new KeyValueService(member, reads, quota, settings.maxTxnOps(), times).addTo(unary);
 
-    new MaintenanceService(member, times, settings.quotaBytes()).addTo(unary);
-    new AlarmService(member).addTo(unary);
-    member.sessions().addTo(unary);
-    new SnapshotService(member, leaderless, times).addTo(rpcs.streams());
-    new RangeStreamService(member, reads, leaderless, settings.maxRequestBytes())
-        .addTo(rpcs.streams());
-    new InspectService(member, settings.version()).addTo(unary);
-    new WatchService(
-            member,
+    served.offer(
+        KeyValueService.METHODS,
+        new KeyValueService(served, reads, quota, settings.maxTxnOps(), times));
+
+    served.offer(
+        MaintenanceService.METHODS, new MaintenanceService(served, times, settings.quotaBytes()));
+    served.offer(AlarmService.METHODS, new AlarmService(served));
+    served.offer(SessionService.METHODS, served.sessions());
+    served.offer(SnapshotService.METHODS, new SnapshotService(served, leaderless, times));
+    served.offer(
+        RangeStreamService.METHODS,
+        new RangeStreamService(served, reads, leaderless, settings.maxRequestBytes()));
+    served.offer(InspectService.METHODS, new InspectService(served, settings.version()));
+    served.offer(
+        WatchService.METHODS,
+        new WatchService(
+            served,
             hub,
             leaderless,
             settings.watchProgress(),
-            settings.maxRequestBytes() + MESSAGE_OVERHEAD)
-        .addTo(rpcs.streams());
-    new LeaseService(member, quota, lessor, leaderless).addTo(rpcs);
-    return new GroupServices(member, quota, leaderless, rpcs);
+            settings.maxRequestBytes() + MESSAGE_OVERHEAD));
+    served.offer(LeaseService.METHODS, new LeaseService(served, quota, lessor, leaderless));
+    return new GroupServices(served, quota, leaderless);
   }
 
   /// The same methods on a node that is out of service. Each fails with the reason.

@@ -2,7 +2,6 @@ package io.quorate.node.etcd;
 
 import io.quorate.node.Group;
 import io.quorate.node.contention.Notices;
-import io.quorate.node.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
 
@@ -11,23 +10,16 @@ public final class GroupServices {
   private final ServedGroup served;
   private final Quota quota;
   private final LeaderlessStreams leaderless;
-  private final RpcMethods rpcs;
 
-  GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless, RpcMethods rpcs) {
+  GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless) {
     this.served = served;
     this.quota = quota;
     this.leaderless = leaderless;
-    this.rpcs = rpcs;
   }
 
   /// The name of the group.
   public String name() {
     return served.groupName();
-  }
-
-  /// What clients can call.
-  public RpcMethods rpcs() {
-    return rpcs;
   }
 
   public ServedGroup served() {

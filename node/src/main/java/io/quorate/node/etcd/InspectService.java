@@ -1,14 +1,25 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.PeerStatus;
 import io.quorate.api.quorate.ReplicaStatus;
 import io.quorate.base.Bytes;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Reader;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
-import java.util.Map;
+import io.quorate.node.rpc.Scope;
 
 /// Quorate's own API in addition to etcd's: the state of this node in the terms of its protocol.
 final class InspectService {
+  static final MethodTable<InspectService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(InspectGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
+              .withoutLeader()
+              .unary(InspectService::status));
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final ServedGroup served;
@@ -17,10 +28,6 @@ final class InspectService {
   InspectService(ServedGroup served, String version) {
     this.served = served;
     this.version = version;
-  }
-
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Inspect/Status", this::status);
   }
 
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {

@@ -1,10 +1,15 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.KVGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
@@ -13,12 +18,30 @@ import io.quorate.store.request.Request;
 import io.quorate.store.request.Validation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `KV`: validates requests, proposes writes, and reads with the requested consistency.
 final class KeyValueService {
+  static final MethodTable<KeyValueService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(KVGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
+              .at("kv/range")
+              .unary(KeyValueService::range),
+          ApiMethod.of(KVGrpc.getPutMethod(), Request.Put::read, Scope.GROUP, Right.KEYS)
+              .at("kv/put")
+              .unaryWithBytes(KeyValueService::put),
+          ApiMethod.of(
+                  KVGrpc.getDeleteRangeMethod(), Request.DeleteRange::read, Scope.GROUP, Right.KEYS)
+              .at("kv/deleterange")
+              .unaryWithBytes(KeyValueService::deleteRange),
+          ApiMethod.of(KVGrpc.getTxnMethod(), Request.Txn::read, Scope.GROUP, Right.KEYS)
+              .at("kv/txn")
+              .unaryWithBytes(KeyValueService::txn),
+          ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.ROOT)
+              .at("kv/compaction")
+              .unaryWithBytes(KeyValueService::compact));
+
   private final ServedGroup served;
   private final ConsistentReads reads;
   private final Quota quota;
@@ -34,47 +57,33 @@ final class KeyValueService {
     this.maxTxnOps = maxTxnOps;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("etcdserverpb.KV/Range", this::range);
-    rpcs.put("etcdserverpb.KV/Put", this::put);
-    rpcs.put("etcdserverpb.KV/DeleteRange", this::deleteRange);
-    rpcs.put("etcdserverpb.KV/Txn", this::txn);
-    rpcs.put("etcdserverpb.KV/Compact", this::compact);
-  }
-
-  /// Decodes and validates a request. Returns null and fails the call if it is not admitted
-  /// (etcd-8).
-  private <T extends Request> @Nullable T admit(
-      Rpc.Metadata metadata, Bytes bytes, ServedGroup.Reader<T> reader, Rpc.Reply reply) {
-    var request = served.admit(metadata, bytes, reader, reply);
-    if (request == null || !quota.admits(request, reply)) {
-      return null;
+  /// Checks the quota and validates a request. Fails the call if it is not admitted (etcd-8).
+  private boolean admits(Request request, Rpc.Reply reply) {
+    if (!quota.admits(request, reply)) {
+      return false;
     }
     var invalid = Validation.check(request, maxTxnOps);
     if (invalid != null) {
       reply.fail(invalid);
-      return null;
     }
-    return request;
+    return invalid == null;
   }
 
-  private void put(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var put = admit(metadata, bytes, Request.Put::read, reply);
-    if (put != null) {
+  private void put(Rpc.Metadata metadata, Request.Put put, Bytes bytes, Rpc.Reply reply) {
+    if (admits(put, reply)) {
       propose(Command.Type.PUT, metadata, put, bytes, reply);
     }
   }
 
-  private void deleteRange(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var delete = admit(metadata, bytes, Request.DeleteRange::read, reply);
-    if (delete != null) {
+  private void deleteRange(
+      Rpc.Metadata metadata, Request.DeleteRange delete, Bytes bytes, Rpc.Reply reply) {
+    if (admits(delete, reply)) {
       propose(Command.Type.DELETE_RANGE, metadata, delete, bytes, reply);
     }
   }
 
-  private void txn(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var txn = admit(metadata, bytes, Request.Txn::read, reply);
-    if (txn == null) {
+  private void txn(Rpc.Metadata metadata, Request.Txn txn, Bytes bytes, Rpc.Reply reply) {
+    if (!admits(txn, reply)) {
       return;
     }
     if (!txn.isReadOnly()) {
@@ -94,9 +103,8 @@ final class KeyValueService {
     }
   }
 
-  private void range(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var range = admit(metadata, bytes, Request.Range::read, reply);
-    if (range != null) {
+  private void range(Rpc.Metadata metadata, Request.Range range, Rpc.Reply reply) {
+    if (admits(range, reply)) {
       reads.begin(
           metadata.consistency(),
           range.serializable(),
@@ -151,9 +159,9 @@ final class KeyValueService {
     };
   }
 
-  private void compact(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var compact = admit(metadata, bytes, Request.Compact::read, reply);
-    if (compact == null) {
+  private void compact(
+      Rpc.Metadata metadata, Request.Compact compact, Bytes bytes, Rpc.Reply reply) {
+    if (!admits(compact, reply)) {
       return;
     }
     var answer = served.replyTo(reply);

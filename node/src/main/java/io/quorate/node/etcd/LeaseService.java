@@ -1,20 +1,26 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.LeaseGrpc;
 import io.quorate.api.LeaseLeasesResponse;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseStatus;
 import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
+import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
 import io.quorate.node.lease.Lessor;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Reader;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
-import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
@@ -26,6 +32,34 @@ import io.quorate.store.request.Request;
 /// etcd's `Lease` (etcd-153 to 168). Grants and revocations are proposed. Renewals and remaining
 /// times come from the lessor.
 final class LeaseService {
+  static final MethodTable<LeaseService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  LeaseGrpc.getLeaseGrantMethod(),
+                  Request.LeaseGrant::read,
+                  Scope.GROUP,
+                  Right.USER)
+              .at("lease/grant")
+              .unary(LeaseService::grant),
+          ApiMethod.of(
+                  LeaseGrpc.getLeaseRevokeMethod(),
+                  Request.LeaseRevoke::read,
+                  Scope.GROUP,
+                  Right.USER)
+              .at("lease/revoke", "kv/lease/revoke")
+              .unaryWithBytes(LeaseService::revoke),
+          ApiMethod.of(LeaseGrpc.getLeaseTimeToLiveMethod(), Scope.GROUP, Right.FILTERED)
+              .at("lease/timetolive", "kv/lease/timetolive")
+              .unary(LeaseService::timeToLive),
+          ApiMethod.of(LeaseGrpc.getLeaseLeasesMethod(), Reader.UNREAD, Scope.GROUP, Right.FILTERED)
+              .at("lease/leases", "kv/lease/leases")
+              .unary(LeaseService::leases),
+          ApiMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), Scope.GROUP, Right.USER)
+              .at("lease/keepalive")
+              .stream(Right.ToOpen.USER, LeaseService::keepAlive),
+          ApiMethod.of(SessionsGrpc.getTieLeaseMethod(), Scope.GROUP, Right.USER).stream(
+              Right.ToOpen.USER, LeaseService::tie));
+
   private static final long NANOS = 1_000_000_000;
 
   private final ServedGroup served;
@@ -40,22 +74,8 @@ final class LeaseService {
     this.leaderless = leaderless;
   }
 
-  void addTo(RpcMethods rpcs) {
-    rpcs.unary().put("etcdserverpb.Lease/LeaseGrant", this::grant);
-    rpcs.unary().put("etcdserverpb.Lease/LeaseRevoke", this::revoke);
-    rpcs.unary().put("etcdserverpb.Lease/LeaseTimeToLive", this::timeToLive);
-    rpcs.unary().put("etcdserverpb.Lease/LeaseLeases", this::leases);
-    rpcs.streams().put("etcdserverpb.Lease/LeaseKeepAlive", this::keepAlive);
-    rpcs.streams()
-        .put(
-            "quorate.v1.Sessions/TieLease",
-            (metadata, responses) ->
-                new LeaseTie(served, responses, lease -> revokeTied(metadata.caller(), lease)));
-  }
-
-  private void grant(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var asked = served.admit(metadata, bytes, Request.LeaseGrant::read, reply);
-    if (asked == null || !quota.admits(asked, reply)) {
+  private void grant(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
+    if (!quota.admits(asked, reply)) {
       return;
     }
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
@@ -98,11 +118,13 @@ final class LeaseService {
     return 1 + (served.node().random().nextLong() >>> 1) % Long.MAX_VALUE;
   }
 
-  private void revoke(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var revoke = served.admit(metadata, bytes, Request.LeaseRevoke::read, reply);
-    if (revoke != null) {
-      served.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, served.replyTo(reply));
-    }
+  private void revoke(
+      Rpc.Metadata metadata, Request.LeaseRevoke revoke, Bytes bytes, Rpc.Reply reply) {
+    served.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, served.replyTo(reply));
+  }
+
+  private StreamRpc.Requests tie(Rpc.Metadata metadata, StreamRpc.Responses responses) {
+    return new LeaseTie(served, responses, lease -> revokeTied(metadata.caller(), lease));
   }
 
   /// Nobody waits for the outcome. After a failure, the lease expires.
@@ -122,13 +144,8 @@ final class LeaseService {
 
   // Time to live
 
-  private void timeToLive(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> LeaseTimeToLiveRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    } else if (request.getKeys()) {
+  private void timeToLive(Rpc.Metadata metadata, LeaseTimeToLiveRequest request, Rpc.Reply reply) {
+    if (request.getKeys()) {
       withKeys(request.getID(), readable(metadata), reply);
     } else {
       timeToLive(request.getID(), Bytes.EMPTY, reply);
@@ -219,9 +236,6 @@ final class LeaseService {
   // All leases
 
   private void leases(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (!served.hasLeader(metadata, reply)) {
-      return;
-    }
     if (metadata.caller().permit().rights().isRoot()) {
       list(reply);
       return;

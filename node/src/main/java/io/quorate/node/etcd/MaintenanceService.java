@@ -2,25 +2,55 @@ package io.quorate.node.etcd;
 
 import io.quorate.api.DowngradeInfo;
 import io.quorate.api.HashKVRequest;
+import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.MoveLeaderResponse;
 import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Reader;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.hash.StoreHash;
 import io.quorate.store.request.Code;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Part of etcd's `Maintenance`: status, hashes, defragmentation and leadership transfer (etcd-M1,
 /// M10 to M12, M17).
 final class MaintenanceService {
+  static final MethodTable<MaintenanceService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  MaintenanceGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
+              .at("maintenance/status")
+              .unary(MaintenanceService::status),
+          ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.ROOT_READS)
+              .at("maintenance/hashkv")
+              .unary(MaintenanceService::hashKv),
+          ApiMethod.of(
+                  MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT_READS)
+              .at("maintenance/hash")
+              .unary(MaintenanceService::hash),
+          ApiMethod.of(
+                  MaintenanceGrpc.getDefragmentMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT)
+              .at("maintenance/defragment")
+              .unary(MaintenanceService::defragment),
+          ApiMethod.of(MaintenanceGrpc.getDowngradeMethod(), Scope.GROUP, Right.ROOT)
+              .at("maintenance/downgrade")
+              .withoutLeader()
+              .unary((_, _, request, reply) -> Downgrade.refuse(request, reply)),
+          ApiMethod.of(MaintenanceGrpc.getMoveLeaderMethod(), Scope.GROUP, Right.ROOT)
+              .at("maintenance/transfer-leadership")
+              .unary(MaintenanceService::moveLeader));
+
   private record Transfer(ReplicaId to, Rpc.Reply reply) {
     void succeeded() {
       confirmMove(reply);
@@ -45,19 +75,7 @@ final class MaintenanceService {
     served.group().onLeadership(this::onLeadership);
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("etcdserverpb.Maintenance/Status", this::status);
-    rpcs.put("etcdserverpb.Maintenance/HashKV", this::hashKv);
-    rpcs.put("etcdserverpb.Maintenance/Hash", this::hash);
-    rpcs.put("etcdserverpb.Maintenance/Defragment", this::defragment);
-    rpcs.put("etcdserverpb.Maintenance/Downgrade", Downgrade::call);
-    rpcs.put("etcdserverpb.Maintenance/MoveLeader", this::moveLeader);
-  }
-
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (!served.hasLeader(metadata, reply)) {
-      return;
-    }
     var replica = served.group().replica();
     var leadership = served.group().leadership();
     var store = served.store();
@@ -88,12 +106,7 @@ final class MaintenanceService {
     reply.complete(response);
   }
 
-  private void hashKv(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> HashKVRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void hashKv(Rpc.Metadata metadata, HashKVRequest request, Rpc.Reply reply) {
     long start = served.node().now();
     served
         .store()
@@ -109,32 +122,21 @@ final class MaintenanceService {
   }
 
   private void hash(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (served.hasLeader(metadata, reply)) {
-      served.store().hashAll(outcome -> served.answer(outcome, reply));
-    }
+    served.store().hashAll(outcome -> served.answer(outcome, reply));
   }
 
   /// Answers when the space is free, so that an alarm can be disarmed afterwards. Reads and writes
   /// continue meanwhile (etcd-M10).
   private void defragment(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (served.hasLeader(metadata, reply)) {
-      served.log("defragmenting: the storage frees the space of removed data");
-      served
-          .store()
-          .defragment(failure ->
-              failure.ifPresentOrElse(
-                  why -> reply.fail(Code.UNKNOWN.number(), why),
-                  () -> reply.complete(Bytes.EMPTY)));
-    }
+    served.log("defragmenting: the storage frees the space of removed data");
+    served
+        .store()
+        .defragment(failure ->
+            failure.ifPresentOrElse(
+                why -> reply.fail(Code.UNKNOWN.number(), why), () -> reply.complete(Bytes.EMPTY)));
   }
 
-  private void moveLeader(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> MoveLeaderRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void moveLeader(Rpc.Metadata metadata, MoveLeaderRequest request, Rpc.Reply reply) {
     var group = served.group();
     var to = voter(request.getTargetID());
     if (!group.leadership().isLedBy(group.replica().id())) {

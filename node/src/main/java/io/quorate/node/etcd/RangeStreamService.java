@@ -1,10 +1,15 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.KVGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
@@ -16,13 +21,17 @@ import io.quorate.store.request.Request.SortOrder;
 import io.quorate.store.request.Request.SortTarget;
 import io.quorate.store.request.Validation;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `RangeStream`: a range in parts. Each part is read after the client has received the one
 /// before (etcd-46 to 55).
 final class RangeStreamService {
+  static final MethodTable<RangeStreamService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(KVGrpc.getRangeStreamMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
+              .stream(Right.ToOpen.USER, RangeStreamService::open));
+
   private static final int FIRST_KEYS = 10;
   private static final int MAX_KEYS = 1 << 20;
   private static final int RESPONSE_TAG = 1 << 3 | 2;
@@ -42,10 +51,6 @@ final class RangeStreamService {
     this.reads = reads;
     this.leaderless = leaderless;
     this.partBytes = partBytes;
-  }
-
-  void addTo(Map<String, StreamRpc> rpcs) {
-    rpcs.put("etcdserverpb.KV/RangeStream", this::open);
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {

@@ -1,11 +1,9 @@
 package io.quorate.node.etcd;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -13,8 +11,9 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.contention.LockWaits;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
@@ -23,7 +22,6 @@ import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Validation;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// One group on this node, as its services use it: proposes the commands of callers, waits for
 /// barriers and feature levels, and encodes answers with the group's header.
@@ -59,6 +57,7 @@ public final class ServedGroup {
   private final SessionService sessions = new SessionService(this);
   private final LockWaits locks;
   private final SeniorDisks disks;
+  private final RpcMethods rpcs = new RpcMethods();
 
   /// @param maxRequestBytes maximum size of a command
   ServedGroup(
@@ -155,33 +154,14 @@ public final class ServedGroup {
     return group().number() == Node.DEFAULT_GROUP ? 0 : group().number();
   }
 
-  /// Whether a leader is known or the call does not require one. Otherwise the call fails.
-  boolean hasLeader(Rpc.Metadata metadata, Rpc.Reply reply) {
-    if (metadata.requiresLeader() && group().leadership().leader() == null) {
-      RpcError.NO_LEADER.sendTo(reply);
-      return false;
-    }
-    return true;
+  /// Lets clients call the methods of a service.
+  public <S> void offer(MethodTable<S> methods, S service) {
+    methods.rows().forEach(row -> row.binder().bind(service, group, rpcs));
   }
 
-  /// Decodes a request.
-  public interface Reader<T> {
-    T read(Bytes request) throws MalformedException, InvalidProtocolBufferException;
-  }
-
-  /// Decodes a request. Returns null and fails the call if the request is invalid or requires a
-  /// leader while none is known.
-  public <T> @Nullable T admit(
-      Rpc.Metadata metadata, Bytes request, Reader<T> reader, Rpc.Reply reply) {
-    if (!hasLeader(metadata, reply)) {
-      return null;
-    }
-    try {
-      return reader.read(request);
-    } catch (MalformedException | InvalidProtocolBufferException e) {
-      reply.fail(Failure.MALFORMED_REQUEST);
-      return null;
-    }
+  /// The offered methods, without a check of rights.
+  public RpcMethods rpcs() {
+    return rpcs;
   }
 
   public void answer(Outcome outcome, Rpc.Reply reply) {

@@ -4,6 +4,7 @@ import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.AcknowledgeResponse;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.base.Bytes;
@@ -12,14 +13,17 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.node.Callback;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,15 @@ import org.jspecify.annotations.Nullable;
 /// Whether a session still exists is decided when the command is applied. This node's own state may
 /// be behind.
 public final class SessionService {
+  static final MethodTable<SessionService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.USER)
+              .unary(SessionService::open),
+          ApiMethod.of(SessionsGrpc.getSettleMethod(), Scope.GROUP, Right.USER)
+              .unary(SessionService::settle),
+          ApiMethod.of(SessionsGrpc.getAcknowledgeMethod(), Scope.GROUP, Right.USER)
+              .unary(SessionService::acknowledge));
+
   private final ServedGroup served;
   private final AnswerRoom room;
 
@@ -44,12 +57,6 @@ public final class SessionService {
   /// Whether a transaction across groups may begin, whose outcome will be stored here.
   public boolean hasRoom(Caller caller, SessionId.Sequence sequence) {
     return room.hasRoom(caller, sequence, false);
-  }
-
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Sessions/Open", this::open);
-    rpcs.put("quorate.v1.Sessions/Settle", this::settle);
-    rpcs.put("quorate.v1.Sessions/Acknowledge", this::acknowledge);
   }
 
   /// The command for a request of a session.
@@ -103,13 +110,7 @@ public final class SessionService {
     }
   }
 
-  private void open(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> OpenSessionRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void open(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
     var lease = new WireWriter(Long.BYTES);
     lease.u64(request.getLeaseId());
     var command = Command.of(Command.Type.OPEN_SESSION, lease.toBytes());
@@ -141,14 +142,9 @@ public final class SessionService {
     }
   }
 
-  private void settle(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> SettleRequest.parseFrom(each.asByteBuffer()), reply);
+  private void settle(Rpc.Metadata metadata, SettleRequest request, Rpc.Reply reply) {
     var sequence =
-        request == null
-            ? null
-            : sequence(
-                request.getSession(), request.getSequence(), request.getAcknowledged(), reply);
+        sequence(request.getSession(), request.getSequence(), request.getAcknowledged(), reply);
     if (sequence != null) {
       propose(
           metadata.caller(),
@@ -187,13 +183,7 @@ public final class SessionService {
                 .toByteArray()));
   }
 
-  private void acknowledge(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> AcknowledgeRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void acknowledge(Rpc.Metadata metadata, AcknowledgeRequest request, Rpc.Reply reply) {
     long upTo = request.getAcknowledged();
     // The command has no number of its own.
     var sequence = sequence(request.getSession(), upTo + 1, upTo, reply);

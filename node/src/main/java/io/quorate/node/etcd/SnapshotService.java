@@ -1,20 +1,30 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.SnapshotResponse;
 import io.quorate.base.Bytes;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Failure;
 import io.quorate.store.snapshot.StoreSnapshot;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `Snapshot`: the current state of this node, for `etcdctl snapshot save`. Only Quorate's
 /// own tools can read the content (etcd-M13, M16).
 final class SnapshotService {
+  static final MethodTable<SnapshotService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(MaintenanceGrpc.getSnapshotMethod(), Scope.GROUP, Right.ROOT_READS)
+              .at("maintenance/snapshot")
+              .stream(Right.ToOpen.ROOT, SnapshotService::open));
+
   /// Maximum number of open snapshots. Each keeps the files of its state.
   private static final int MAX_STREAMS = 16;
 
@@ -27,10 +37,6 @@ final class SnapshotService {
     this.served = served;
     this.leaderless = leaderless;
     this.times = times;
-  }
-
-  void addTo(Map<String, StreamRpc> rpcs) {
-    rpcs.put("etcdserverpb.Maintenance/Snapshot", this::open);
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {

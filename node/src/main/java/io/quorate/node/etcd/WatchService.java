@@ -1,15 +1,30 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.WatchRequest;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.KeyUses;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.WatchHub;
+import io.quorate.store.command.GroupEntry;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// etcd's `Watch` (etcd-102 to 151). It is local to the node, so it continues without a leader.
 final class WatchService {
+  static final MethodTable<WatchService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+              WatchGrpc.getWatchMethod(), Scope.GROUP, call -> toWatch(call.keys(), call.request()))
+              .at("watch")
+              .stream(WatchService::toOpen, WatchService::open));
+
   /// Ticks per interval of progress notifications.
   private static final int TICKS = 10;
 
@@ -38,8 +53,17 @@ final class WatchService {
     served.group().onProgress(hub::flush);
   }
 
-  void addTo(Map<String, StreamRpc> rpcs) {
-    rpcs.put("etcdserverpb.Watch/Watch", this::open);
+  /// A stream in `default` needs nothing, because etcd's clients expect a refusal for each watcher
+  /// (etcd-A14).
+  private static Demand toOpen(Rpc.Metadata metadata) {
+    boolean isDefault = metadata.groupName().equals(GroupEntry.DEFAULT);
+    return isDefault ? Demand.NOTHING : Right.ToOpen.USER.of(metadata);
+  }
+
+  private static Demand toWatch(KeyUses keys, WatchRequest request) {
+    return request.hasCreateRequest()
+        ? keys.read(WatchedKeys.of(request.getCreateRequest())).demand()
+        : Demand.NOTHING;
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {

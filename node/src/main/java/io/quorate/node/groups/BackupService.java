@@ -1,22 +1,31 @@
 package io.quorate.node.groups;
 
 import io.quorate.api.SnapshotResponse;
+import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.api.quorate.SaveBackupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.SnapshotSender;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.IgnoredRequests;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Code;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Streams the snapshots of a [ConsistentCut]. It serves the whole cluster.
 final class BackupService {
+  static final MethodTable<BackupService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(BackupsGrpc.getSaveMethod(), Scope.CLUSTER, Right.ROOT_READS).stream(
+              Right.ToOpen.ROOT, (service, _, responses) -> service.open(responses)));
+
   /// Maximum number of running backups. Each keeps the files of all groups.
   private static final int MAX_STREAMS = 4;
 
@@ -28,10 +37,6 @@ final class BackupService {
     this.ofDefault = ofDefault;
     this.groups = groups;
     ofDefault.notices().onPause(pause -> groups.all().forEach(group -> group.notices().add(pause)));
-  }
-
-  void addTo(Map<String, StreamRpc> rpcs) {
-    rpcs.put("quorate.v1.Backups/Save", (metadata, responses) -> open(responses));
   }
 
   private StreamRpc.Requests open(StreamRpc.Responses responses) {

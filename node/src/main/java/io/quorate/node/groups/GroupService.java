@@ -7,6 +7,7 @@ import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupStatus;
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
@@ -17,8 +18,12 @@ import io.quorate.node.Group;
 import io.quorate.node.Protocols;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
@@ -28,12 +33,22 @@ import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongFunction;
 
 /// Creates, deletes and lists groups. Only the group `default` has this service, because it holds
 /// the directory of groups.
 final class GroupService {
+  static final MethodTable<GroupService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getCreateMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .unary(GroupService::create),
+          ApiMethod.of(GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .unary(GroupService::delete),
+          ApiMethod.of(GroupsGrpc.getListMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+              .unary(GroupService::list));
+
   private static final long CLOSE_RETRY_NANOS = 200_000_000;
 
   private final ServedGroup served;
@@ -44,19 +59,7 @@ final class GroupService {
     this.groups = groups;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Groups/Create", this::create);
-    rpcs.put("quorate.v1.Groups/Delete", this::delete);
-    rpcs.put("quorate.v1.Groups/List", this::list);
-  }
-
-  private void create(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> CreateGroupRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void create(Rpc.Metadata metadata, CreateGroupRequest request, Rpc.Reply reply) {
     var own = served.group().replica().era();
     var voters = staying(own.voters());
     // The removal of another node would wait forever for a group without a quorum.
@@ -118,13 +121,8 @@ final class GroupService {
         .toList();
   }
 
-  private void delete(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> DeleteGroupRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    } else if (request.getName().equals(GroupEntry.DEFAULT)) {
+  private void delete(Rpc.Metadata metadata, DeleteGroupRequest request, Rpc.Reply reply) {
+    if (request.getName().equals(GroupEntry.DEFAULT)) {
       reply.fail(
           Code.INVALID_ARGUMENT.number(),
           "quorate: the group %s cannot be deleted".formatted(GroupEntry.DEFAULT));
@@ -232,13 +230,8 @@ final class GroupService {
         () -> served.propose(caller, Command.of(type, request), call));
   }
 
-  private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> ListGroupsRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    } else if (request.getSerializable()) {
+  private void list(Rpc.Metadata metadata, ListGroupsRequest request, Rpc.Reply reply) {
+    if (request.getSerializable()) {
       list(metadata.caller(), reply);
     } else {
       served.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));

@@ -1,16 +1,26 @@
 package io.quorate.node.groups;
 
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.api.quorate.MoveGroupLeaderResponse;
-import io.quorate.base.Bytes;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
-import java.util.Map;
+import java.util.List;
 
 /// Moves the leader of a group for a client that cannot reach the leader, such as the console.
 final class LeaderMoveService {
+  static final MethodTable<LeaderMoveService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getMoveLeaderMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .unary(LeaderMoveService::move));
+
   private static final long CHECK_NANOS = 20_000_000;
 
   private final ServedGroup ofDefault;
@@ -21,17 +31,8 @@ final class LeaderMoveService {
     this.groups = groups;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Groups/MoveLeader", this::move);
-  }
-
-  private void move(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        ofDefault.admit(
-            metadata, bytes, each -> MoveGroupLeaderRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    } else if (request.getName().equals(GroupEntry.DEFAULT)) {
+  private void move(Rpc.Metadata metadata, MoveGroupLeaderRequest request, Rpc.Reply reply) {
+    if (request.getName().equals(GroupEntry.DEFAULT)) {
       move(ofDefault, request.getNodeId(), reply);
       return;
     }

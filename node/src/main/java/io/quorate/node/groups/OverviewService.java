@@ -1,14 +1,18 @@
 package io.quorate.node.groups;
 
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.NodeOverview;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaLag;
-import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,6 +20,11 @@ import java.util.TreeMap;
 
 /// Shows which replicas lag, and why leaders have changed.
 final class OverviewService {
+  static final MethodTable<OverviewService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getOverviewMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+              .unary(OverviewService::overview));
+
   private final ServedGroup served;
   private final LeaderHistory history;
   private final Positions positions;
@@ -27,17 +36,8 @@ final class OverviewService {
     this.positions = new Positions(served.node());
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Groups/Overview", this::overview);
-  }
-
-  private void overview(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> OverviewRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request != null) {
-      positions.collect(byNode -> reply.complete(response(metadata.caller(), byNode)));
-    }
+  private void overview(Rpc.Metadata metadata, OverviewRequest request, Rpc.Reply reply) {
+    positions.collect(byNode -> reply.complete(response(metadata.caller(), byNode)));
   }
 
   private OverviewResponse.Builder response(

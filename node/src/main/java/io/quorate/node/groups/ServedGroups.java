@@ -97,20 +97,19 @@ public final class ServedGroups {
   /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
-    var own = ofDefault.services().rpcs();
+
     var served = ofDefault.services().served();
     var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
-    gate.addTo(own.unary());
-    members.addTo(own.unary());
-    new GroupService(served, keeper).addTo(own.unary());
-    new OverviewService(served, history).addTo(own.unary());
-    new LeaderMoveService(served, keeper).addTo(own.unary());
-    new TransactionService(served, keeper, reports.transactions(), settings.services())
-        .addTo(own.unary());
-    new UnfinishedTransactions(served, keeper).addTo(own.unary());
-    var all = GroupRouting.of(node, own, keeper);
-    new BackupService(ofDefault.services(), keeper).addTo(all.streams());
-    return gate.guard(all);
+
+    served.offer(GroupService.METHODS, new GroupService(served, keeper));
+    served.offer(OverviewService.METHODS, new OverviewService(served, history));
+    served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
+    served.offer(
+        TransactionService.METHODS,
+        new TransactionService(served, keeper, reports.transactions(), settings.services()));
+    served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
+    served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper));
+    return gate.guard(GroupRouting.of(node, served.rpcs(), keeper), ClientApi::named);
   }
 
   private GroupServices start(String name, Group<Outcome> group) {

@@ -1,5 +1,6 @@
 package io.quorate.node.members;
 
+import io.quorate.api.ClusterGrpc;
 import io.quorate.api.Member;
 import io.quorate.api.MemberAddRequest;
 import io.quorate.api.MemberAddResponse;
@@ -11,20 +12,40 @@ import io.quorate.api.MemberRemoveRequest;
 import io.quorate.api.MemberRemoveResponse;
 import io.quorate.api.MemberUpdateRequest;
 import io.quorate.api.MemberUpdateResponse;
-import io.quorate.base.Bytes;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Failure;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's `Cluster` (etcd-C2 to C9, C13, C14). Its clients see roles, not eras: an added voter is
 /// listed as a voter at once, but counts in no quorum until it is in step.
 final class ClusterService {
+  static final MethodTable<ClusterService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(ClusterGrpc.getMemberListMethod(), Scope.GROUP, Right.USER)
+              .at("cluster/member/list")
+              .unary(ClusterService::list),
+          ApiMethod.of(ClusterGrpc.getMemberAddMethod(), Scope.GROUP, Right.ROOT)
+              .at("cluster/member/add")
+              .unary(ClusterService::add),
+          ApiMethod.of(ClusterGrpc.getMemberPromoteMethod(), Scope.GROUP, Right.ROOT)
+              .at("cluster/member/promote")
+              .unary(ClusterService::promote),
+          ApiMethod.of(ClusterGrpc.getMemberRemoveMethod(), Scope.GROUP, Right.ROOT)
+              .at("cluster/member/remove")
+              .unary(ClusterService::remove),
+          ApiMethod.of(ClusterGrpc.getMemberUpdateMethod(), Scope.GROUP, Right.ROOT)
+              .at("cluster/member/update")
+              .unary(ClusterService::update));
+
   private final ServedGroup served;
   private final ServedGroup ofDefault;
   private final Planner planner;
@@ -46,38 +67,22 @@ final class ClusterService {
     this.isRemoved = isRemoved;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("etcdserverpb.Cluster/MemberList", this::list);
-    rpcs.put("etcdserverpb.Cluster/MemberAdd", this::add);
-    rpcs.put("etcdserverpb.Cluster/MemberPromote", this::promote);
-    rpcs.put("etcdserverpb.Cluster/MemberRemove", this::remove);
-    rpcs.put("etcdserverpb.Cluster/MemberUpdate", this::update);
-  }
-
-  private void list(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> MemberListRequest.parseFrom(each.asByteBuffer()), reply);
+  private void list(Rpc.Metadata metadata, MemberListRequest request, Rpc.Reply reply) {
     Runnable answer =
         () ->
             reply.complete(
                 MemberListResponse.newBuilder()
                     .setHeader(served.header(0))
                     .addAllMembers(members()));
-    if (request == null) {
-      return;
-    } else if (request.getLinearizable()) {
+    if (request.getLinearizable()) {
       ofDefault.afterBarrier(reply, answer);
     } else {
       answer.run();
     }
   }
 
-  private void add(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> MemberAddRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null || !areValid(request.getPeerURLsList(), reply)) {
+  private void add(Rpc.Metadata metadata, MemberAddRequest request, Rpc.Reply reply) {
+    if (!areValid(request.getPeerURLsList(), reply)) {
       return;
     }
     long id = planner.newId();
@@ -105,13 +110,7 @@ final class ClusterService {
         });
   }
 
-  private void promote(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> MemberPromoteRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void promote(Rpc.Metadata metadata, MemberPromoteRequest request, Rpc.Reply reply) {
     long id = request.getID();
     var result =
         replyTo(
@@ -139,13 +138,7 @@ final class ClusterService {
 
   /// Answers only when no group names the node any more, because tools such as kubeadm then wipe
   /// its disk.
-  private void remove(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> MemberRemoveRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void remove(Rpc.Metadata metadata, MemberRemoveRequest request, Rpc.Reply reply) {
     long id = request.getID();
     // A node that removes itself leaves the directory before the directory says so.
     BooleanSupplier isGone =
@@ -174,11 +167,8 @@ final class ClusterService {
         });
   }
 
-  private void update(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> MemberUpdateRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null || !areValid(request.getPeerURLsList(), reply)) {
+  private void update(Rpc.Metadata metadata, MemberUpdateRequest request, Rpc.Reply reply) {
+    if (!areValid(request.getPeerURLsList(), reply)) {
       return;
     }
     var result =

@@ -7,7 +7,7 @@ import io.quorate.node.Roster;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ServedGroup;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
@@ -16,7 +16,6 @@ import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -24,6 +23,9 @@ import java.util.function.LongSupplier;
 /// Assembles the parts of a node that change members and protocols, and passes each change of the
 /// directory on to them.
 public final class MemberServices {
+  public static final List<MethodTable<?>> TABLES =
+      List.of(ClusterService.METHODS, MembersService.METHODS, SwitchService.METHODS);
+
   private final Node<Outcome> node;
   private final ServedGroup ofDefault;
   private final KvStore store;
@@ -31,7 +33,7 @@ public final class MemberServices {
   private final Consumer<String> info;
   private final Planner planner;
   private final Steering steering;
-  private final JoinService joins;
+
   private ClusterPlan plan = ClusterPlan.NONE;
   private List<NodeEntry> nodes = List.of();
   private boolean isRemoved;
@@ -52,7 +54,9 @@ public final class MemberServices {
     this.info = info;
     this.planner = new Planner(ofDefault, new Reports(node, storedBytes));
     this.steering = new Steering(node, store);
-    this.joins = new JoinService(node, store, planner, settings.autoJoin());
+    var joins = new JoinService(node, store, planner, settings.autoJoin());
+    ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins));
+    ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));
     node.handleJoins(joins);
     node.onEnd(why -> {
       isRemoved = why == Node.End.REMOVED;
@@ -62,17 +66,14 @@ public final class MemberServices {
     follow();
   }
 
-  /// Adds the methods that concern the whole cluster.
-  public void addTo(Map<String, Rpc> rpcs) {
-    new MembersService(ofDefault, planner, joins).addTo(rpcs);
-    new SwitchService(ofDefault, planner).addTo(rpcs);
-  }
-
   /// Steers a group whenever this node leads it, and adds etcd's `Cluster` to its methods.
   public void serve(GroupServices services) {
-    new ClusterService(
-            services.served(), ofDefault, planner, settings.maxLearners(), () -> isRemoved)
-        .addTo(services.rpcs().unary());
+    services
+        .served()
+        .offer(
+            ClusterService.METHODS,
+            new ClusterService(
+                services.served(), ofDefault, planner, settings.maxLearners(), () -> isRemoved));
     services.group().onLeadership(now -> steering.onChange());
     services
         .group()

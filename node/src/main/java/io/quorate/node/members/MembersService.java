@@ -5,24 +5,34 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.GroupChange;
+import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
-import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
-import java.util.Map;
 
 /// Quorate's `Members`: replaces a member whose data are lost, and lists the changes under way.
 final class MembersService {
+  static final MethodTable<MembersService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(MembersGrpc.getReplaceMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(MembersService::replace),
+          ApiMethod.of(MembersGrpc.getChangesMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(MembersService::changes));
+
   private final ServedGroup served;
   private final Planner planner;
   private final JoinService joins;
@@ -34,18 +44,7 @@ final class MembersService {
     this.joins = joins;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Members/Replace", this::replace);
-    rpcs.put("quorate.v1.Members/Changes", this::changes);
-  }
-
-  private void replace(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> ReplaceMemberRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void replace(Rpc.Metadata metadata, ReplaceMemberRequest request, Rpc.Reply reply) {
     var invalid =
         request.getPeerUrlsCount() == 0 ? null : PeerUrls.check(request.getPeerUrlsList());
     if (invalid != null) {
@@ -141,11 +140,8 @@ final class MembersService {
 
   // Changes under way
 
-  private void changes(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    if (served.admit(metadata, bytes, each -> ChangesRequest.parseFrom(each.asByteBuffer()), reply)
-        != null) {
-      planner.survey(check -> reply.complete(changes(check)));
-    }
+  private void changes(Rpc.Metadata metadata, ChangesRequest request, Rpc.Reply reply) {
+    planner.survey(check -> reply.complete(changes(check)));
   }
 
   private ChangesResponse.Builder changes(QuorumCheck check) {

@@ -1,8 +1,8 @@
 package io.quorate.node.members;
 
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
-import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
@@ -10,19 +10,28 @@ import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Target;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// Changes the protocol and the options of a group.
 final class SwitchService {
+  static final MethodTable<SwitchService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getSwitchMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .unary(SwitchService::call));
+
   /// The clock drift of leader leases if the request names none, as for the flag.
   private static final int DEFAULT_DRIFT_PPM = 10_000;
 
@@ -35,19 +44,10 @@ final class SwitchService {
     this.planner = planner;
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Groups/Switch", this::call);
-  }
-
-  private void call(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(
-            metadata, bytes, each -> SwitchGroupRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request != null) {
-      planner.consider(
-          planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
-          check -> decide(metadata, request, check, reply));
-    }
+  private void call(Rpc.Metadata metadata, SwitchGroupRequest request, Rpc.Reply reply) {
+    planner.consider(
+        planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
+        check -> decide(metadata, request, check, reply));
   }
 
   private void decide(

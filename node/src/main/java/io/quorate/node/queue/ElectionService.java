@@ -6,6 +6,7 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.election.CampaignRequest;
 import io.quorate.api.election.CampaignResponse;
+import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.election.LeaderKey;
 import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.election.LeaderResponse;
@@ -16,8 +17,13 @@ import io.quorate.api.election.ResignResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcd.LeaderlessStreams;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.KeyUses;
+import io.quorate.node.rpc.MethodTable;
+import io.quorate.node.rpc.Right;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.Code;
@@ -26,6 +32,39 @@ import java.util.function.Consumer;
 /// etcd's `Election`. The oldest key in the queue of a name leads, and its value is what the leader
 /// proclaims (etcd-L6 to L8).
 final class ElectionService {
+  static final MethodTable<ElectionService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  ElectionGrpc.getCampaignMethod(),
+                  Scope.GROUP,
+                  call -> OwnerQueue.toEnter(call.keys(), call.request().getName()))
+              .at("election/campaign")
+              .unary(ElectionService::campaign),
+          ApiMethod.of(
+                  ElectionGrpc.getProclaimMethod(),
+                  Scope.GROUP,
+                  call -> toLead(call.keys(), call.request().getLeader()))
+              .at("election/proclaim")
+              .unary(ElectionService::proclaim),
+          ApiMethod.of(
+                  ElectionGrpc.getResignMethod(),
+                  Scope.GROUP,
+                  call -> toLead(call.keys(), call.request().getLeader()))
+              .at("election/resign")
+              .unary(ElectionService::resign),
+          ApiMethod.of(
+                  ElectionGrpc.getLeaderMethod(),
+                  Scope.GROUP,
+                  call -> toObserve(call.keys(), call.request()))
+              .at("election/leader")
+              .unary(ElectionService::leader),
+          ApiMethod.of(
+              ElectionGrpc.getObserveMethod(),
+              Scope.GROUP,
+              call -> toObserve(call.keys(), call.request()))
+              .at("election/observe")
+              .stream(Right.ToOpen.USER, ElectionService::observe));
+
   private static final String NO_LEADER = "election: no leader";
   private static final String NOT_LEADER = "election: not leader";
   private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
@@ -49,48 +88,38 @@ final class ElectionService {
     this.leaderless = leaderless;
   }
 
-  void addTo(RpcMethods rpcs) {
-    rpcs.unary().put("v3electionpb.Election/Campaign", this::campaign);
-    rpcs.unary().put("v3electionpb.Election/Proclaim", this::proclaim);
-    rpcs.unary().put("v3electionpb.Election/Leader", this::leader);
-    rpcs.unary().put("v3electionpb.Election/Resign", this::resign);
-    rpcs.streams().put("v3electionpb.Election/Observe", this::observe);
+  private static Demand toLead(KeyUses keys, LeaderKey leader) {
+    return keys.readAndWrite(KeyUses.key(leader.getKey())).demand();
+  }
+
+  private static Demand toObserve(KeyUses keys, LeaderRequest request) {
+    return keys.read(OwnerQueue.rangeOf(request.getName())).demand().checked();
   }
 
   private static void fail(String text, Rpc.Reply reply) {
     reply.fail(Code.UNKNOWN.number(), text);
   }
 
-  private void campaign(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var campaign =
-        served.admit(
-            metadata, bytes, each -> CampaignRequest.parseFrom(each.asByteBuffer()), reply);
-    if (campaign != null) {
-      queue.enter(
-          metadata,
-          new OwnerQueue.Request(
-              campaign.getName(), campaign.getLease(), campaign.getValue(), NOT_LEADER),
-          reply,
-          owned ->
-              CampaignResponse.newBuilder()
-                  .setHeader(owned.entered())
-                  .setLeader(
-                      LeaderKey.newBuilder()
-                          .setName(campaign.getName())
-                          .setKey(owned.key())
-                          .setRev(owned.revision())
-                          .setLease(owned.lease()))
-                  .build());
-    }
+  private void campaign(Rpc.Metadata metadata, CampaignRequest campaign, Rpc.Reply reply) {
+    queue.enter(
+        metadata,
+        new OwnerQueue.Request(
+            campaign.getName(), campaign.getLease(), campaign.getValue(), NOT_LEADER),
+        reply,
+        owned ->
+            CampaignResponse.newBuilder()
+                .setHeader(owned.entered())
+                .setLeader(
+                    LeaderKey.newBuilder()
+                        .setName(campaign.getName())
+                        .setKey(owned.key())
+                        .setRev(owned.revision())
+                        .setLease(owned.lease()))
+                .build());
   }
 
-  private void proclaim(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var proclaim =
-        served.admit(
-            metadata, bytes, each -> ProclaimRequest.parseFrom(each.asByteBuffer()), reply);
-    if (proclaim == null) {
-      return;
-    } else if (!proclaim.hasLeader()) {
+  private void proclaim(Rpc.Metadata metadata, ProclaimRequest proclaim, Rpc.Reply reply) {
+    if (!proclaim.hasLeader()) {
       fail(NO_LEADER_KEY, reply);
       return;
     }
@@ -116,12 +145,8 @@ final class ElectionService {
         });
   }
 
-  private void resign(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var resign =
-        served.admit(metadata, bytes, each -> ResignRequest.parseFrom(each.asByteBuffer()), reply);
-    if (resign == null) {
-      return;
-    } else if (!resign.hasLeader()) {
+  private void resign(Rpc.Metadata metadata, ResignRequest resign, Rpc.Reply reply) {
+    if (!resign.hasLeader()) {
       fail(NO_LEADER_KEY, reply);
       return;
     }
@@ -151,23 +176,19 @@ final class ElectionService {
     calls.of(metadata).txn(txn.build(), why -> LocalCalls.forClient(why).sendTo(reply), then);
   }
 
-  private void leader(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> LeaderRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request != null) {
-      calls.range(
-          OwnerQueue.first(request.getName()).build(),
-          why -> LocalCalls.forClient(why).sendTo(reply),
-          found -> {
-            if (found.getKvsCount() == 0) {
-              fail(NO_LEADER, reply);
-            } else {
-              var response =
-                  LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0));
-              reply.complete(response);
-            }
-          });
-    }
+  private void leader(Rpc.Metadata metadata, LeaderRequest request, Rpc.Reply reply) {
+    calls.range(
+        OwnerQueue.first(request.getName()).build(),
+        why -> LocalCalls.forClient(why).sendTo(reply),
+        found -> {
+          if (found.getKvsCount() == 0) {
+            fail(NO_LEADER, reply);
+          } else {
+            var response =
+                LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0));
+            reply.complete(response);
+          }
+        });
   }
 
   private StreamRpc.Requests observe(Rpc.Metadata metadata, StreamRpc.Responses responses) {

@@ -3,10 +3,13 @@ package io.quorate.node.queue;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.grpc.MethodDescriptor;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.KVGrpc;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseGrpc;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseRevokeResponse;
 import io.quorate.api.RangeRequest;
@@ -47,37 +50,37 @@ final class LocalCalls {
   }
 
   void txn(TxnRequest request, Consumer<RpcError> failed, Consumer<TxnResponse> then) {
-    call("etcdserverpb.KV/Txn", request, TxnResponse.parser(), failed, then);
+    call(KVGrpc.getTxnMethod(), request, TxnResponse.parser(), failed, then);
   }
 
   void range(RangeRequest request, Consumer<RpcError> failed, Consumer<RangeResponse> then) {
-    call("etcdserverpb.KV/Range", request, RangeResponse.parser(), failed, then);
+    call(KVGrpc.getRangeMethod(), request, RangeResponse.parser(), failed, then);
   }
 
   void delete(
       DeleteRangeRequest request, Consumer<RpcError> failed, Consumer<DeleteRangeResponse> then) {
-    call("etcdserverpb.KV/DeleteRange", request, DeleteRangeResponse.parser(), failed, then);
+    call(KVGrpc.getDeleteRangeMethod(), request, DeleteRangeResponse.parser(), failed, then);
   }
 
   void grant(
       LeaseGrantRequest request, Consumer<RpcError> failed, Consumer<LeaseGrantResponse> then) {
-    call("etcdserverpb.Lease/LeaseGrant", request, LeaseGrantResponse.parser(), failed, then);
+    call(LeaseGrpc.getLeaseGrantMethod(), request, LeaseGrantResponse.parser(), failed, then);
   }
 
   void revoke(
       LeaseRevokeRequest request, Consumer<RpcError> failed, Consumer<LeaseRevokeResponse> then) {
-    call("etcdserverpb.Lease/LeaseRevoke", request, LeaseRevokeResponse.parser(), failed, then);
+    call(LeaseGrpc.getLeaseRevokeMethod(), request, LeaseRevokeResponse.parser(), failed, then);
   }
 
-  private <T> void call(
-      String method,
-      MessageLite request,
+  private <Q extends MessageLite, T> void call(
+      MethodDescriptor<Q, T> method,
+      Q request,
       Parser<T> parser,
       Consumer<RpcError> failed,
       Consumer<T> then) {
-    var rpc = rpcs.get(method);
+    var rpc = rpcs.get(method.getFullMethodName());
     if (rpc == null) {
-      throw new IllegalStateException("the node does not provide " + method);
+      throw new IllegalStateException("the node does not provide " + method.getFullMethodName());
     }
     rpc.call(
         Rpc.Metadata.NONE.by(caller),

@@ -18,10 +18,13 @@ import io.quorate.api.TxnResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcd.LeaderlessStreams;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.KeyUses;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.Code;
+import io.quorate.store.request.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -98,6 +101,17 @@ final class OwnerQueue {
     return RangeRequest.newBuilder()
         .setKey(name.concat(ByteString.copyFromUtf8("/")))
         .setRangeEnd(name.concat(ByteString.copyFromUtf8("0"))); // the byte after the slash
+  }
+
+  /// The same keys, for the check of rights.
+  static KeyRange rangeOf(ByteString name) {
+    var keys = keysOf(name);
+    return KeyUses.range(keys.getKey(), keys.getRangeEnd());
+  }
+
+  /// What it needs to enter the queue of a name.
+  static Demand toEnter(KeyUses keys, ByteString name) {
+    return keys.readAndWrite(rangeOf(name)).demand().checked();
   }
 
   /// The key of the owner.

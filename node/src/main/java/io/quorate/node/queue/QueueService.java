@@ -11,13 +11,18 @@ import io.quorate.api.quorate.AwaitRequest;
 import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.QueueRange;
+import io.quorate.api.quorate.QueuesGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.rpc.ApiMethod;
+import io.quorate.node.rpc.Demand;
+import io.quorate.node.rpc.KeyUses;
+import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
+import io.quorate.node.rpc.Scope;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.request.KeyRange;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Queues whose clients create and delete their own keys, and wait here instead of watching the
@@ -27,6 +32,19 @@ import org.jspecify.annotations.Nullable;
 /// first. Usually the key belongs to the range for which it waits, and a [LiveQueue] knows its
 /// place. Otherwise the call reads the queue, and watches the newest of the older keys.
 final class QueueService {
+  static final MethodTable<QueueService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  QueuesGrpc.getEnterMethod(),
+                  Scope.GROUP,
+                  call -> toEnter(call.keys(), call.request()))
+              .unary(QueueService::enter),
+          ApiMethod.of(
+                  QueuesGrpc.getAwaitMethod(),
+                  Scope.GROUP,
+                  call -> toAwait(call.keys(), call.request()))
+              .unary(QueueService::await));
+
   private static final long MILLISECOND = 1_000_000;
   private static final long MAX_WAIT_MILLIS = 60_000;
 
@@ -42,17 +60,19 @@ final class QueueService {
     this.queues = new LiveQueues(served.node(), calls, hub);
   }
 
-  void addTo(Map<String, Rpc> rpcs) {
-    rpcs.put("quorate.v1.Queues/Enter", this::enter);
-    rpcs.put("quorate.v1.Queues/Await", this::await);
+  private static Demand toEnter(KeyUses keys, EnterRequest request) {
+    return toWait(keys.readAndWrite(KeyUses.key(request.getKey())), request.getRange());
   }
 
-  private void enter(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> EnterRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private static Demand toAwait(KeyUses keys, AwaitRequest request) {
+    return toWait(keys.read(KeyUses.key(request.getKey())), request.getRange());
+  }
+
+  private static Demand toWait(KeyUses keys, QueueRange queue) {
+    return keys.read(KeyUses.range(queue.getKey(), queue.getRangeEnd())).demand().checked();
+  }
+
+  private void enter(Rpc.Metadata metadata, EnterRequest request, Rpc.Reply reply) {
     var put =
         PutRequest.newBuilder()
             .setKey(request.getKey())
@@ -86,12 +106,7 @@ final class QueueService {
         : entered.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
   }
 
-  private void await(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    var request =
-        served.admit(metadata, bytes, each -> AwaitRequest.parseFrom(each.asByteBuffer()), reply);
-    if (request == null) {
-      return;
-    }
+  private void await(Rpc.Metadata metadata, AwaitRequest request, Rpc.Reply reply) {
     long wait = nanos(request.getWaitMillis());
     var place = new Place(request.getKey(), request.getCreated(), request.getRange(), wait, reply);
     if (wait == 0) {

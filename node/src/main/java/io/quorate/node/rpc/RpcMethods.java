@@ -2,6 +2,8 @@ package io.quorate.node.rpc;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// The client API of a node: methods by full name, such as `etcdserverpb.KV/Put`.
 ///
@@ -11,6 +13,18 @@ public record RpcMethods(Map<String, Rpc> unary, Map<String, StreamRpc> streams)
   /// An empty API.
   public RpcMethods() {
     this(new TreeMap<>(), new TreeMap<>());
+  }
+
+  /// The same methods, each behind a step that knows its declaration.
+  public RpcMethods map(
+      Function<String, ApiMethod<?>> declared,
+      BiFunction<ApiMethod<?>, Rpc, Rpc> ofUnary,
+      BiFunction<ApiMethod<?>, StreamRpc, StreamRpc> ofStream) {
+    var all = new RpcMethods();
+    unary.forEach((name, rpc) -> all.unary.put(name, ofUnary.apply(declared.apply(name), rpc)));
+    streams.forEach(
+        (name, rpc) -> all.streams.put(name, ofStream.apply(declared.apply(name), rpc)));
+    return all;
   }
 
   public boolean offers(String method) {

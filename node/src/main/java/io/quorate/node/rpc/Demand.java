@@ -1,4 +1,4 @@
-package io.quorate.node.auth;
+package io.quorate.node.rpc;
 
 import io.quorate.store.auth.Rights;
 import io.quorate.store.auth.User;
@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// @param uses the groups and keys that it touches
 /// @param answer what its answer needs
 /// @param invalid why the request fails for every caller; null if it is valid
-record Demand(
+public record Demand(
     @Nullable Predicate<User> suffices, List<Use> uses, Answer answer, @Nullable Failure invalid) {
 
-  static final Demand NOTHING = new Demand(null, List.of(), Answer.UNCHECKED, null);
-  static final Demand ROOT = ofUser(_ -> false);
-  static final Demand ANY_USER = ofUser(_ -> true);
+  public static final Demand NOTHING = new Demand(null, List.of(), Answer.UNCHECKED, null);
+  public static final Demand ROOT = ofUser(_ -> false);
+  public static final Demand ANY_USER = ofUser(_ -> true);
 
   /// What happens to an answer if the policy has changed since the check of its request.
-  enum Answer {
+  public enum Answer {
     /// It is sent. It shows no data, or the group has checked the command when it applied it.
     UNCHECKED,
 
@@ -36,8 +36,8 @@ record Demand(
   }
 
   /// The use of a group. It needs some permission there, even without keys.
-  record Use(String group, List<KeyRange> read, List<KeyRange> written) {
-    boolean isAllowed(Rights rights, int number) {
+  public record Use(String group, List<KeyRange> read, List<KeyRange> written) {
+    public boolean isAllowed(Rights rights, int number) {
       return rights.mayUse(number)
           && covers(rights.readable(number), read)
           && covers(rights.writable(number), written);
@@ -54,28 +54,28 @@ record Demand(
     return true;
   }
 
-  static Demand ofUser(Predicate<User> suffices) {
+  public static Demand ofUser(Predicate<User> suffices) {
     return new Demand(suffices, List.of(), Answer.UNCHECKED, null);
   }
 
-  static Demand of(List<Use> uses) {
+  public static Demand of(List<Use> uses) {
     return new Demand(ANY_USER.suffices, uses, Answer.UNCHECKED, null);
   }
 
-  static Demand invalid(Failure why) {
+  public static Demand invalid(Failure why) {
     return new Demand(null, List.of(), Answer.UNCHECKED, why);
   }
 
-  Demand checked() {
+  public Demand checked() {
     return new Demand(suffices, uses, Answer.CHECKED, invalid);
   }
 
-  Demand repeated() {
+  public Demand repeated() {
     return new Demand(suffices, uses, Answer.REPEATED, invalid);
   }
 
   /// Whether the request names keys. Only then a signed token needs the newest revision (etcd-A6).
-  boolean hasKeys() {
+  public boolean hasKeys() {
     return uses.stream().anyMatch(use -> !use.read.isEmpty() || !use.written.isEmpty());
   }
 }

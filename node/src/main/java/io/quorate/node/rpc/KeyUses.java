@@ -1,4 +1,4 @@
-package io.quorate.node.auth;
+package io.quorate.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
@@ -8,39 +8,39 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Collects the keys that a request reads and writes in one group (etcd-A13).
-final class KeyUses {
+public final class KeyUses {
   private final String group;
   private final List<KeyRange> read = new ArrayList<>();
   private final List<KeyRange> written = new ArrayList<>();
 
-  KeyUses(String group) {
+  public KeyUses(String group) {
     this.group = group;
   }
 
-  static KeyRange range(ByteString key, ByteString rangeEnd) {
+  public static KeyRange range(ByteString key, ByteString rangeEnd) {
     return KeyRange.of(Bytes.of(key.toByteArray()), Bytes.of(rangeEnd.toByteArray()));
   }
 
-  static KeyRange key(ByteString key) {
+  public static KeyRange key(ByteString key) {
     return range(key, ByteString.EMPTY);
   }
 
-  KeyUses read(KeyRange keys) {
+  public KeyUses read(KeyRange keys) {
     read.add(keys);
     return this;
   }
 
-  KeyUses write(KeyRange keys) {
+  public KeyUses write(KeyRange keys) {
     written.add(keys);
     return this;
   }
 
-  KeyUses readAndWrite(KeyRange keys) {
+  public KeyUses readAndWrite(KeyRange keys) {
     return read(keys).write(keys);
   }
 
   /// Both branches of a transaction count, also those of nested ones.
-  KeyUses add(Request.Op op) {
+  public KeyUses add(Request.Op op) {
     switch (op) {
       case Request.Range range -> read(range.keys());
       case Request.Put put -> change(KeyRange.of(put.key(), Bytes.EMPTY), put.prevKv());
@@ -62,11 +62,11 @@ final class KeyUses {
     }
   }
 
-  Demand.Use use() {
+  public Demand.Use use() {
     return new Demand.Use(group, read, written);
   }
 
-  Demand demand() {
+  public Demand demand() {
     return Demand.of(List.of(use()));
   }
 }
