@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.api.connection.Headers;
 import io.quorate.client.QuorateClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.Future;
 /// requests in flight is the same.
 final class GroupLoad {
   private static final Metadata.Key<String> GROUP =
-      Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
+      Metadata.Key.of(Headers.GROUP, Metadata.ASCII_STRING_MARSHALLER);
 
   private static final List<Integer> GROUPS = List.of(1, 4, 16);
   private static final int IN_FLIGHT = 256;

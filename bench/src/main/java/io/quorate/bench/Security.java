@@ -15,6 +15,7 @@ import io.quorate.api.AuthUserAddRequest;
 import io.quorate.api.AuthUserGrantRoleRequest;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.auth.Permission;
+import io.quorate.api.connection.Headers;
 import io.quorate.server.tls.CertificateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ final class Security {
     var login = AuthenticateRequest.newBuilder().setName(USER).setPassword(PASSWORD).build();
     var headers = new Metadata();
     headers.put(
-        Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+        Metadata.Key.of(Headers.TOKEN, Metadata.ASCII_STRING_MARSHALLER),
         auth.authenticate(login).getToken());
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));

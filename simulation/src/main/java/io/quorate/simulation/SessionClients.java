@@ -7,6 +7,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.connection.Headers;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
@@ -304,8 +305,8 @@ final class SessionClients {
 
     @Override
     public void metadata(String key, String value) {
-      isSettled |= key.equals("quorate-settled");
-      isCut |= key.equals("quorate-cut");
+      isSettled |= key.equals(Headers.SETTLED);
+      isCut |= key.equals(Headers.CUT);
     }
 
     @Override

@@ -8,10 +8,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Empty;
 import com.google.protobuf.WireFormat;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,16 +69,16 @@ final class ExtremeRequest {
   ExtremeRequest(Descriptor type, Context context) {
     this.type = type;
     this.context = context;
-    headers.put(Rpc.Metadata.GROUP_KEY, context.group);
-    headers.put(SessionId.Sequence.KEY, validHeader(SessionId.Sequence.KEY, context));
+    headers.put(Headers.GROUP, context.group);
+    headers.put(Headers.SESSION, validHeader(Headers.SESSION, context));
   }
 
   // Valid values
 
   private static String validHeader(String key, Context context) {
     return switch (key) {
-      case Rpc.Metadata.GROUP_KEY -> context.group;
-      case SessionId.Sequence.KEY -> context.session + "/1/0";
+      case Headers.GROUP -> context.group;
+      case Headers.SESSION -> context.session + "/1/0";
       default -> "1";
     };
   }
@@ -141,10 +141,10 @@ final class ExtremeRequest {
               "the request after " + number,
               to ->
                   to.headers.put(
-                      SessionId.Sequence.KEY,
+                      Headers.SESSION,
                       "%s/%s/%s".formatted(to.context.session, number + 1, number))));
     }
-    changes.add(new Change("no session", to -> to.headers.remove(SessionId.Sequence.KEY)));
+    changes.add(new Change("no session", to -> to.headers.remove(Headers.SESSION)));
     // The other values end at the parser, whatever the method.
     changes.removeIf(change -> {
       var request = new ExtremeRequest(Empty.getDescriptor(), EXAMPLE);

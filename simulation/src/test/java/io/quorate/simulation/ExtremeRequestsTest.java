@@ -24,6 +24,7 @@ import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
+import io.quorate.api.connection.Headers;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.OpenSessionRequest;
@@ -164,7 +165,7 @@ class ExtremeRequestsTest {
     }
 
     private <T> PendingCall<T> call(String method, MessageLite.Builder request, Parser<T> parser) {
-      var metadata = Rpc.Metadata.parse(Map.of(Rpc.Metadata.GROUP_KEY, group)::get);
+      var metadata = Rpc.Metadata.parse(Map.of(Headers.GROUP, group)::get);
       var call = PendingCall.of(scenario, host, method, metadata, request.build(), parser);
       scenario.world.runUntil(call::isAnswered, MILLISECOND, 20 * SECOND);
       return call;

@@ -1,4 +1,4 @@
-/// What nodes and Quorate's client agree on below the level of calls.
+/// What nodes and Quorate's client agree on besides the messages of calls.
 @NullMarked
 package io.quorate.api.connection;
 

@@ -2,6 +2,7 @@ package io.quorate.client.core;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.connection.Headers;
 import io.quorate.client.core.CallError.Effect;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -108,7 +109,7 @@ public final class Call<Q, A> {
     this.first = endpoints.first(task.view());
     this.patience = MAX_PATIENCE;
     if (!task.view().group().equals(View.DEFAULT_GROUP)) {
-      metadata.put("quorate-group", task.view().group());
+      metadata.put(Headers.GROUP, task.view().group());
     }
   }
 
@@ -119,7 +120,7 @@ public final class Call<Q, A> {
 
   /// A node without a leader fails the call.
   Call<Q, A> requiringLeader() {
-    return with("hasleader", "true");
+    return with(Headers.HAS_LEADER, "true");
   }
 
   public Call<Q, A> reading(ReadLevel level) {
@@ -448,7 +449,7 @@ public final class Call<Q, A> {
         unreachable = saysLess ? unreachable : why;
       } else {
         reported = reported != null && why.isOutOfService() ? reported : why;
-        isSettled = exchange.has("quorate-settled");
+        isSettled = exchange.has(Headers.SETTLED);
       }
       isUncertain |= why.effect() != Effect.NONE;
       abandon();

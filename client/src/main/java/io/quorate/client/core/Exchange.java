@@ -2,6 +2,7 @@ package io.quorate.client.core;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.connection.Headers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
       return metadata;
     }
     var all = new LinkedHashMap<>(metadata);
-    all.put("token", token);
+    all.put(Headers.TOKEN, token);
     return all;
   }
 

@@ -2,6 +2,7 @@ package io.quorate.client.core;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.connection.Headers;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
@@ -78,7 +79,7 @@ public final class NumberedWrite {
   /// A call that carries this number.
   public <Q, A> Call<Q, A> call(Task task, MethodDescriptor<Q, A> method, Q request) {
     return task.call(Call.Kind.IDEMPOTENT_WRITE, method, request)
-        .with("quorate-session", session.id() + "/" + number + "/" + session.acknowledged());
+        .with(Headers.SESSION, session.id() + "/" + number + "/" + session.acknowledged());
   }
 
   /// Sends the write until it has a final answer. Otherwise settles it.
@@ -105,7 +106,7 @@ public final class NumberedWrite {
   private static <A> Promise<A> answer(Call<?, A> call, Needs needs) {
     return call.start()
         .then(response ->
-            needs == Needs.WHOLE_ANSWER && call.exchange().has("quorate-cut")
+            needs == Needs.WHOLE_ANSWER && call.exchange().has(Headers.CUT)
                 ? Promise.failed(CallError.CUT)
                 : Promise.of(response));
   }

@@ -1,5 +1,6 @@
 package io.quorate.client.core;
 
+import io.quorate.api.connection.Headers;
 import java.util.Map;
 
 /// A consistency level as the request metadata express it.
@@ -21,13 +22,13 @@ public record ReadLevel(String name, long minRevision, long maxStalenessMillis) 
 
   /// @param seen the highest revision that the client has seen
   void addTo(Map<String, String> metadata, long seen) {
-    metadata.put("quorate-consistency", name);
+    metadata.put(Headers.CONSISTENCY, name);
     long revision = isSequential() ? Math.max(seen, minRevision) : minRevision;
     if (revision > 0) {
-      metadata.put("quorate-min-revision", Long.toString(revision));
+      metadata.put(Headers.MIN_REVISION, Long.toString(revision));
     }
     if (maxStalenessMillis >= 0) {
-      metadata.put("quorate-max-staleness", Long.toString(maxStalenessMillis));
+      metadata.put(Headers.MAX_STALENESS, Long.toString(maxStalenessMillis));
     }
   }
 }

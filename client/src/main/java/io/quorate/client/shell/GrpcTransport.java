@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.connection.ClientMark;
+import io.quorate.api.connection.Headers;
 import io.quorate.client.core.Transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -34,7 +35,7 @@ public final class GrpcTransport implements Transport {
 
   /// Explains a failure whose description has to be etcd's.
   private static final Metadata.Key<String> REASON =
-      Metadata.Key.of("quorate-reason", Metadata.ASCII_STRING_MARSHALLER);
+      Metadata.Key.of(Headers.REASON, Metadata.ASCII_STRING_MARSHALLER);
 
   private final NettyLoop loop;
   private final Executor lookups;

@@ -1,6 +1,7 @@
 package io.quorate.node.commit;
 
 import io.quorate.api.TxnRequest;
+import io.quorate.api.connection.Headers;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.GroupPart;
@@ -246,7 +247,7 @@ public final class TransactionService {
     var sequence = metadata.sequence();
     var coordinator = all.getFirst();
     if (sequence == null) {
-      refuse("a transaction that writes needs the metadata " + SessionId.Sequence.KEY, reply);
+      refuse("a transaction that writes needs the metadata " + Headers.SESSION, reply);
     } else if (sequence.session().cluster() == served.node().members().cluster()
         && sequence.session().group() != coordinator.number()) {
       if (!groups.exists((int) sequence.session().group())) {

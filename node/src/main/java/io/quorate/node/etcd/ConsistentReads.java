@@ -1,5 +1,6 @@
 package io.quorate.node.etcd;
 
+import io.quorate.api.connection.Headers;
 import io.quorate.node.rpc.Consistency;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Code;
@@ -10,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Begins reads as soon as this node's state is recent enough for their consistency level.
 final class ConsistentReads {
-  /// The response metadata with the age of the state that was read, in milliseconds.
-  private static final String STALENESS_KEY = "quorate-staleness";
 
   private static final String UNKNOWN = "unknown";
 
@@ -49,7 +48,7 @@ final class ConsistentReads {
     }
     Runnable marked =
         () -> {
-          reply.metadata(STALENESS_KEY, staleness());
+          reply.metadata(Headers.STALENESS, staleness());
           read.run();
         };
     Runnable atRevision = () -> await(chosen.minRevision(), reply, marked);

@@ -2,6 +2,7 @@ package io.quorate.node.etcd;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.ResponseHeader;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
@@ -37,12 +38,6 @@ public final class ServedGroup {
   private static final int DISKS_TAG = 14 << 3 | 2;
   private static final int GROUP_TAG = 15 << 3;
   private static final int HEADER_TAG = 1 << 3 | 2;
-
-  /// The response metadata of a write in a session: that the error is final, and that the answer
-  /// was too long to be stored completely.
-  private static final String SETTLED_KEY = "quorate-settled";
-
-  private static final String CUT_KEY = "quorate-cut";
 
   /// Decided entries that may wait to be applied before new requests are refused (etcd-14).
   private static final long MAX_UNAPPLIED = 5_000;
@@ -170,10 +165,10 @@ public final class ServedGroup {
       case Outcome.Failed(var why) -> reply.fail(why);
       case Outcome.Settled(var answer, boolean isCut) -> {
         if (answer instanceof Outcome.Failed) {
-          reply.metadata(SETTLED_KEY, "true");
+          reply.metadata(Headers.SETTLED, "true");
         }
         if (isCut) {
-          reply.metadata(CUT_KEY, "true");
+          reply.metadata(Headers.CUT, "true");
         }
         answer(answer, reply);
       }

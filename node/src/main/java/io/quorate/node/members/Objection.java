@@ -1,5 +1,6 @@
 package io.quorate.node.members;
 
+import io.quorate.api.connection.Headers;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -9,12 +10,10 @@ import io.quorate.store.request.Failure;
 /// @param failure the error that etcd's clients know
 /// @param reason a sentence for the operator, with what to do
 record Objection(Failure failure, String reason) {
-  /// The response metadata with the reason.
-  private static final String REASON_KEY = "quorate-reason";
 
   /// Fails a call of etcd's API, whose clients match on the exact text.
   void sendWithEtcdsText(Rpc.Reply reply) {
-    reply.metadata(REASON_KEY, reason);
+    reply.metadata(Headers.REASON, reason);
     reply.fail(failure);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.node.rpc;
 
+import io.quorate.api.connection.Headers;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,6 @@ public record Consistency(Level level, long minRevision, long maxStalenessNanos)
   public static final Consistency LINEARIZABLE = new Consistency(Level.LINEARIZABLE, 0, 0);
   public static final Consistency EVENTUAL = new Consistency(Level.EVENTUAL, 0, 0);
 
-  /// The request metadata that choose a level.
-  public static final String LEVEL_KEY = "quorate-consistency";
-
-  public static final String MIN_REVISION_KEY = "quorate-min-revision";
-  public static final String MAX_STALENESS_KEY = "quorate-max-staleness";
-
   private static final long MAX_STALENESS_MILLIS = Duration.ofDays(365).toMillis();
 
   /// Whether any state is recent enough for a read.
@@ -55,12 +50,12 @@ public record Consistency(Level level, long minRevision, long maxStalenessNanos)
     var chosen = level(level, maxStaleness != null);
     if ((chosen == Level.BOUNDED) != (maxStaleness != null)) {
       throw new IllegalArgumentException(
-          "%s belongs to the level bounded: set both or none".formatted(MAX_STALENESS_KEY));
+          "%s belongs to the level bounded: set both or none".formatted(Headers.MAX_STALENESS));
     }
     return new Consistency(
         chosen,
-        number(MIN_REVISION_KEY, minRevision, Long.MAX_VALUE),
-        1_000_000 * number(MAX_STALENESS_KEY, maxStaleness, MAX_STALENESS_MILLIS));
+        number(Headers.MIN_REVISION, minRevision, Long.MAX_VALUE),
+        1_000_000 * number(Headers.MAX_STALENESS, maxStaleness, MAX_STALENESS_MILLIS));
   }
 
   private static Level level(@Nullable String name, boolean isBounded) {
@@ -72,7 +67,7 @@ public record Consistency(Level level, long minRevision, long maxStalenessNanos)
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "%s must be linearizable, sequential, bounded or eventual, not \"%s\""
-              .formatted(LEVEL_KEY, name),
+              .formatted(Headers.CONSISTENCY, name),
           e);
     }
   }

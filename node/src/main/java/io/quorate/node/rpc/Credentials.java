@@ -1,5 +1,6 @@
 package io.quorate.node.rpc;
 
+import io.quorate.api.connection.Headers;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +16,9 @@ public record Credentials(@Nullable String token, @Nullable String commonName, S
 
   /// Finds the token in the headers of a request (etcd-A2).
   static Credentials parse(Function<String, @Nullable String> headers) {
-    var token = headers.apply("token");
+    var token = headers.apply(Headers.TOKEN);
     if (token == null) {
-      token = headers.apply("authorization");
+      token = headers.apply(Headers.AUTHORIZATION);
     }
     if (token == null) {
       return NONE;

@@ -1,6 +1,7 @@
 package io.quorate.node.rpc;
 
 import com.google.protobuf.MessageLite;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.store.command.GroupEntry;
@@ -29,8 +30,6 @@ public interface Rpc {
       @Nullable String group,
       Credentials credentials,
       Caller caller) {
-    /// The key of the group's name.
-    public static final String GROUP_KEY = "quorate-group";
 
     public static final Metadata NONE = new Metadata(false, null);
 
@@ -77,19 +76,19 @@ public interface Rpc {
     /// @param headers gives the value of a key; null if the request has none
     /// @throws IllegalArgumentException with a message for the client if a value is not valid
     public static Metadata parse(Function<String, @Nullable String> headers) {
-      boolean requiresLeader = "true".equals(headers.apply("hasleader"));
+      boolean requiresLeader = "true".equals(headers.apply(Headers.HAS_LEADER));
       var consistency =
           Consistency.parse(
-              headers.apply(Consistency.LEVEL_KEY),
-              headers.apply(Consistency.MIN_REVISION_KEY),
-              headers.apply(Consistency.MAX_STALENESS_KEY));
-      var session = headers.apply(SessionId.Sequence.KEY);
+              headers.apply(Headers.CONSISTENCY),
+              headers.apply(Headers.MIN_REVISION),
+              headers.apply(Headers.MAX_STALENESS));
+      var session = headers.apply(Headers.SESSION);
       var sequence = session == null ? null : SessionId.Sequence.parse(session);
       return new Metadata(
           requiresLeader,
           consistency,
           sequence,
-          headers.apply(GROUP_KEY),
+          headers.apply(Headers.GROUP),
           Credentials.parse(headers),
           Caller.UNCHECKED);
     }

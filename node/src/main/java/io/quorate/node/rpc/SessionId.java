@@ -1,5 +1,6 @@
 package io.quorate.node.rpc;
 
+import io.quorate.api.connection.Headers;
 import io.quorate.store.request.WriteLimits;
 
 /// The id of a session as clients know it: three hexadecimal numbers, separated by hyphens.
@@ -48,10 +49,6 @@ public record SessionId(long cluster, long group, long number) {
   /// @param number the request's number, from 1
   /// @param acknowledged the client needs no answers up to this number
   public record Sequence(SessionId session, long number, long acknowledged) {
-    /// The request metadata. Its value is the session's id, the number, and the acknowledged number
-    /// if it is not 0, separated by slashes. A second header would cost about 3% of the puts per
-    /// second.
-    public static final String KEY = "quorate-session";
 
     /// Replicas of version 0.2.0 hang if the open numbers of a session can reach [Long#MAX_VALUE].
     private static final long MAX_ACKNOWLEDGED =
@@ -97,7 +94,7 @@ public record SessionId(long cluster, long group, long number) {
     private static IllegalArgumentException malformed(String text) {
       return new IllegalArgumentException(
           "%s must be SESSION/NUMBER or SESSION/NUMBER/ACKNOWLEDGED, such as 2a-1-5/8/7, not \"%s\""
-              .formatted(KEY, text));
+              .formatted(Headers.SESSION, text));
     }
   }
 }

@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.rpc.Rpc;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// gRPC answers UNIMPLEMENTED for methods that the node does not provide.
 public final class RpcServices {
   private static final Metadata.Key<String> CLIENT_VERSION =
-      MetadataKeys.named("client-api-version");
+      MetadataKeys.named(Headers.CLIENT_VERSION);
 
   /// Calls read their requests themselves, because gRPC turns a marshaller's error into UNKNOWN.
   private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
@@ -204,7 +205,7 @@ public final class RpcServices {
   /// Of several tokens the first counts, as in etcd. Of other repeated values, the last counts.
   private static @Nullable String valueOf(String name, Metadata headers) {
     var key = MetadataKeys.named(name);
-    if (name.equals("token") || name.equals("authorization")) {
+    if (name.equals(Headers.TOKEN) || name.equals(Headers.AUTHORIZATION)) {
       var all = headers.getAll(key);
       return all == null ? null : all.iterator().next();
     }

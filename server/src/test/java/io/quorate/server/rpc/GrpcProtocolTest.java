@@ -15,6 +15,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Credentials;
 import io.quorate.node.rpc.IgnoredRequests;
@@ -252,7 +253,7 @@ class GrpcProtocolTest {
   @ParameterizedTest
   @ValueSource(strings = {PUT, WATCH})
   void echoedTextIsCut(String method) throws Exception {
-    header(Rpc.Metadata.GROUP_KEY, "%".repeat(20_000));
+    header(Headers.GROUP, "%".repeat(20_000));
     var status = new Call(method, 1).finish();
     assertThat(status.getCode()).isEqualTo(Status.Code.NOT_FOUND);
     assertThat(status.getDescription()).startsWith("no group %").endsWith("%: see the list");
@@ -271,7 +272,7 @@ class GrpcProtocolTest {
   @ParameterizedTest
   @ValueSource(strings = {SNAPSHOT, WATCH})
   void refusedStreamSendsOnlyTrailers(String method) throws Exception {
-    header(Rpc.Metadata.GROUP_KEY, "gone");
+    header(Headers.GROUP, "gone");
     var call = new Call(method, 1);
     assertThat(call.finish().getCode()).isEqualTo(Status.Code.NOT_FOUND);
     assertThat(call.responseHeaders).isNotDone();

@@ -1,0 +1,50 @@
+package io.quorate.api.connection;
+
+/// The keys of the metadata of calls.
+public final class Headers {
+  // Requests
+
+  /// The name of the group; absent for `default`.
+  public static final String GROUP = "quorate-group";
+
+  /// `true` if the call is to fail at once while the node knows no leader.
+  public static final String HAS_LEADER = "hasleader";
+
+  /// The token of a login.
+  public static final String TOKEN = "token";
+
+  /// The same, if [#TOKEN] is absent.
+  public static final String AUTHORIZATION = "authorization";
+
+  /// The version of etcd's API that the client speaks.
+  public static final String CLIENT_VERSION = "client-api-version";
+
+  /// The place of a write: the session's id, the write's number, and the acknowledged number if it
+  /// is not 0, separated by slashes. A second header would cost about 3% of the puts per second.
+  public static final String SESSION = "quorate-session";
+
+  /// The consistency level of a read.
+  public static final String CONSISTENCY = "quorate-consistency";
+
+  /// The oldest revision that a read may see.
+  public static final String MIN_REVISION = "quorate-min-revision";
+
+  /// The oldest state that a read may see, in milliseconds.
+  public static final String MAX_STALENESS = "quorate-max-staleness";
+
+  // Responses
+
+  /// The age of the state that was read, in milliseconds.
+  public static final String STALENESS = "quorate-staleness";
+
+  /// Present if the error of a write in a session is final.
+  public static final String SETTLED = "quorate-settled";
+
+  /// Present if the answer to a write in a session was too long to be stored completely.
+  public static final String CUT = "quorate-cut";
+
+  /// Why a change of members was refused.
+  public static final String REASON = "quorate-reason";
+
+  private Headers() {}
+}
