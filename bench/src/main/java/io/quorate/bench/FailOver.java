@@ -1,7 +1,6 @@
 package io.quorate.bench;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import java.util.concurrent.TimeUnit;
@@ -51,30 +50,8 @@ final class FailOver {
       Thread.sleep(EVERY_MILLIS);
     }
     contender.start(leader);
-    awaitWhole(contender);
+    contender.awaitSync();
+    Thread.sleep(500);
     return (answered.get() - killed) / 1e6;
-  }
-
-  /// Waits until all nodes know a leader and have applied the same index.
-  private static void awaitWhole(Contender contender) throws InterruptedException {
-    while (true) {
-      try {
-        long least = Long.MAX_VALUE;
-        long most = 0;
-        for (int node = 0; node < Contender.NODES; node++) {
-          var status = contender.status(node);
-          long applied = status.getLeader() == 0 ? 0 : status.getRaftAppliedIndex();
-          least = Math.min(least, applied);
-          most = Math.max(most, applied);
-        }
-        if (least == most) {
-          Thread.sleep(500);
-          return;
-        }
-      } catch (StatusRuntimeException e) {
-        // The node is still starting.
-      }
-      Thread.sleep(20);
-    }
   }
 }

@@ -134,7 +134,7 @@ final class LargeNode {
     var channel = contender.channel(0);
     while (!answers()) {
       if (!contender.isAlive(0) || secondsSince(start) > RESTART_MINUTES * 60) {
-        throw new IllegalStateException("the node did not restart; see " + contender.directory);
+        throw new IllegalStateException("the node did not restart; see " + contender.directory());
       }
       Thread.sleep(POLL_MILLIS);
       channel.resetConnectBackoff();

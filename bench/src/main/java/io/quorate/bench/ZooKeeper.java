@@ -1,6 +1,7 @@
 package io.quorate.bench;
 
 import io.quorate.server.disk.Trees;
+import io.quorate.server.local.NodeProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -25,7 +26,7 @@ final class ZooKeeper implements AutoCloseable {
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final int WARM_UP_BYTES = 256;
 
-  private final List<Process> processes = new ArrayList<>();
+  private final List<NodeProcess> processes = new ArrayList<>();
 
   /// Starts the servers on an empty directory, and returns once one of them leads.
   ZooKeeper(Path parent) throws IOException, InterruptedException {
@@ -80,17 +81,16 @@ final class ZooKeeper implements AutoCloseable {
         """
             .formatted(data, port(node), servers("server.%1$s=127.0.0.1:%3$s:%4$s", "\n"));
     var file = Files.writeString(data.resolve("zoo.cfg"), settings);
-    processes.add(
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElse("java"),
-                "-Xmx1g",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-                file.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(data.resolve("log").toFile())
-            .start());
+    var process = new NodeProcess(data.resolve("log"));
+    processes.add(process);
+    process.start(
+        List.of(
+            ProcessHandle.current().info().command().orElse("java"),
+            "-Xmx1g",
+            "-cp",
+            System.getProperty("java.class.path"),
+            "org.apache.zookeeper.server.quorum.QuorumPeerMain"),
+        List.of(file.toString()));
   }
 
   /// Writes a key for this time, with many requests in flight.
@@ -136,9 +136,6 @@ final class ZooKeeper implements AutoCloseable {
 
   @Override
   public void close() {
-    for (var process : processes) {
-      process.destroyForcibly();
-      process.onExit().join();
-    }
+    processes.forEach(NodeProcess::kill);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.Servers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -184,7 +185,7 @@ final class DevCommand extends BaseCommand {
     ShutdownHook.install(
         () -> {
           table.end();
-          stop(servers);
+          Servers.stopAll(servers);
         },
         () -> servers.stream().allMatch(Server::isSafe));
     var ready =
@@ -230,25 +231,5 @@ final class DevCommand extends BaseCommand {
     out.printf("Console: http://127.0.0.1:%s/console/%n", clientPortOf(0));
     out.printf("Press Ctrl-C to stop.%n%n");
     out.flush();
-  }
-
-  private static void stop(List<Server> servers) throws InterruptedException {
-    // In parallel: a leader that stops first would wait for a successor among stopping nodes.
-    var stopping = new ArrayList<Thread>();
-    for (var server : servers) {
-      var thread =
-          new Thread(() -> {
-            try {
-              server.stop();
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
-          });
-      thread.start();
-      stopping.add(thread);
-    }
-    for (var thread : stopping) {
-      thread.join();
-    }
   }
 }

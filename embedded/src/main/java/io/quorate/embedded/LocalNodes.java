@@ -7,10 +7,10 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -125,37 +125,7 @@ final class LocalNodes implements Nodes {
     roster.member(node); // fails if there is none
     var server = servers.remove(node);
     if (server != null) {
-      stop(List.of(server));
-    }
-  }
-
-  /// All at once: a leader that stops first would wait for a successor among stopping nodes.
-  private static void stop(List<Server> running) {
-    var threads = new ArrayList<Thread>();
-    for (var server : running) {
-      var thread =
-          new Thread(() -> {
-            try {
-              server.stop();
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
-          });
-      thread.start();
-      threads.add(thread);
-    }
-    boolean isInterrupted = false;
-    for (var thread : threads) {
-      while (thread.isAlive()) {
-        try {
-          thread.join();
-        } catch (InterruptedException e) {
-          isInterrupted = true;
-        }
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
+      Servers.stopAll(List.of(server));
     }
   }
 
@@ -199,7 +169,7 @@ final class LocalNodes implements Nodes {
 
   @Override
   public void close() throws IOException {
-    stop(List.copyOf(servers.values()));
+    Servers.stopAll(servers.values());
     servers.clear();
     if (settings.directory() == null) {
       Trees.delete(directory);

@@ -2,10 +2,12 @@ package io.quorate.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.StatusResponse;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
-import io.quorate.server.local.NodeProcess;
+import io.quorate.server.local.ProcessCluster;
+import io.quorate.server.local.ProcessCluster.Machine;
 import io.quorate.server.net.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -14,8 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -25,35 +27,24 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class Cluster implements AutoCloseable {
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private static final class Machine {
-    final NodeProcess launcher;
-    LocalMember member;
+  /// How a node starts.
+  private static final class Launch {
     List<String> runner = List.of();
     List<String> program = server();
-    Path data;
-    int logged;
 
-    Machine(LocalMember member, Path directory) {
-      this.member = member;
-      data = directory.resolve(member.name());
-      launcher = new NodeProcess(directory.resolve(member.name() + ".log"));
-    }
+    /// The length of the log before the last start.
+    int logged;
   }
 
-  private final List<Machine> machines = new CopyOnWriteArrayList<>();
-  private final Path directory;
-  private final int founders;
+  private final ProcessCluster nodes;
+  private final Map<Integer, Launch> launches = new ConcurrentHashMap<>();
   private final List<String> flags;
 
   private Cluster(Path directory, int size, List<String> flags) throws IOException {
-    this.directory = directory;
-    this.founders = size;
+    this.nodes =
+        new ProcessCluster(
+            LocalMember.onFreePorts(size), Trees.recreate(directory), "integration-test");
     this.flags = flags;
-    Trees.delete(directory);
-    Files.createDirectories(directory);
-    for (var member : LocalMember.onFreePorts(size)) {
-      machines.add(new Machine(member, directory));
-    }
   }
 
   /// Prepares a cluster without starting it.
@@ -102,41 +93,42 @@ public final class Cluster implements AutoCloseable {
   }
 
   private Machine machine(int node) {
-    return machines.get(node - 1);
+    return nodes.machine(node - 1);
+  }
+
+  private Launch launch(int node) {
+    return launches.computeIfAbsent(node, _ -> new Launch());
   }
 
   public int size() {
-    return machines.size();
+    return nodes.machines().size();
   }
 
   public String endpoint(int node) {
-    return machine(node).member.endpoint();
+    return machine(node).member().endpoint();
   }
 
   public String endpoints() {
-    return IntStream.rangeClosed(1, size())
-        .mapToObj(this::endpoint)
-        .collect(Collectors.joining(","));
+    return String.join(",", nodes.addresses());
   }
 
   public int clientPort(int node) {
-    return machine(node).member.clientPort();
+    return machine(node).member().clientPort();
   }
 
   public int peerPort(int node) {
-    return machine(node).member.peerPort();
+    return machine(node).member().peerPort();
   }
 
   public String peerUrl(int node) {
-    return machine(node).member.peerUrl();
+    return machine(node).member().peerUrl();
   }
 
   /// Prepares one more node, whose flags let it join. It is neither a member nor started yet.
   ///
   /// @return its number
   public int extend() throws IOException {
-    var member = LocalMember.onLoopback(size() + 1, FreePorts.next(), FreePorts.next());
-    machines.add(new Machine(member, directory));
+    nodes.add(LocalMember.onLoopback(size() + 1, FreePorts.next(), FreePorts.next()));
     return size();
   }
 
@@ -145,7 +137,7 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @param checkout the root of a built checkout
   public void useBuild(int node, Path checkout) {
-    machine(node).program =
+    launch(node).program =
         List.of(
             "env",
             "QUORATE_LIB=" + checkout.resolve("cli/target/lib"),
@@ -156,13 +148,12 @@ public final class Cluster implements AutoCloseable {
 
   /// Chooses the command line, without flags, that runs a node from its next start.
   public void useProgram(int node, List<String> program) {
-    machine(node).program = program;
+    launch(node).program = program;
   }
 
   /// Kills a node, and deletes its data.
   public void wipe(int node) throws IOException {
-    kill(node);
-    Trees.delete(data(node));
+    nodes.wipe(node - 1);
   }
 
   /// Runs `quorate` with the endpoints of all nodes that are up.
@@ -202,34 +193,29 @@ public final class Cluster implements AutoCloseable {
   }
 
   public Path data(int node) {
-    return machine(node).data;
+    return machine(node).data();
   }
 
   /// Changes the data directory of a node before its first start.
   public void data(int node, Path elsewhere) {
-    machine(node).data = elsewhere;
+    nodes.move(node - 1, machine(node).member(), elsewhere);
   }
 
   /// Runs each node on a host of its own from its next start, instead of on loopback.
   public Cluster onPrivateNetwork() {
     for (int node = 1; node <= size(); node++) {
-      machine(node).member =
+      var member =
           new LocalMember(
               "n" + node, PrivateNetwork.address(node), clientPort(node), peerPort(node));
-      machine(node).runner = PrivateNetwork.on(node);
+      nodes.move(node - 1, member, data(node));
+      launch(node).runner = PrivateNetwork.on(node);
     }
     return this;
   }
 
   /// The flags of a node.
   public List<String> flags(int node) {
-    var machine = machine(node);
-    var members =
-        machines.stream().limit(Math.max(founders, node)).map(each -> each.member).toList();
-    var all =
-        node <= founders
-            ? machine.member.flags(members, "integration-test", machine.data)
-            : machine.member.joinFlags(members, "integration-test", machine.data);
+    var all = nodes.flags(node - 1);
     all.add("--warm-up=0s");
     all.addAll(flags);
     return all;
@@ -244,11 +230,11 @@ public final class Cluster implements AutoCloseable {
 
   /// @param flags all flags
   public void startWith(int node, String... flags) throws IOException {
-    var machine = machine(node);
-    var command = new ArrayList<>(machine.runner);
-    command.addAll(machine.program);
-    machine.logged = log(node).length();
-    machine.launcher.start(command, List.of(flags));
+    var launch = launch(node);
+    var command = new ArrayList<>(launch.runner);
+    command.addAll(launch.program);
+    launch.logged = log(node).length();
+    machine(node).process().start(command, List.of(flags));
   }
 
   public Cluster startAll() throws IOException {
@@ -273,38 +259,38 @@ public final class Cluster implements AutoCloseable {
 
   /// Waits until the node has logged a text since its last start.
   public void awaitLog(int node, String text) {
-    var machine = machine(node);
+    var launch = launch(node);
     try {
       Awaitility.await()
           .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(20))
-          .until(() -> log(node).indexOf(text, machine.logged) >= 0);
+          .until(() -> log(node).indexOf(text, launch.logged) >= 0);
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(
           "%s did not log \"%s\", but:%n%s"
-              .formatted(machine.member.name(), text, log(node).substring(machine.logged)),
+              .formatted(machine(node).member().name(), text, log(node).substring(launch.logged)),
           e);
     }
   }
 
   public String log(int node) {
-    return machine(node).launcher.log();
+    return machine(node).process().log();
   }
 
   public boolean isUp(int node) {
-    return machine(node).launcher.isAlive();
+    return nodes.isAlive(node - 1);
   }
 
   /// Kills the node with SIGKILL.
   public void kill(int node) {
-    machine(node).launcher.kill();
+    nodes.kill(node - 1);
   }
 
   /// SIGTERM.
   ///
   /// @return the exit code
   public int terminate(int node) throws InterruptedException {
-    var process = machine(node).launcher.process();
+    var process = machine(node).process().process();
     process.destroy();
     return process.waitFor();
   }
@@ -313,26 +299,21 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @return the exit code
   public int awaitExit(int node) throws InterruptedException {
-    var process = machine(node).launcher.process();
+    var process = machine(node).process().process();
     assertThat(process.waitFor(PATIENCE)).as("n%s ends:%n%s", node, log(node)).isTrue();
     return process.exitValue();
   }
 
   /// The number of the node that considers itself the leader; 0 if there is none.
   public int leader() {
-    for (int node = 1; node <= size(); node++) {
-      if (isUp(node)) {
-        try (var client = Node.at(endpoint(node))) {
-          var status = client.status();
-          if (status.getLeader() == status.getHeader().getMemberId()) {
-            return node;
-          }
-        } catch (io.grpc.StatusRuntimeException e) {
-          // The node is starting or stopping.
-        }
-      }
+    return nodes.leader(this::status).orElse(-1) + 1;
+  }
+
+  /// @param index from 0
+  private StatusResponse status(int index) {
+    try (var client = Node.at(endpoint(index + 1))) {
+      return client.status();
     }
-    return 0;
   }
 
   public int awaitLeader() {
@@ -346,7 +327,7 @@ public final class Cluster implements AutoCloseable {
 
   @Override
   public void close() {
-    machines.forEach(machine -> machine.launcher.kill());
+    nodes.close();
   }
 
   /// The result of a finished command.

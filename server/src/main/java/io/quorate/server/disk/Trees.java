@@ -36,4 +36,10 @@ public final class Trees {
       return FileVisitResult.CONTINUE;
     }
   }
+
+  /// Replaces a tree, if there is one, by an empty directory.
+  public static Path recreate(Path directory) throws IOException {
+    delete(directory);
+    return Files.createDirectories(directory);
+  }
 }

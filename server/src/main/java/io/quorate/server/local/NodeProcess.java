@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeProcess {
   private final Path log;
   private volatile @Nullable Process process;
+  private volatile boolean isKilled;
 
   public NodeProcess(Path log) {
     this.log = log;
@@ -29,6 +30,7 @@ public final class NodeProcess {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
+    isKilled = false;
   }
 
   /// The process of the last start.
@@ -40,9 +42,15 @@ public final class NodeProcess {
     return process != null && process().isAlive();
   }
 
+  /// Whether the process of the last start has ended without a call of [#kill].
+  public boolean hasEndedByItself() {
+    return process != null && !isAlive() && !isKilled;
+  }
+
   /// Sends SIGKILL, and waits until the process has ended.
   public void kill() {
     if (process != null) {
+      isKilled = true;
       process().destroyForcibly().onExit().join();
     }
   }

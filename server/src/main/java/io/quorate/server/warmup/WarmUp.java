@@ -4,6 +4,7 @@ import io.quorate.server.Server;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Runs the node's code before the start, so that the JVM compiles it. A put takes ten times as
@@ -132,34 +134,16 @@ public final class WarmUp {
   }
 
   private ServerConfig config(int node, List<Integer> clients, List<Integer> peers) {
-    var cluster = new ArrayList<String>();
-    for (int i = 0; i < NODES; i++) {
-      cluster.add(name(i) + "=" + url(peers.get(i)));
-    }
-    return ServerConfig.parse(
-        List.of(
-            "--name=" + name(node),
-            "--data-dir=" + directory.resolve(name(node)),
-            "--listen-client-urls=" + url(clients.get(node)),
-            "--advertise-client-urls=" + url(clients.get(node)),
-            "--listen-peer-urls=" + url(peers.get(node)),
-            "--initial-advertise-peer-urls=" + url(peers.get(node)),
-            "--initial-cluster=" + String.join(",", cluster),
-            "--initial-cluster-token=" + DIRECTORY,
-            "--protocol=" + config.consensus().firstEra().protocol(),
-            "--heartbeat-interval=20",
-            "--election-timeout=100",
-            "--segment-bytes=8388608"),
-        Map.of(),
-        NODES);
-  }
-
-  private static String name(int node) {
-    return "warm" + node;
-  }
-
-  private static String url(int port) {
-    return "http://127.0.0.1:" + port;
+    var members =
+        IntStream.range(0, NODES)
+            .mapToObj(i -> new LocalMember("warm" + i, "127.0.0.1", clients.get(i), peers.get(i)))
+            .toList();
+    var member = members.get(node);
+    var flags = member.flags(members, DIRECTORY, directory.resolve(member.name()));
+    flags.add("--protocol=" + config.consensus().firstEra().protocol());
+    flags.addAll(
+        List.of("--heartbeat-interval=20", "--election-timeout=100", "--segment-bytes=8388608"));
+    return ServerConfig.parse(flags, Map.of(), NODES);
   }
 
   /// Stops all nodes, even if one fails.

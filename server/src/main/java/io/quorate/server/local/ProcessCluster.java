@@ -1,0 +1,110 @@
+package io.quorate.server.local;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.StatusResponse;
+import io.quorate.server.disk.Trees;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
+
+/// Nodes of Quorate or etcd as child processes, numbered from 0. Closing the cluster kills them.
+public class ProcessCluster implements AutoCloseable {
+  /// A node, with its data directory.
+  public record Machine(LocalMember member, Path data, NodeProcess process) {}
+
+  private final List<Machine> machines = new CopyOnWriteArrayList<>();
+  private final Path directory;
+  private final String token;
+  private final int founders;
+
+  /// Prepares the nodes without starting them.
+  ///
+  /// @param directory an existing directory for their data and logs
+  public ProcessCluster(List<LocalMember> founders, Path directory, String token) {
+    this.directory = directory;
+    this.token = token;
+    this.founders = founders.size();
+    founders.forEach(this::add);
+  }
+
+  /// Prepares one more node, whose flags let it join.
+  public final void add(LocalMember member) {
+    var process = new NodeProcess(directory.resolve(member.name() + ".log"));
+    machines.add(new Machine(member, directory.resolve(member.name()), process));
+  }
+
+  /// Gives a node other addresses or another data directory from its next start.
+  public final void move(int node, LocalMember member, Path data) {
+    machines.set(node, new Machine(member, data, machine(node).process));
+  }
+
+  public final Path directory() {
+    return directory;
+  }
+
+  public final List<Machine> machines() {
+    return List.copyOf(machines);
+  }
+
+  public final Machine machine(int node) {
+    return machines.get(node);
+  }
+
+  /// The client addresses of all nodes.
+  public final List<String> addresses() {
+    return machines.stream().map(each -> each.member.endpoint()).toList();
+  }
+
+  /// The flags that start a node. The caller may add to the list.
+  public List<String> flags(int node) {
+    var machine = machine(node);
+    var members =
+        machines.stream().limit(Math.max(founders, node + 1)).map(Machine::member).toList();
+    return node < founders
+        ? machine.member.flags(members, token, machine.data)
+        : machine.member.joinFlags(members, token, machine.data);
+  }
+
+  public final boolean isAlive(int node) {
+    return machine(node).process.isAlive();
+  }
+
+  /// Kills a node with SIGKILL.
+  public final void kill(int node) {
+    machine(node).process.kill();
+  }
+
+  /// Kills a node, and deletes its data.
+  public final void wipe(int node) throws IOException {
+    kill(node);
+    Trees.delete(machine(node).data);
+  }
+
+  /// The first running node that considers itself the leader.
+  ///
+  /// @param statusOf asks a node for its status
+  public final OptionalInt leader(IntFunction<StatusResponse> statusOf) {
+    for (int node = 0; node < machines.size(); node++) {
+      try {
+        if (isAlive(node) && leads(statusOf.apply(node))) {
+          return OptionalInt.of(node);
+        }
+      } catch (StatusRuntimeException e) {
+        // The node is starting or stopping.
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  private static boolean leads(StatusResponse status) {
+    return status.getLeader() != 0 && status.getLeader() == status.getHeader().getMemberId();
+  }
+
+  @Override
+  public void close() {
+    machines.forEach(each -> each.process.kill());
+  }
+}
