@@ -38,411 +38,305 @@ final class ServerFlags {
       oneOf(List.of("tls1.2", "tls1.3")).shownAs("TLS1.2|TLS1.3");
 
   static final Flag<String> CONFIG_FILE =
-      flag(
-          "config-file",
-          text("FILE"),
-          "",
-          "YAML file with these names as keys; flags and environment variables override it");
-  static final Flag<String> NAME = flag("name", text("NAME"), "default", "name of this node");
+      flag("config-file", text("FILE"))
+          .help("YAML file with these names as keys; flags and environment variables override it");
+  static final Flag<String> NAME =
+      flag("name", text("NAME")).byDefault("default").help("name of this node");
   static final Flag<String> DATA_DIR =
-      flag("data-dir", text("DIR"), "", "data directory (default NAME.quorate)");
+      flag("data-dir", text("DIR")).help("data directory (default NAME.quorate)");
   static final Flag<List<Endpoint>> LISTEN_CLIENT_URLS =
-      flag("listen-client-urls", LISTEN_URLS, "http://localhost:2379", "listen URLs for clients");
+      flag("listen-client-urls", LISTEN_URLS)
+          .byDefault("http://localhost:2379")
+          .help("listen URLs for clients");
   static final Flag<List<Endpoint>> ADVERTISE_CLIENT_URLS =
-      flag(
-          "advertise-client-urls",
-          URLS,
-          "http://localhost:2379",
-          "URLs under which clients reach this node");
+      flag("advertise-client-urls", URLS)
+          .byDefault("http://localhost:2379")
+          .help("URLs under which clients reach this node");
   static final Flag<List<Endpoint>> LISTEN_CLIENT_HTTP_URLS =
-      flag(
-          "listen-client-http-urls",
-          MORE_URLS,
-          "",
-          "separate listen URLs for HTTP clients; --listen-client-urls then serves only gRPC");
+      flag("listen-client-http-urls", MORE_URLS)
+          .help(
+              "separate listen URLs for HTTP clients; --listen-client-urls then serves only gRPC");
   static final Flag<List<Endpoint>> LISTEN_METRICS_URLS =
-      flag(
-          "listen-metrics-urls",
-          MORE_URLS,
-          "",
-          "additional listen URLs for /metrics, /health, /livez and /readyz");
+      flag("listen-metrics-urls", MORE_URLS)
+          .help("additional listen URLs for /metrics, /health, /livez and /readyz");
   static final Flag<List<Endpoint>> LISTEN_PEER_URLS =
-      flag("listen-peer-urls", LISTEN_URLS, "http://localhost:2380", "listen URLs for other nodes");
+      flag("listen-peer-urls", LISTEN_URLS)
+          .byDefault("http://localhost:2380")
+          .help("listen URLs for other nodes");
   static final Flag<List<Endpoint>> INITIAL_ADVERTISE_PEER_URLS =
-      flag(
-          "initial-advertise-peer-urls",
-          URLS,
-          "http://localhost:2380",
-          "URLs under which other nodes reach this node");
+      flag("initial-advertise-peer-urls", URLS)
+          .byDefault("http://localhost:2380")
+          .help("URLs under which other nodes reach this node");
   static final Flag<String> INITIAL_CLUSTER =
-      flag(
-          "initial-cluster",
-          text("NAME=URL,…", Notation.LIST),
-          "",
-          "initial members of the cluster (default: only this node)");
+      flag("initial-cluster", text("NAME=URL,…", Notation.LIST))
+          .help("initial members of the cluster (default: only this node)");
   static final Flag<String> INITIAL_CLUSTER_STATE =
-      flag(
-          "initial-cluster-state",
-          oneOf(List.of("new", "existing")),
-          "new",
-          "existing: a node without data joins the cluster at the addresses of"
-              + " --initial-cluster, which then need not name this node");
+      flag("initial-cluster-state", oneOf(List.of("new", "existing")))
+          .byDefault("new")
+          .help(
+              "existing: a node without data joins the cluster at the addresses of"
+                  + " --initial-cluster, which then need not name this node");
   static final Flag<String> INITIAL_CLUSTER_TOKEN =
-      flag(
-          "initial-cluster-token",
-          text("TEXT"),
-          "etcd-cluster",
-          "distinguishes clusters whose nodes have the same addresses");
+      flag("initial-cluster-token", text("TEXT"))
+          .byDefault("etcd-cluster")
+          .help("distinguishes clusters whose nodes have the same addresses");
   static final Flag<Boolean> AUTO_JOIN =
-      flag(
-          "auto-join",
-          SWITCH,
-          "false",
-          "whether the running nodes add or replace a node without data that asks to join; this"
-              + " trusts every host that reaches the peer port");
+      flag("auto-join", SWITCH)
+          .byDefault("false")
+          .help(
+              "whether the running nodes add or replace a node without data that asks to join; this"
+                  + " trusts every host that reaches the peer port");
   static final Flag<Boolean> FORCE_NEW_CLUSTER =
-      flag(
-          "force-new-cluster",
-          SWITCH,
-          "false",
-          "after a quorum is lost for good: makes a new cluster of only this node from its"
-              + " data, which may lack acknowledged writes; acts once until a start without"
-              + " it");
+      flag("force-new-cluster", SWITCH)
+          .byDefault("false")
+          .help(
+              "after a quorum is lost for good: makes a new cluster of only this node from its"
+                  + " data, which may lack acknowledged writes; acts once until a start without"
+                  + " it");
   static final Flag<String> PROTOCOL =
-      flag(
-          "protocol",
-          oneOf(Protocols.names()),
-          "",
-          "consensus protocol of a new cluster, the same on all nodes; "
-              + ConsensusConfig.DEFAULT_PROTOCOL
-              + " if not set");
+      flag("protocol", oneOf(Protocols.names()))
+          .help(
+              "consensus protocol of a new cluster, the same on all nodes; "
+                  + ConsensusConfig.DEFAULT_PROTOCOL
+                  + " if not set");
   static final Flag<Integer> ELECTING_QUORUM =
-      flag(
-          "electing-quorum",
-          count(0, Integer.MAX_VALUE),
-          "0",
-          "votes needed to elect a leader in a new cluster; 0: a majority. Must overlap every"
-              + " deciding quorum; for raft and zab at least a majority");
+      flag("electing-quorum", count(0, Integer.MAX_VALUE))
+          .byDefault("0")
+          .help(
+              "votes needed to elect a leader in a new cluster; 0: a majority. Must overlap every"
+                  + " deciding quorum; for raft and zab at least a majority");
   static final Flag<Integer> DECIDING_QUORUM =
-      flag(
-          "deciding-quorum",
-          count(0, Integer.MAX_VALUE),
-          "0",
-          "nodes needed to commit a write in a new cluster; 0: a majority");
+      flag("deciding-quorum", count(0, Integer.MAX_VALUE))
+          .byDefault("0")
+          .help("nodes needed to commit a write in a new cluster; 0: a majority");
   static final Flag<Integer> LEADER_LEASE =
-      flag(
-          "leader-lease",
-          millis(0, Integer.MAX_VALUE).map(Math::toIntExact),
-          "0",
-          "leader lease in ms, during which the leader reads without asking the others; 0: none"
-              + " (raft only)");
+      flag("leader-lease", millis(0, Integer.MAX_VALUE).map(Math::toIntExact))
+          .byDefault("0")
+          .help(
+              "leader lease in ms, during which the leader reads without asking the others; 0: none"
+                  + " (raft only)");
   static final Flag<Integer> CLOCK_DRIFT =
-      flag(
-          "clock-drift",
-          count(1, Integer.MAX_VALUE).shownAs("PPM"),
-          "10000",
-          "maximum clock drift assumed by leader leases, in ppm");
+      flag("clock-drift", count(1, Integer.MAX_VALUE).shownAs("PPM"))
+          .byDefault("10000")
+          .help("maximum clock drift assumed by leader leases, in ppm");
   static final Flag<Boolean> LEADERLESS_READS =
-      flag(
-          "leaderless-reads",
-          SWITCH,
-          "false",
-          "whether nodes of a new cluster read without asking the leader (paxos only)");
+      flag("leaderless-reads", SWITCH)
+          .byDefault("false")
+          .help("whether nodes of a new cluster read without asking the leader (paxos only)");
   static final Flag<Long> HEARTBEAT_INTERVAL =
-      flag(
-          "heartbeat-interval",
-          millis(1, ConsensusConfig.MOST_ELECTION_MILLIS),
-          "100",
-          "heartbeat interval of the leader in ms");
+      flag("heartbeat-interval", millis(1, ConsensusConfig.MOST_ELECTION_MILLIS))
+          .byDefault("100")
+          .help("heartbeat interval of the leader in ms");
   static final Flag<Long> ELECTION_TIMEOUT =
-      flag(
-          "election-timeout",
-          millis(1, Integer.MAX_VALUE),
-          "1000",
-          "time without a heartbeat after which a new leader is elected, in ms");
+      flag("election-timeout", millis(1, Integer.MAX_VALUE))
+          .byDefault("1000")
+          .help("time without a heartbeat after which a new leader is elected, in ms");
   static final Flag<Integer> MAX_LEARNERS =
-      flag("max-learners", count(0, 1_000), "1", "maximum number of learners");
+      flag("max-learners", count(0, 1_000)).byDefault("1").help("maximum number of learners");
   static final Flag<Boolean> STRICT_RECONFIG_CHECK =
-      flag(
-          "strict-reconfig-check",
-          SWITCH,
-          "true",
-          "false only causes a warning: a change of members that would lose the quorum is"
-              + " always refused");
+      flag("strict-reconfig-check", SWITCH)
+          .byDefault("true")
+          .help(
+              "false only causes a warning: a change of members that would lose the quorum is"
+                  + " always refused");
   static final Flag<Long> CATCH_UP_RATE =
-      flag(
-          "catch-up-rate",
-          bytes(4 << 20, 1L << 40),
-          "268435456",
-          "bytes per second that this node receives as images, at least 4MiB");
+      flag("catch-up-rate", bytes(4 << 20, 1L << 40))
+          .byDefault("268435456")
+          .help("bytes per second that this node receives as images, at least 4MiB");
   static final Flag<Integer> MAX_REQUEST_BYTES =
-      flag(
-          "max-request-bytes",
-          bytes(1 << 10, Network.MAX_COMMAND_BYTES).map(Math::toIntExact),
-          "1572864",
-          "maximum size of a request");
+      flag("max-request-bytes", bytes(1 << 10, Network.MAX_COMMAND_BYTES).map(Math::toIntExact))
+          .byDefault("1572864")
+          .help("maximum size of a request");
   static final Flag<Integer> MAX_TXN_OPS =
-      flag(
-          "max-txn-ops", count(1, 1 << 20), "128", "maximum number of operations in a transaction");
+      flag("max-txn-ops", count(1, 1 << 20))
+          .byDefault("128")
+          .help("maximum number of operations in a transaction");
   static final Flag<Long> MAX_CONCURRENT_STREAMS =
-      flag(
-          "max-concurrent-streams",
-          number(1, (1L << 32) - 1),
-          "4294967295",
-          "maximum number of open calls per connection");
+      flag("max-concurrent-streams", number(1, (1L << 32) - 1))
+          .byDefault("4294967295")
+          .help("maximum number of open calls per connection");
   static final Flag<Duration> GRPC_KEEPALIVE_MIN_TIME =
-      flag(
-          "grpc-keepalive-min-time",
-          DURATION,
-          "5s",
-          "minimum interval of client pings; clients that ping more often are disconnected");
+      flag("grpc-keepalive-min-time", DURATION)
+          .byDefault("5s")
+          .help("minimum interval of client pings; clients that ping more often are disconnected");
   static final Flag<Duration> GRPC_KEEPALIVE_INTERVAL =
-      flag(
-          "grpc-keepalive-interval",
-          DURATION,
-          "2h",
-          "idle time after which the server pings a connection; 0: never");
+      flag("grpc-keepalive-interval", DURATION)
+          .byDefault("2h")
+          .help("idle time after which the server pings a connection; 0: never");
   static final Flag<Duration> GRPC_KEEPALIVE_TIMEOUT =
-      flag(
-          "grpc-keepalive-timeout",
-          DURATION,
-          "20s",
-          "time to wait for the answer to a ping; 0: no pings");
+      flag("grpc-keepalive-timeout", DURATION)
+          .byDefault("20s")
+          .help("time to wait for the answer to a ping; 0: no pings");
   static final Flag<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL =
       flag(
-          "watch-progress-notify-interval",
-          duration(Duration.ofMillis(100), Duration.ofMinutes(10)),
-          "10m",
-          "interval of progress notifications for idle watches that request them; 0: the"
-              + " default");
+              "watch-progress-notify-interval",
+              duration(Duration.ofMillis(100), Duration.ofMinutes(10)))
+          .byDefault("10m")
+          .help(
+              "interval of progress notifications for idle watches that request them; 0: the"
+                  + " default");
   static final Flag<Long> QUOTA_BACKEND_BYTES =
       flag(
-          "quota-backend-bytes",
-          bytes(Long.MIN_VALUE, Long.MAX_VALUE).map(size -> size == 0 ? 2L << 30 : size),
-          "0",
-          "storage size of a group from which puts are refused; 0: 2147483648, negative: no"
-              + " limit");
+              "quota-backend-bytes",
+              bytes(Long.MIN_VALUE, Long.MAX_VALUE).map(size -> size == 0 ? 2L << 30 : size))
+          .byDefault("0")
+          .help(
+              "storage size of a group from which puts are refused; 0: 2147483648, negative: no"
+                  + " limit");
   static final Flag<Long> CACHE_SIZE =
-      flag(
-          "cache-size",
-          CacheSizes.BUDGET,
-          "auto",
-          "memory for all caches of this node, at least 32MiB; auto: a 64th of the machine's or"
-              + " container's memory, from 96MiB to 2GiB");
+      flag("cache-size", CacheSizes.BUDGET)
+          .byDefault("auto")
+          .help(
+              "memory for all caches of this node, at least 32MiB; auto: a 64th of the machine's or"
+                  + " container's memory, from 96MiB to 2GiB");
   static final Flag<AutoCompaction.Mode> AUTO_COMPACTION_MODE =
-      flag(
-          "auto-compaction-mode",
-          text("periodic|revision").map(AutoCompaction.Mode::parse),
-          "periodic",
-          "whether the retention is a time or a number of revisions");
+      flag("auto-compaction-mode", text("periodic|revision").map(AutoCompaction.Mode::parse))
+          .byDefault("periodic")
+          .help("whether the retention is a time or a number of revisions");
   static final Flag<String> AUTO_COMPACTION_RETENTION =
-      flag(
-          "auto-compaction-retention",
-          text("TIME|N", Notation.NUMBER),
-          "0",
-          "history to keep: a duration such as 30m, a number of hours, or a number of"
-              + " revisions; 0: everything until a client compacts");
+      flag("auto-compaction-retention", text("TIME|N", Notation.NUMBER))
+          .byDefault("0")
+          .help(
+              "history to keep: a duration such as 30m, a number of hours, or a number of"
+                  + " revisions; 0: everything until a client compacts");
   static final Flag<Duration> CORRUPT_CHECK_TIME =
-      flag(
-          "corrupt-check-time",
-          DURATION.parsedBy(ServerFlags::neverOrSeconds),
-          "1h",
-          "interval of the comparison of all nodes' data; 0: never");
+      flag("corrupt-check-time", DURATION.parsedBy(ServerFlags::neverOrSeconds))
+          .byDefault("1h")
+          .help("interval of the comparison of all nodes' data; 0: never");
   static final Flag<Long> SNAPSHOT_BYTES =
-      flag(
-          "snapshot-bytes",
-          bytes(1 << 20, 1L << 40),
-          "67108864",
-          "journal size after which the store is flushed to disk");
+      flag("snapshot-bytes", bytes(1 << 20, 1L << 40))
+          .byDefault("67108864")
+          .help("journal size after which the store is flushed to disk");
   static final Flag<Long> SEGMENT_BYTES =
-      flag(
-          "segment-bytes",
-          bytes(1 << 20, 1 << 30),
-          "67108864",
-          "size of a journal file, at least 1048576");
+      flag("segment-bytes", bytes(1 << 20, 1 << 30))
+          .byDefault("67108864")
+          .help("size of a journal file, at least 1048576");
   static final Flag<Duration> WARM_UP =
-      flag(
-          "warm-up",
-          DURATION.parsedBy(ServerFlags::upToAMinute),
-          "0s",
-          "warm-up of the JVM before the start, at most 1m; 0s: none");
+      flag("warm-up", DURATION.parsedBy(ServerFlags::upToAMinute))
+          .byDefault("0s")
+          .help("warm-up of the JVM before the start, at most 1m; 0s: none");
   static final Flag<Optional<Path>> CERT_FILE =
-      flag(
-          "cert-file",
-          FILE,
-          "",
-          "certificate for https client and metrics URLs, followed by its chain");
+      flag("cert-file", FILE)
+          .help("certificate for https client and metrics URLs, followed by its chain");
   static final Flag<Optional<Path>> KEY_FILE =
-      flag("key-file", FILE, "", "private key of --cert-file");
+      flag("key-file", FILE).help("private key of --cert-file");
   static final Flag<Optional<Path>> TRUSTED_CA_FILE =
-      flag(
-          "trusted-ca-file",
-          FILE,
-          "",
-          "CA certificates; clients then need a certificate that one of them signed");
+      flag("trusted-ca-file", FILE)
+          .help("CA certificates; clients then need a certificate that one of them signed");
   static final Flag<Boolean> CLIENT_CERT_AUTH =
-      flag(
-          "client-cert-auth",
-          TLS_SWITCH,
-          "false",
-          "whether the common name of a client's certificate is its user; needs"
-              + " --trusted-ca-file");
+      flag("client-cert-auth", TLS_SWITCH)
+          .byDefault("false")
+          .help(
+              "whether the common name of a client's certificate is its user; needs"
+                  + " --trusted-ca-file");
   static final Flag<Optional<Path>> CLIENT_CRL_FILE =
-      flag("client-crl-file", FILE, "", "revocation lists for certificates of clients");
+      flag("client-crl-file", FILE).help("revocation lists for certificates of clients");
   static final Flag<List<String>> CLIENT_CERT_ALLOWED_CN =
-      flag(
-          "client-cert-allowed-cn",
-          TLS_NAMES,
-          "",
-          "common names of which a client's certificate must have one");
+      flag("client-cert-allowed-cn", TLS_NAMES)
+          .help("common names of which a client's certificate must have one");
   static final Flag<List<String>> CLIENT_CERT_ALLOWED_HOSTNAME =
-      flag(
-          "client-cert-allowed-hostname",
-          TLS_NAMES.shownAs("HOST,…"),
-          "",
-          "hosts of which a client's certificate must be valid for one");
+      flag("client-cert-allowed-hostname", TLS_NAMES.shownAs("HOST,…"))
+          .help("hosts of which a client's certificate must be valid for one");
   static final Flag<Boolean> AUTO_TLS =
-      flag(
-          "auto-tls",
-          TLS_SWITCH,
-          "false",
-          "whether a self-signed certificate is used if there is no --cert-file");
+      flag("auto-tls", TLS_SWITCH)
+          .byDefault("false")
+          .help("whether a self-signed certificate is used if there is no --cert-file");
   static final Flag<Optional<Path>> PEER_CERT_FILE =
-      flag("peer-cert-file", FILE, "", "certificate for https peer URLs, followed by its chain");
+      flag("peer-cert-file", FILE).help("certificate for https peer URLs, followed by its chain");
   static final Flag<Optional<Path>> PEER_KEY_FILE =
-      flag("peer-key-file", FILE, "", "private key of --peer-cert-file");
+      flag("peer-key-file", FILE).help("private key of --peer-cert-file");
   static final Flag<Optional<Path>> PEER_CLIENT_CERT_FILE =
-      flag(
-          "peer-client-cert-file",
-          FILE,
-          "",
-          "certificate for connections to other nodes (default: --peer-cert-file)");
+      flag("peer-client-cert-file", FILE)
+          .help("certificate for connections to other nodes (default: --peer-cert-file)");
   static final Flag<Optional<Path>> PEER_CLIENT_KEY_FILE =
-      flag("peer-client-key-file", FILE, "", "private key of --peer-client-cert-file");
+      flag("peer-client-key-file", FILE).help("private key of --peer-client-cert-file");
   static final Flag<Optional<Path>> PEER_TRUSTED_CA_FILE =
-      flag(
-          "peer-trusted-ca-file",
-          FILE,
-          "",
-          "CA certificates; other nodes then need a certificate that one of them signed");
+      flag("peer-trusted-ca-file", FILE)
+          .help("CA certificates; other nodes then need a certificate that one of them signed");
   static final Flag<Boolean> PEER_CLIENT_CERT_AUTH =
-      flag(
-          "peer-client-cert-auth",
-          TLS_SWITCH,
-          "false",
-          "whether other nodes need a certificate; --peer-trusted-ca-file implies it");
+      flag("peer-client-cert-auth", TLS_SWITCH)
+          .byDefault("false")
+          .help("whether other nodes need a certificate; --peer-trusted-ca-file implies it");
   static final Flag<Optional<Path>> PEER_CRL_FILE =
-      flag("peer-crl-file", FILE, "", "revocation lists for certificates of other nodes");
+      flag("peer-crl-file", FILE).help("revocation lists for certificates of other nodes");
   static final Flag<List<String>> PEER_CERT_ALLOWED_CN =
-      flag(
-          "peer-cert-allowed-cn",
-          TLS_NAMES,
-          "",
-          "common names of which a connecting node's certificate must have one");
+      flag("peer-cert-allowed-cn", TLS_NAMES)
+          .help("common names of which a connecting node's certificate must have one");
   static final Flag<List<String>> PEER_CERT_ALLOWED_HOSTNAME =
-      flag(
-          "peer-cert-allowed-hostname",
-          TLS_NAMES.shownAs("HOST,…"),
-          "",
-          "hosts of which a connecting node's certificate must be valid for one");
+      flag("peer-cert-allowed-hostname", TLS_NAMES.shownAs("HOST,…"))
+          .help("hosts of which a connecting node's certificate must be valid for one");
   static final Flag<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION =
-      flag(
-          "peer-skip-client-san-verification",
-          TLS_SWITCH,
-          "false",
-          "whether a connecting node's certificate may lack the host of its peer URLs");
+      flag("peer-skip-client-san-verification", TLS_SWITCH)
+          .byDefault("false")
+          .help("whether a connecting node's certificate may lack the host of its peer URLs");
   static final Flag<Boolean> PEER_AUTO_TLS =
-      flag(
-          "peer-auto-tls",
-          TLS_SWITCH,
-          "false",
-          "whether a self-signed certificate is used if there is no --peer-cert-file; other"
-              + " nodes are then not verified");
+      flag("peer-auto-tls", TLS_SWITCH)
+          .byDefault("false")
+          .help(
+              "whether a self-signed certificate is used if there is no --peer-cert-file; other"
+                  + " nodes are then not verified");
   static final Flag<Integer> SELF_SIGNED_CERT_VALIDITY =
-      flag(
-          "self-signed-cert-validity",
-          count(1, 1_000).shownAs("YEARS"),
-          "1",
-          "validity of self-signed certificates");
+      flag("self-signed-cert-validity", count(1, 1_000).shownAs("YEARS"))
+          .byDefault("1")
+          .help("validity of self-signed certificates");
   static final Flag<List<String>> CIPHER_SUITES =
-      flag(
-          "cipher-suites",
-          list("NAME"),
-          "",
-          "cipher suites of TLS 1.2 (default: ECDHE with AES-GCM or ChaCha20)");
+      flag("cipher-suites", list("NAME"))
+          .help("cipher suites of TLS 1.2 (default: ECDHE with AES-GCM or ChaCha20)");
   static final Flag<String> TLS_MIN_VERSION =
-      flag(
-          "tls-min-version",
-          TLS_VERSION.or(String::isBlank, "tls1.2"),
-          "TLS1.2",
-          "oldest version of TLS");
+      flag("tls-min-version", TLS_VERSION.or(String::isBlank, "tls1.2"))
+          .byDefault("TLS1.2")
+          .help("oldest version of TLS");
   static final Flag<String> TLS_MAX_VERSION =
-      flag(
-          "tls-max-version",
-          TLS_VERSION.or(String::isBlank, "tls1.3"),
-          "TLS1.3",
-          "newest version of TLS");
+      flag("tls-max-version", TLS_VERSION.or(String::isBlank, "tls1.3"))
+          .byDefault("TLS1.3")
+          .help("newest version of TLS");
   static final Flag<String> TLS_ENGINE =
-      flag(
-          "tls-engine",
-          oneOf(List.of("auto", "boringssl", "jdk")),
-          "auto",
-          "implementation of TLS; auto: BoringSSL, unless it is missing or a certificate has an"
-              + " Ed25519 or P-521 key");
+      flag("tls-engine", oneOf(List.of("auto", "boringssl", "jdk")))
+          .byDefault("auto")
+          .help(
+              "implementation of TLS; auto: BoringSSL, unless it is missing or a certificate has an"
+                  + " Ed25519 or P-521 key");
   static final Flag<String> AUTH_TOKEN =
-      flag(
-          "auth-token",
-          text("simple|jwt,OPTIONS"),
-          "simple",
-          "type of tokens; OPTIONS: sign-method=M,priv-key=FILE,pub-key=FILE,ttl=DURATION");
+      flag("auth-token", text("simple|jwt,OPTIONS"))
+          .byDefault("simple")
+          .help("type of tokens; OPTIONS: sign-method=M,priv-key=FILE,pub-key=FILE,ttl=DURATION");
   static final Flag<Integer> AUTH_TOKEN_TTL =
       flag(
-          "auth-token-ttl",
-          count(0, Integer.MAX_VALUE).shownAs("SECONDS").map(ttl -> ttl == 0 ? 300 : ttl),
-          "300",
-          "time after which an unused simple token expires");
+              "auth-token-ttl",
+              count(0, Integer.MAX_VALUE).shownAs("SECONDS").map(ttl -> ttl == 0 ? 300 : ttl))
+          .byDefault("300")
+          .help("time after which an unused simple token expires");
   static final Flag<Integer> BCRYPT_COST =
-      flag(
-          "bcrypt-cost",
-          count(0, Integer.MAX_VALUE),
-          "10",
-          "cost of hashing a password, from 4 to 31");
+      flag("bcrypt-cost", count(0, Integer.MAX_VALUE))
+          .byDefault("10")
+          .help("cost of hashing a password, from 4 to 31");
   static final Flag<Optional<Path>> AUDIT_LOG =
-      flag("audit-log", FILE, "", "file to which a JSON line is appended for each checked call");
+      flag("audit-log", FILE).help("file to which a JSON line is appended for each checked call");
   static final Flag<Boolean> ENABLE_GRPC_GATEWAY =
-      flag(
-          "enable-grpc-gateway",
-          SWITCH,
-          "true",
-          "whether the API is also served as JSON over HTTP, with the console");
+      flag("enable-grpc-gateway", SWITCH)
+          .byDefault("true")
+          .help("whether the API is also served as JSON over HTTP, with the console");
   static final Flag<List<String>> CORS =
-      flag("cors", list("ORIGIN"), "", "origins of web pages that may use this node; *: all");
+      flag("cors", list("ORIGIN")).help("origins of web pages that may use this node; *: all");
   static final Flag<List<String>> HOST_WHITELIST =
-      flag(
-          "host-whitelist",
-          list("HOST"),
-          "",
-          "host names that HTTP requests without TLS may use; *: all");
+      flag("host-whitelist", list("HOST"))
+          .help("host names that HTTP requests without TLS may use; *: all");
   static final Flag<String> METRICS =
-      flag(
-          "metrics",
-          oneOf(List.of("basic", "extensive")),
-          "basic",
-          "extensive adds call durations by method to /metrics");
+      flag("metrics", oneOf(List.of("basic", "extensive")))
+          .byDefault("basic")
+          .help("extensive adds call durations by method to /metrics");
   static final Flag<String> LOG_LEVEL =
-      flag(
-          "log-level",
-          text("LEVEL").parsedBy(ServerFlags::logLevel),
-          "info",
-          "debug, info, warn or error");
+      flag("log-level", text("LEVEL").parsedBy(ServerFlags::logLevel))
+          .byDefault("info")
+          .help("debug, info, warn or error");
   static final Flag<String> LOG_FORMAT =
       flag(
-          "log-format",
-          oneOf(List.of("text", "json", "console"))
-              .shownAs("text|json")
-              .map(format -> format.equals("console") ? "text" : format),
-          "text",
-          "format of the log on stderr; etcd's console format is text");
+              "log-format",
+              oneOf(List.of("text", "json", "console"))
+                  .shownAs("text|json")
+                  .map(format -> format.equals("console") ? "text" : format))
+          .byDefault("text")
+          .help("format of the log on stderr; etcd's console format is text");
 
   private ServerFlags() {}
 
@@ -450,10 +344,22 @@ final class ServerFlags {
     return List.copyOf(ALL);
   }
 
-  private static <T> Flag<T> flag(String name, FlagType<T> type, String fallback, String help) {
-    var flag = new Flag<>(name, type, fallback, help);
-    ALL.add(flag);
-    return flag;
+  private static <T> Draft<T> flag(String name, FlagType<T> type) {
+    return new Draft<>(name, type, "");
+  }
+
+  /// A flag that still lacks its help.
+  private record Draft<T>(String name, FlagType<T> type, String fallback) {
+    Draft<T> byDefault(String text) {
+      return new Draft<>(name, type, text);
+    }
+
+    /// Adds the flag to the list of all.
+    Flag<T> help(String text) {
+      var flag = new Flag<>(name, type, fallback, text);
+      ALL.add(flag);
+      return flag;
+    }
   }
 
   private static Duration neverOrSeconds(String flag, String text) {
