@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import com.google.gson.JsonObject;
 import io.quorate.client.QuorateClient;
 import java.util.List;
 import java.util.TreeSet;
@@ -13,9 +12,7 @@ import picocli.CommandLine.Command;
 final class AlarmCommand extends CommandGroup {
   private static int print(Output output, List<GroupAlarm> alarms, String none) {
     if (output.isJson()) {
-      var object = new JsonObject();
-      object.add("alarms", Json.array(alarms, GroupAlarm::json));
-      output.json(object);
+      output.json(Json.object("alarms", Json.array(alarms, GroupAlarm::json)));
     } else if (alarms.isEmpty()) {
       output.line(none);
     } else {

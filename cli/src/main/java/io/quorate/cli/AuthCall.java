@@ -42,28 +42,13 @@ abstract class AuthCall extends ClusterCommand {
     }
   }
 
-  /// An object with text fields: a name, its value, the next name, and so on.
-  static JsonObject object(String... fields) {
-    var object = new JsonObject();
-    for (int i = 0; i < fields.length; i += 2) {
-      object.addProperty(fields[i], fields[i + 1]);
-    }
-    return object;
-  }
-
   final void print(String line, JsonObject object) {
-    if (output.isJson()) {
-      output.json(object);
-    } else {
-      output.line(Text.lines(line));
-    }
+    output.result(object, Text.lines(line));
   }
 
   final void printNames(String field, List<String> names) {
     if (output.isJson()) {
-      var object = new JsonObject();
-      object.add(field, Json.array(names, JsonPrimitive::new));
-      output.json(object);
+      output.json(Json.object(field, Json.array(names, JsonPrimitive::new)));
     } else {
       names.forEach(name -> output.line(Text.cell(ByteSequence.of(name))));
     }

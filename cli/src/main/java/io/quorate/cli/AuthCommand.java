@@ -13,9 +13,7 @@ final class AuthCommand extends CommandGroup {
   static final String ROOT = "root";
 
   private static JsonObject json(boolean isEnabled) {
-    var object = new JsonObject();
-    object.addProperty("enabled", isEnabled);
-    return object;
+    return Json.object("enabled", isEnabled);
   }
 
   @Command(

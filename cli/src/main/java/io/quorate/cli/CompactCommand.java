@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import com.google.gson.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,14 +26,9 @@ final class CompactCommand extends ClusterCommand {
   public Integer call() {
     try (var client = cluster.connect()) {
       long now = client.maintenance().compact(revision, physical);
-      if (output.isJson()) {
-        var object = new JsonObject();
-        object.addProperty("compactRevision", revision);
-        object.addProperty("revision", now);
-        output.json(object);
-      } else {
-        output.line("compacted revision " + revision);
-      }
+      output.result(
+          Json.object("compactRevision", revision, "revision", now),
+          "compacted revision " + revision);
       return 0;
     }
   }

@@ -84,17 +84,10 @@ final class DemoCommand extends CommandGroup {
     }
 
     private void printResult(Bank bank) {
-      if (output.isJson()) {
-        var result = new JsonObject();
-        result.addProperty("transfers", bank.transfers());
-        result.addProperty("checks", checks);
-        result.addProperty("wrong", wrong);
-        output.json(result);
-      } else {
-        output.line(
-            "%s transfers; the sum was correct in %s of %s checks"
-                .formatted(bank.transfers(), checks - wrong, checks));
-      }
+      output.result(
+          Json.object("transfers", bank.transfers(), "checks", checks, "wrong", wrong),
+          "%s transfers; the sum was correct in %s of %s checks"
+              .formatted(bank.transfers(), checks - wrong, checks));
     }
 
     private void run(LocalCluster cluster, Bank bank) throws IOException, InterruptedException {

@@ -57,11 +57,7 @@ final class EachNode {
         Json.array(
             rows,
             row -> {
-              var each = new JsonObject();
-              each.addProperty("endpoint", row.endpoint);
-              each.addProperty(done, row.isDone);
-              each.addProperty("millis", row.millis);
-              return each;
+              return Json.object("endpoint", row.endpoint, done, row.isDone, "millis", row.millis);
             }));
     object.add("problems", Json.array(problems, JsonPrimitive::new));
     return object;

@@ -127,14 +127,11 @@ final class ElectCommand extends ClusterCommand {
   }
 
   private void print(Optional<Leader> leader, StopLatch latch) {
-    if (output.isJson()) {
-      output.json(
-          leader
-              .map(each -> object("leader", each.token(), each.value()))
-              .orElseGet(() -> object("none", null, null)));
-    } else {
-      output.line(leader.map(each -> "leader " + described(each)).orElse("no leader"));
-    }
+    output.result(
+        leader
+            .map(each -> object("leader", each.token(), each.value()))
+            .orElseGet(() -> object("none", null, null)),
+        leader.map(each -> "leader " + described(each)).orElse("no leader"));
     stopIfClosed(latch);
   }
 
@@ -160,21 +157,16 @@ final class ElectCommand extends ClusterCommand {
 
     @Override
     public void onElected(HeldLock leadership) {
-      if (output.isJson()) {
-        output.json(object("elected", leadership.token(), null));
-      } else {
-        output.line("leading %s with token %s".formatted(name, leadership.token()));
-      }
+      output.result(
+          object("elected", leadership.token(), null),
+          "leading %s with token %s".formatted(name, leadership.token()));
       stopIfClosed(latch);
     }
 
     @Override
     public void onLost() {
-      if (output.isJson()) {
-        output.json(object("lost", null, null));
-      } else {
-        output.line("lost the leadership of %s; standing again".formatted(name));
-      }
+      output.result(
+          object("lost", null, null), "lost the leadership of %s; standing again".formatted(name));
     }
   }
 

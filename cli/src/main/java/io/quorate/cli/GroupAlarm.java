@@ -41,10 +41,6 @@ record GroupAlarm(String group, Alarm alarm) {
   }
 
   JsonObject json() {
-    var object = new JsonObject();
-    object.addProperty("node", Text.id(alarm.nodeId()));
-    object.addProperty("type", alarm.type());
-    object.addProperty("group", group);
-    return object;
+    return Json.object("node", Text.id(alarm.nodeId()), "type", alarm.type(), "group", group);
   }
 }

@@ -36,13 +36,7 @@ final class GroupCommand extends CommandGroup {
   }
 
   private static void print(Output output, String name, String done) {
-    if (output.isJson()) {
-      var object = new JsonObject();
-      object.addProperty("group", name);
-      output.json(object);
-    } else {
-      output.line("%s group %s".formatted(done, name));
-    }
+    output.result(Json.object("group", name), "%s group %s".formatted(done, name));
   }
 
   @Command(
@@ -84,9 +78,7 @@ final class GroupCommand extends CommandGroup {
       try (var client = cluster.connectToAllGroups()) {
         var groups = client.groups().list();
         if (output.isJson()) {
-          var object = new JsonObject();
-          object.add("groups", Json.array(groups, ListAll::json));
-          output.json(object);
+          output.json(Json.object("groups", Json.array(groups, ListAll::json)));
         } else {
           var names = names(client);
           var table = new Table("GROUP", "PROTOCOL", "LEADER", "REVISION", "SIZE", "ALARM");

@@ -20,6 +20,22 @@ import java.util.function.Function;
 final class Json {
   private Json() {}
 
+  /// @param fields a name, its value, the next name, and so on. A value is a text, a number, a
+  ///   boolean, or JSON
+  static JsonObject object(Object... fields) {
+    var object = new JsonObject();
+    for (int i = 0; i < fields.length; i += 2) {
+      var name = (String) fields[i];
+      switch (fields[i + 1]) {
+        case String text -> object.addProperty(name, text);
+        case Number number -> object.addProperty(name, number);
+        case Boolean flag -> object.addProperty(name, flag);
+        default -> object.add(name, (JsonElement) fields[i + 1]);
+      }
+    }
+    return object;
+  }
+
   /// Adds a text field. Bytes that are not UTF-8 are encoded in base 64, and `Base64` is appended
   /// to the name.
   static void put(JsonObject object, String name, ByteSequence bytes) {

@@ -21,10 +21,7 @@ import picocli.CommandLine.Parameters;
     })
 final class LeaseCommand extends CommandGroup {
   private static JsonObject json(long id, long seconds) {
-    var object = new JsonObject();
-    object.addProperty("id", Text.id(id));
-    object.addProperty("ttl", seconds);
-    return object;
+    return Json.object("id", Text.id(id), "ttl", seconds);
   }
 
   @Command(
@@ -75,13 +72,7 @@ final class LeaseCommand extends CommandGroup {
     public Integer call() {
       try (var client = cluster.connect()) {
         client.leases().revoke(id);
-        if (output.isJson()) {
-          var object = new JsonObject();
-          object.addProperty("id", Text.id(id));
-          output.json(object);
-        } else {
-          output.line("revoked lease " + Text.id(id));
-        }
+        output.result(Json.object("id", Text.id(id)), "revoked lease " + Text.id(id));
         return 0;
       }
     }
@@ -121,11 +112,8 @@ final class LeaseCommand extends CommandGroup {
     }
 
     private void print(long seconds) {
-      if (output.isJson()) {
-        output.json(json(id, seconds));
-      } else {
-        output.line("lease %s kept alive, TTL %s".formatted(Text.id(id), seconds));
-      }
+      output.result(
+          json(id, seconds), "lease %s kept alive, TTL %s".formatted(Text.id(id), seconds));
     }
 
     private final class Printer implements LeaseListener {
@@ -222,9 +210,7 @@ final class LeaseCommand extends CommandGroup {
       try (var client = cluster.connect()) {
         var ids = client.leases().list().stream().map(Text::id).toList();
         if (output.isJson()) {
-          var object = new JsonObject();
-          object.add("leases", Json.array(ids, JsonPrimitive::new));
-          output.json(object);
+          output.json(Json.object("leases", Json.array(ids, JsonPrimitive::new)));
         } else {
           var table = new Table("LEASE");
           ids.forEach(table::row);

@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import com.google.gson.JsonObject;
 import io.quorate.cli.process.Supervisor;
 import io.quorate.client.HeldLock;
 import io.quorate.client.LockListener;
@@ -97,14 +96,9 @@ final class LockCommand extends ClusterCommand {
   }
 
   private int hold(HeldLock lock, CountDownLatch lost) throws InterruptedException {
-    if (output.isJson()) {
-      var object = new JsonObject();
-      object.addProperty("name", name);
-      object.addProperty("token", lock.token());
-      output.json(object);
-    } else {
-      output.line("holding lock %s with token %s".formatted(name, lock.token()));
-    }
+    output.result(
+        Json.object("name", name, "token", lock.token()),
+        "holding lock %s with token %s".formatted(name, lock.token()));
     var hook = ShutdownHook.install(lock::close);
     lost.await();
     hook.remove();

@@ -48,9 +48,7 @@ final class LocksCommand extends ClusterCommand {
             rest.isPresent() ? rest.getAsLong() + " s" : "unknown");
       }
       if (output.isJson()) {
-        var object = new JsonObject();
-        object.add("locks", array);
-        output.json(object);
+        output.json(Json.object("locks", array));
       } else if (locks.isEmpty()) {
         output.line("no lock is held");
       } else {

@@ -34,14 +34,9 @@ final class MemberCommand extends CommandGroup {
   }
 
   private static void print(Output output, String done, Member member) {
-    if (output.isJson()) {
-      var object = new JsonObject();
-      object.addProperty("node", Text.id(member.nodeId()));
-      object.addProperty("name", member.name());
-      output.json(object);
-    } else {
-      output.line(done + " " + MemberNames.describe(member));
-    }
+    output.result(
+        Json.object("node", Text.id(member.nodeId()), "name", member.name()),
+        done + " " + MemberNames.describe(member));
   }
 
   @Command(
@@ -55,9 +50,7 @@ final class MemberCommand extends CommandGroup {
       try (var client = cluster.connect()) {
         var members = client.maintenance().members();
         if (output.isJson()) {
-          var object = new JsonObject();
-          object.add("members", Json.array(members, MemberCommand::json));
-          output.json(object);
+          output.json(Json.object("members", Json.array(members, MemberCommand::json)));
         } else {
           var table = new Table("ID", "NAME", "VOTES", "CLIENT URLS", "PEER URLS");
           for (var member : members) {

@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import com.google.gson.JsonObject;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import picocli.CommandLine.Command;
@@ -28,13 +27,7 @@ final class MoveLeaderCommand extends ClusterCommand {
     try (var client = cluster.connectToEachNode()) {
       var target = MemberNames.find(client.maintenance().members(), node);
       leader(client).maintenance().moveLeader(target.nodeId());
-      if (output.isJson()) {
-        var object = new JsonObject();
-        object.addProperty("leader", Text.id(target.nodeId()));
-        output.json(object);
-      } else {
-        output.line(target.name() + " leads");
-      }
+      output.result(Json.object("leader", Text.id(target.nodeId())), target.name() + " leads");
       return 0;
     }
   }

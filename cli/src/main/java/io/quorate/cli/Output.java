@@ -63,6 +63,11 @@ final class Output {
     line(object.toString());
   }
 
+  /// Prints the object as JSON, or else the line.
+  void result(JsonObject object, String line) {
+    line(isJson() ? object.toString() : line);
+  }
+
   void table(Table table) {
     table.lines().forEach(this::line);
   }

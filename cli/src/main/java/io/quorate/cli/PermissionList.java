@@ -51,7 +51,7 @@ final class PermissionList {
   }
 
   static JsonObject json(String role, String group, KeyRange range) {
-    var object = AuthCall.object("role", role, "group", group);
+    var object = Json.object("role", role, "group", group);
     Json.put(object, "key", range.key());
     Json.put(object, "rangeEnd", range.end());
     return object;

@@ -31,7 +31,7 @@ final class RoleCommand extends CommandGroup {
     @Override
     void run(Auth auth) {
       auth.addRole(role);
-      print("added role " + role, object("role", role));
+      print("added role " + role, Json.object("role", role));
     }
   }
 
@@ -43,7 +43,7 @@ final class RoleCommand extends CommandGroup {
     @Override
     void run(Auth auth) {
       auth.deleteRole(role);
-      print("deleted role " + role, object("role", role));
+      print("deleted role " + role, Json.object("role", role));
     }
   }
 
@@ -72,7 +72,7 @@ final class RoleCommand extends CommandGroup {
     void run(Auth auth) {
       var permissions = new PermissionList(cluster.groupName());
       permissions.add(role, auth.permissionsOf(role));
-      permissions.print(output, object("role", role));
+      permissions.print(output, Json.object("role", role));
     }
   }
 

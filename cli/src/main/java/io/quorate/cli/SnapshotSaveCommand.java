@@ -141,10 +141,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
       table.row(group, each.file(), Table.bytes(each.snapshot().bytes()), each.snapshot().sha256());
     });
     if (output.isJson()) {
-      var object = new JsonObject();
-      object.add("groups", groups);
-      object.addProperty("consistent", isConsistent);
-      output.json(object);
+      output.json(Json.object("groups", groups, "consistent", isConsistent));
     } else {
       output.table(table);
     }

@@ -44,9 +44,7 @@ final class SnapshotStatusCommand extends BaseCommand {
         describe(status, object);
         groups.add(object);
       });
-      var object = new JsonObject();
-      object.add("groups", groups);
-      output.json(object);
+      output.json(Json.object("groups", groups));
     } else {
       var object = new JsonObject();
       describe(found.values().iterator().next(), object);

@@ -58,9 +58,7 @@ final class UnfinishedCommands {
       try (var client = cluster.connectToAllGroups()) {
         var all = client.transactions().list();
         if (output.isJson()) {
-          var object = new JsonObject();
-          object.add("transactions", Json.array(all, UnfinishedCommands::json));
-          output.json(object);
+          output.json(Json.object("transactions", Json.array(all, UnfinishedCommands::json)));
         } else if (all.isEmpty()) {
           output.line("no unfinished transactions found");
         } else {
@@ -133,14 +131,9 @@ final class UnfinishedCommands {
     public Integer call() {
       try (var client = cluster.connectToAllGroups()) {
         boolean isCommitted = client.transactions().resolve(id);
-        if (output.isJson()) {
-          var object = new JsonObject();
-          object.addProperty("transaction", id);
-          object.addProperty("committed", isCommitted);
-          output.json(object);
-        } else {
-          output.line((isCommitted ? "committed " : "aborted ") + id);
-        }
+        output.result(
+            Json.object("transaction", id, "committed", isCommitted),
+            (isCommitted ? "committed " : "aborted ") + id);
         return 0;
       }
     }

@@ -53,7 +53,7 @@ final class UserCommand extends CommandGroup {
             name,
             colon < 0 ? password.read(name) : NewPassword.checked(argument.substring(colon + 1)));
       }
-      print("added user " + name, object("user", name));
+      print("added user " + name, Json.object("user", name));
     }
   }
 
@@ -65,7 +65,7 @@ final class UserCommand extends CommandGroup {
     @Override
     void run(Auth auth) {
       auth.deleteUser(name);
-      print("deleted user " + name, object("user", name));
+      print("deleted user " + name, Json.object("user", name));
     }
   }
 
@@ -85,7 +85,7 @@ final class UserCommand extends CommandGroup {
     @Override
     void run(Auth auth) {
       var roles = auth.rolesOf(name);
-      var object = object("user", name);
+      var object = Json.object("user", name);
       object.add("roles", Json.array(roles, JsonPrimitive::new));
       if (isDetailed) {
         var permissions = new PermissionList(cluster.groupName());
@@ -123,7 +123,7 @@ final class UserCommand extends CommandGroup {
     @Override
     void run(Auth auth) throws IOException {
       auth.changePassword(name, password.read(name));
-      print("changed the password of " + name, object("user", name));
+      print("changed the password of " + name, Json.object("user", name));
     }
   }
 
@@ -138,7 +138,7 @@ final class UserCommand extends CommandGroup {
     @Override
     void run(Auth auth) {
       auth.grantRole(name, role);
-      print("granted role %s to %s".formatted(role, name), object("user", name, "role", role));
+      print("granted role %s to %s".formatted(role, name), Json.object("user", name, "role", role));
     }
   }
 
@@ -153,7 +153,8 @@ final class UserCommand extends CommandGroup {
     @Override
     void run(Auth auth) {
       auth.revokeRole(name, role);
-      print("revoked role %s from %s".formatted(role, name), object("user", name, "role", role));
+      print(
+          "revoked role %s from %s".formatted(role, name), Json.object("user", name, "role", role));
     }
   }
 }

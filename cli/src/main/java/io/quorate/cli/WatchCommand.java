@@ -113,11 +113,7 @@ final class WatchCommand extends ClusterCommand {
 
     @Override
     public void onProgress(long upTo) {
-      if (output.isJson()) {
-        output.json(object("progress", upTo));
-      } else {
-        output.line(line("PROGRESS", upTo));
-      }
+      output.result(object("progress", upTo), line("PROGRESS", upTo));
     }
 
     @Override
@@ -152,10 +148,7 @@ final class WatchCommand extends ClusterCommand {
   }
 
   private static JsonObject object(String type, long revision) {
-    var object = new JsonObject();
-    object.addProperty("type", type);
-    object.addProperty("revision", revision);
-    return object;
+    return Json.object("type", type, "revision", revision);
   }
 
   private static JsonObject json(Event event) {
