@@ -674,7 +674,7 @@ public final class Group<R> {
     return Math.min(replica.nextDeadline(), Math.min(proposals.nextDeadline(), requests));
   }
 
-  boolean isStopped() {
+  public boolean isStopped() {
     return isStopped;
   }
 

@@ -10,6 +10,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.node.upkeep.AutoCompactor.Retention;
+import io.quorate.node.upkeep.GroupTasks;
 import io.quorate.store.request.Outcome;
 import org.junit.jupiter.api.Test;
 
@@ -30,12 +31,11 @@ class AutoCompactionTest {
   private void begin(Retention retention) {
     scenario.begin();
     for (var host : world.hosts()) {
-      host.onLoop(() ->
-          new AutoCompactor(
-              Scenario.nodeOf(host),
-              Scenario.nodeOf(host).group(),
-              scenario.store(host),
-              retention));
+      host.onLoop(() -> {
+        var node = Scenario.nodeOf(host);
+        new AutoCompactor(node.group(), scenario.store(host), retention)
+            .addTo(new GroupTasks(node, node.group()));
+      });
     }
     world.run(SECOND / 2);
   }

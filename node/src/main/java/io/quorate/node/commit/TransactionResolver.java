@@ -6,6 +6,7 @@ import io.quorate.node.Scheduler;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.groups.GroupKeeper;
 import io.quorate.node.rpc.Caller;
+import io.quorate.node.upkeep.GroupTasks;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.TransactionRecord.Committed;
@@ -39,27 +40,20 @@ public final class TransactionResolver {
   /// When this node first saw each transaction, or last tried to end it.
   private final Map<TransactionId, Long> since = new TreeMap<>();
 
-  private boolean isPlanned;
-
   public TransactionResolver(Scheduler node, GroupKeeper groups, GroupServices own) {
     this.node = node;
     this.groups = groups;
     this.own = own;
-    own.group().onProgress(this::plan);
-    own.group().onLeadership(now -> plan());
   }
 
-  private void plan() {
-    if (!isPlanned
-        && !own.store().transactions().isIdle()
-        && (own.group().isLeader() || groups.hasPlan())) {
-      isPlanned = true;
-      node.after(own.group(), INTERVAL_NANOS, this::check);
-    }
+  public void addTo(GroupTasks tasks) {
+    tasks.every(
+        INTERVAL_NANOS,
+        () -> !own.store().transactions().isIdle() && (own.group().isLeader() || groups.hasPlan()),
+        this::check);
   }
 
   private void check() {
-    isPlanned = false;
     var transactions = own.store().transactions();
     var present = new TreeSet<TransactionId>();
     for (var held : List.copyOf(transactions.holding())) {
@@ -77,7 +71,6 @@ public final class TransactionResolver {
     if (!decisions.isEmpty()) {
       follow(decisions);
     }
-    plan();
   }
 
   private boolean isInCharge(TransactionId id) {

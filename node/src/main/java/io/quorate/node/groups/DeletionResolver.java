@@ -3,6 +3,7 @@ package io.quorate.node.groups;
 import io.quorate.node.Node;
 import io.quorate.node.commit.TransactionEnd;
 import io.quorate.node.etcd.GroupServices;
+import io.quorate.node.upkeep.GroupTasks;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.request.Outcome;
@@ -15,28 +16,21 @@ final class DeletionResolver {
 
   private final Node<Outcome> node;
   private final GroupServices own;
-  private boolean hasBegun;
 
   DeletionResolver(Node<Outcome> node, GroupServices own) {
     this.node = node;
     this.own = own;
-    own.group().onProgress(this::check);
-    check();
-  }
-
-  private void check() {
-    if (!hasBegun && own.store().transactions().isClosedFinally()) {
-      hasBegun = true;
-      node.after(own.group(), PATIENCE_NANOS, this::remove);
-    }
   }
 
   /// Repeats until the group has stopped on this node.
+  void addTo(GroupTasks tasks) {
+    tasks.every(PATIENCE_NANOS, () -> own.store().transactions().isClosedFinally(), this::remove);
+  }
+
   private void remove() {
     var request = GroupDeletion.CODEC.encode(new GroupDeletion(own.name(), own.number()));
     node.group()
         .propose(
             Command.ofNode(Command.Type.DELETE_GROUP, request).encode(), TransactionEnd.UNOBSERVED);
-    node.after(own.group(), PATIENCE_NANOS, this::remove);
   }
 }

@@ -24,6 +24,7 @@ import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.node.upkeep.CorruptionCheck;
 import io.quorate.node.upkeep.DirectoryPublisher;
 import io.quorate.node.upkeep.FeatureLevelRaiser;
+import io.quorate.node.upkeep.GroupTasks;
 import io.quorate.node.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
@@ -97,7 +98,6 @@ public final class ServedGroups {
   /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
   /// call names.
   private RpcMethods ofAll(AuthPorts auth) {
-
     var served = ofDefault.services().served();
     var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
 
@@ -122,8 +122,7 @@ public final class ServedGroups {
   private void complete(GroupServices services) {
     members.serve(services);
     floors.serve(services);
-    new TransactionResolver(node, keeper, services);
-    new DeletionResolver(node, services);
+    startTasks(services);
   }
 
   private Parts serve(String name, Group<Outcome> group) {
@@ -133,7 +132,6 @@ public final class ServedGroups {
       reports.info().accept(GroupEntry.logLine(name, description));
       history.add(node.now(), group.number(), name, event, description);
     });
-    startUpkeep(name, group, store);
     var hub = new WatchHub(store);
     var locks = new LockWaits(node, group, store);
     var lessor = new Lessor(node, group, store, locks);
@@ -144,7 +142,10 @@ public final class ServedGroups {
     return new Parts(store, hub, lessor, services);
   }
 
-  private void startUpkeep(String name, Group<Outcome> group, KvStore store) {
+  private void startTasks(GroupServices services) {
+    var group = services.group();
+    var store = services.store();
+    var tasks = new GroupTasks(node, group);
     var publication =
         new Publication(
             node.id(),
@@ -152,16 +153,20 @@ public final class ServedGroups {
             settings.clientUrls(),
             settings.services().version(),
             FeatureLevel.UNDERSTOOD);
-    new DirectoryPublisher(node, group, store, publication);
+    new DirectoryPublisher(node, group, store, publication).addTo(tasks);
     // Operators only need to know the feature level of `default`.
     new FeatureLevelRaiser(
-        node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {});
+            node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
+        .addTo(tasks);
     if (settings.retention() != null) {
-      new AutoCompactor(node, group, store, settings.retention());
+      new AutoCompactor(group, store, settings.retention()).addTo(tasks);
     }
     if (settings.corruptionCheckNanos() > 0) {
-      new CorruptionCheck(node, name, group, store, settings.corruptionCheckNanos());
+      new CorruptionCheck(node, services.name(), group, store)
+          .addTo(tasks, settings.corruptionCheckNanos());
     }
+    new TransactionResolver(node, keeper, services).addTo(tasks);
+    new DeletionResolver(node, services).addTo(tasks);
   }
 
   private String nameOf(ReplicaId replica) {

@@ -1,9 +1,7 @@
 package io.quorate.node.upkeep;
 
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
@@ -30,7 +28,6 @@ public final class AutoCompactor {
   /// Checks between two compactions. A failed compaction is retried at the next check.
   private static final int TICKS = 10;
 
-  private final Scheduler node;
   private final Group<Outcome> group;
   private final KvStore store;
   private final Retention retention;
@@ -44,8 +41,7 @@ public final class AutoCompactor {
   private long compactedAt = -TICKS;
   private boolean underWay;
 
-  public AutoCompactor(Scheduler node, Group<Outcome> group, KvStore store, Retention retention) {
-    this.node = node;
+  public AutoCompactor(Group<Outcome> group, KvStore store, Retention retention) {
     this.group = group;
     this.store = store;
     this.retention = retention;
@@ -54,34 +50,38 @@ public final class AutoCompactor {
           case Retention.Time(long nanos) -> Math.max(Math.min(nanos, HOUR) / TICKS, MIN_TICK);
           case Retention.Revisions _ -> 5 * MINUTE;
         };
-    sleep();
   }
 
-  private void sleep() {
-    if (retention instanceof Retention.Time(long nanos)) {
+  public void addTo(GroupTasks tasks) {
+    noteRevision();
+    tasks.every(tick, () -> true, this::check);
+  }
+
+  private void noteRevision() {
+    if (retention instanceof Retention.Time) {
       revisions.addLast(store.revision());
-      if (revisions.size() >= Math.ceilDiv(nanos, tick)) {
-        node.after(group, tick, () -> check(revisions.removeFirst()));
-        return;
-      }
     }
-    node.after(group, tick, () -> check(latestCompactable()));
   }
 
-  /// The latest revision that may be compacted. With a retention by time, this is 0 until that time
-  /// has passed once.
-  private long latestCompactable() {
-    return retention instanceof Retention.Revisions(long count) ? store.revision() - count : 0;
+  /// The latest revision that may be compacted at this tick. With a retention by time, this is 0
+  /// until that time has passed once.
+  private long takeCompactable() {
+    return switch (retention) {
+      case Retention.Time(long nanos) ->
+          revisions.size() >= Math.ceilDiv(nanos, tick) ? revisions.removeFirst() : 0;
+      case Retention.Revisions(long count) -> store.revision() - count;
+    };
   }
 
-  private void check(long revision) {
+  private void check() {
+    long revision = takeCompactable();
     ticks++;
     boolean isDue = retention instanceof Retention.Revisions || ticks - compactedAt >= TICKS;
     boolean isNews = revision > Math.max(store.compacted(), 0);
     if (isDue && isNews && !underWay && group.isLeader()) {
       compact(revision);
     }
-    sleep();
+    noteRevision();
   }
 
   private void compact(long revision) {
@@ -89,20 +89,14 @@ public final class AutoCompactor {
     var request = new Request.Compact(revision, false).encode();
     group.propose(
         Command.ofNode(Command.Type.COMPACT, request).encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            underWay = false;
-            if (outcome instanceof Outcome.Done || isCompacted(outcome)) {
-              compactedAt = ticks;
-            }
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            underWay = false;
-          }
-        });
+        Callback.of(
+            outcome -> {
+              underWay = false;
+              if (outcome instanceof Outcome.Done || isCompacted(outcome)) {
+                compactedAt = ticks;
+              }
+            },
+            _ -> underWay = false));
   }
 
   private static boolean isCompacted(Outcome outcome) {

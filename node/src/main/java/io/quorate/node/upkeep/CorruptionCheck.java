@@ -32,7 +32,6 @@ public final class CorruptionCheck implements Group.HashHandler {
   private final String groupName;
   private final Group<Outcome> group;
   private final KvStore store;
-  private final long intervalNanos;
 
   /// The hashes received since the last check.
   private final Map<ReplicaId, StateHash> answers = new TreeMap<>();
@@ -40,16 +39,17 @@ public final class CorruptionCheck implements Group.HashHandler {
   private long revision;
   private long lastCompaction = -1;
 
-  /// @param intervalNanos time between two checks
-  public CorruptionCheck(
-      Scheduler node, String groupName, Group<Outcome> group, KvStore store, long intervalNanos) {
+  public CorruptionCheck(Scheduler node, String groupName, Group<Outcome> group, KvStore store) {
     this.node = node;
     this.groupName = groupName;
     this.group = group;
     this.store = store;
-    this.intervalNanos = intervalNanos;
+  }
+
+  /// @param intervalNanos time between two checks
+  public void addTo(GroupTasks tasks, long intervalNanos) {
     group.handleHashes(this);
-    node.after(group, intervalNanos, this::check);
+    tasks.every(intervalNanos, () -> true, this::check);
   }
 
   private void check() {
@@ -58,7 +58,6 @@ public final class CorruptionCheck implements Group.HashHandler {
     if (group.isLeader()) {
       requestHashes();
     }
-    node.after(group, intervalNanos, this::check);
   }
 
   private void requestHashes() {
@@ -154,13 +153,6 @@ public final class CorruptionCheck implements Group.HashHandler {
     var raise =
         new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, corrupt, Alarm.CORRUPT);
     group.propose(
-        Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {}
-
-          @Override
-          public void onFailure(CallFailure why) {}
-        });
+        Command.ofNode(Command.Type.ALARM, raise.encode()).encode(), Callback.of(_ -> {}, _ -> {}));
   }
 }

@@ -1,8 +1,6 @@
 package io.quorate.node.upkeep;
 
-import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
@@ -14,18 +12,16 @@ import io.quorate.store.directory.PlanChange;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the directory of nodes up to date. The first leader publishes the initial members. Each
 /// node publishes its name and client URLs once clients can reach it.
 public final class DirectoryPublisher {
-  private static final long RETRY_NANOS = 1_000_000_000;
-
   private final Node<Outcome> node;
   private final Group<Outcome> group;
   private final KvStore store;
   private final Publication own;
-  private boolean underWay;
 
   /// @param own the entry of this node
   public DirectoryPublisher(
@@ -34,32 +30,37 @@ public final class DirectoryPublisher {
     this.group = group;
     this.store = store;
     this.own = own;
-    group.onProgress(this::check);
-    group.onLeadership(now -> check());
-    node.after(0, this::check);
   }
 
-  private void check() {
-    if (underWay || group.leadership().leader() == null) {
-      return;
-    }
-    if (store.directory().isEmpty()) {
-      if (group.leadership().isLedBy(group.replica().id())) {
-        propose(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(initialNodes()));
-      }
-      return;
+  public void addTo(GroupTasks tasks) {
+    tasks.whenever(
+        () -> next() != null,
+        done ->
+            group.propose(
+                Objects.requireNonNull(next()).encode(),
+                Callback.of(_ -> done.after(0), _ -> done.after(GroupTasks.RETRY_NANOS))));
+  }
+
+  /// Returns null if this node has nothing to publish now.
+  private @Nullable Command next() {
+    if (group.leadership().leader() == null) {
+      return null;
+    } else if (store.directory().isEmpty()) {
+      return group.isLeader()
+          ? Command.ofNode(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(initialNodes()))
+          : null;
     }
     var entry = entry();
     if (entry != null && !isPublished(entry)) {
-      propose(Command.Type.PUBLISH, Publication.CODEC.encode(own));
+      return Command.ofNode(Command.Type.PUBLISH, Publication.CODEC.encode(own));
     } else if (entry != null
         && !entry.hasDisk()
         && group.number() == Node.DEFAULT_GROUP
         && FeatureLevel.CHANGES.isReachedAt(store.featureLevel())) {
-      propose(
-          Command.Type.CHANGE_PLAN,
-          PlanChange.CODEC.encode(new PlanChange.PublishDisk(own.node(), node.disk().bytes())));
+      var disk = new PlanChange.PublishDisk(own.node(), node.disk().bytes());
+      return Command.ofNode(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(disk));
     }
+    return null;
   }
 
   private @Nullable NodeEntry entry() {
@@ -89,30 +90,5 @@ public final class DirectoryPublisher {
           new NodeEntry(member.id(), id, "", member.peerUrls(), List.of(), "", understands));
     }
     return entries;
-  }
-
-  private void propose(Command.Type type, Bytes request) {
-    underWay = true;
-    group.propose(
-        Command.ofNode(type, request).encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            underWay = false;
-            if (outcome instanceof Outcome.Done) {
-              check(); // an idle group has no other write that would call it
-            }
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            node.after(
-                RETRY_NANOS,
-                () -> {
-                  underWay = false;
-                  check();
-                });
-          }
-        });
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.node.upkeep;
 
 import io.quorate.base.FeatureLevel;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
@@ -18,13 +17,10 @@ import java.util.function.Consumer;
 /// The leader proposes the level once every node has published it. A node that returns to an
 /// earlier version may not have published that yet, so its last hello to the leader counts as well.
 public final class FeatureLevelRaiser {
-  private static final long RETRY_NANOS = 1_000_000_000;
-
   private final Node<Outcome> node;
   private final Group<Outcome> group;
   private final KvStore store;
   private final Consumer<String> log;
-  private boolean isWaiting;
 
   /// @param log takes a line when this node has raised the level
   public FeatureLevelRaiser(
@@ -33,21 +29,20 @@ public final class FeatureLevelRaiser {
     this.group = group;
     this.store = store;
     this.log = log;
-    group.onProgress(this::check);
-    group.onLeadership(now -> check());
   }
 
-  private void check() {
-    if (isWaiting || store.featureLevel() >= FeatureLevel.UNDERSTOOD || !group.isLeader()) {
-      return;
-    }
-    isWaiting = true;
+  public void addTo(GroupTasks tasks) {
+    tasks.whenever(
+        () -> store.featureLevel() < FeatureLevel.UNDERSTOOD && group.isLeader(), this::raise);
+  }
+
+  private void raise(GroupTasks.Done done) {
     long level = commonLevel();
     if (level > store.featureLevel()) {
-      propose(level);
+      propose(level, done);
     } else {
       publishForAbsentNodes();
-      retry();
+      done.after(GroupTasks.RETRY_NANOS);
     }
   }
 
@@ -83,34 +78,18 @@ public final class FeatureLevelRaiser {
     return level;
   }
 
-  private void retry() {
-    node.after(
-        RETRY_NANOS,
-        () -> {
-          isWaiting = false;
-          check();
-        });
-  }
-
-  private void propose(long level) {
-
+  private void propose(long level, GroupTasks.Done done) {
     group.propose(
         Command.ofNumber(Command.Type.RAISE_LEVEL, level).encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            if (store.featureLevel() >= level) {
-              log.accept(
-                  "the cluster has feature level %s: versions that do not support it can no longer open its data"
-                      .formatted(store.featureLevel()));
-            }
-            retry();
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            retry();
-          }
-        });
+        Callback.of(
+            _ -> {
+              if (store.featureLevel() >= level) {
+                log.accept(
+                    "the cluster has feature level %s: versions that do not support it can no longer open its data"
+                        .formatted(store.featureLevel()));
+              }
+              done.after(GroupTasks.RETRY_NANOS);
+            },
+            _ -> done.after(GroupTasks.RETRY_NANOS)));
   }
 }
