@@ -17,7 +17,6 @@ import io.quorate.journal.DamageException;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;
-import io.quorate.store.auth.Authority;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -60,7 +59,7 @@ public final class Group<R> {
     /// @param renew whether the lease's whole TTL begins again
     /// @param answer takes the answer, in the node's loop; null if this node is not the lessor
     void onRequest(
-        boolean renew, long lease, Authority authority, Consumer<@Nullable LeaseState> answer);
+        boolean renew, long lease, Bytes authority, Consumer<@Nullable LeaseState> answer);
 
     /// Whether this node is the lessor, and a lease has used more than half of its TTL.
     default boolean hasLeaseRunningOut() {
@@ -234,8 +233,8 @@ public final class Group<R> {
   /// was completed before this call.
   ///
   /// @param renew whether the lease's whole TTL begins again
-  public void askLessor(
-      boolean renew, long lease, Authority authority, Callback<LeaseState> callback) {
+  /// @param authority says who renews, in an encoding that the lessor knows; empty for nobody
+  public void askLessor(boolean renew, long lease, Bytes authority, Callback<LeaseState> callback) {
     if (isOpen(callback)) {
       lessorRequests.ask(clock.getAsLong(), renew, lease, authority, callback);
     }
@@ -450,8 +449,7 @@ public final class Group<R> {
     replica.barrier(id);
   }
 
-  private void askLessor(
-      ReplicaId to, long number, boolean renew, long lease, Authority authority) {
+  private void askLessor(ReplicaId to, long number, boolean renew, long lease, Bytes authority) {
     if (to.equals(self)) {
       leaseHandler.onRequest(renew, lease, authority, state -> onLeaseAnswer(number, state));
     } else {

@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
@@ -7,8 +8,6 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
-import io.quorate.store.auth.Authority;
-import io.quorate.store.request.Failure;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -42,8 +41,8 @@ sealed interface GroupMessage {
   ///
   /// @param number echoed by the answer
   /// @param renew whether the lease's whole TTL begins again
-  /// @param authority that of a renewal
-  record AskLessor(long number, boolean renew, long lease, Authority authority)
+  /// @param authority see [Group#askLessor]; it fills the rest of the message
+  record AskLessor(long number, boolean renew, long lease, Bytes authority)
       implements GroupMessage {}
 
   record LessorAnswer(long number, LeaseState state) implements GroupMessage {}
@@ -90,7 +89,7 @@ sealed interface GroupMessage {
       case AskBarrier _ -> 3;
       case BarrierReady _ -> 4;
       case BarrierLost _ -> 5;
-      case AskLessor request -> request.authority.equals(Authority.ANONYMOUS) ? 6 : 15;
+      case AskLessor request -> request.authority.length() == 0 ? 6 : 15;
       case LessorAnswer answer -> answer.state.refusal() == null ? 7 : 16;
       case NoLessor _ -> 8;
       case AskHash _ -> 9;
@@ -129,13 +128,11 @@ sealed interface GroupMessage {
               out.varint(number);
               out.bool(renew);
               out.u64(lease);
-              if (!authority.equals(Authority.ANONYMOUS)) {
-                Authority.CODEC.write(authority, out);
-              }
+              out.raw(authority);
             }
             case LessorAnswer(long number, var state) when state.refusal() != null -> {
               out.varint(number);
-              out.bool(state.refusal() == Failure.POLICY_CHANGED);
+              out.bool(state.refusal() == LeaseState.Refusal.POLICY_CHANGED);
             }
             case LessorAnswer(long number, var state) -> {
               out.varint(number);
@@ -176,7 +173,7 @@ sealed interface GroupMessage {
             case 3 -> new AskBarrier(in.count());
             case 4 -> new BarrierReady(in.count(), in.count());
             case 5 -> new BarrierLost(in.count());
-            case 6 -> new AskLessor(in.count(), in.bool(), in.u64(), Authority.ANONYMOUS);
+            case 6 -> new AskLessor(in.count(), in.bool(), in.u64(), Bytes.EMPTY);
             case 7 -> new LessorAnswer(in.count(), new LeaseState(in.count(), in.u64()));
             case 8 -> new NoLessor(in.count());
             case 9 -> new AskHash(in.u64());
@@ -185,12 +182,10 @@ sealed interface GroupMessage {
             case 12 -> new Ping();
             case 13 -> new AskReport(in.count());
             case 14 -> new Report(in.count(), new NodeReport(in.count(), in.count(), in.count()));
-            case 15 -> new AskLessor(in.count(), in.bool(), in.u64(), Authority.CODEC.read(in));
+            case 15 ->
+                new AskLessor(in.count(), in.bool(), in.u64(), in.raw(Math.max(1, in.remaining())));
             case 16 ->
-                new LessorAnswer(
-                    in.count(),
-                    LeaseState.refused(
-                        in.bool() ? Failure.POLICY_CHANGED : Failure.PERMISSION_DENIED));
+                new LessorAnswer(in.count(), in.bool() ? LeaseState.OUTDATED : LeaseState.DENIED);
             case 17 -> new AskTransfer(in.u64());
             case 18 -> new AskPositions(in.count());
             case 19 -> new Positions(in.count(), positions(in));

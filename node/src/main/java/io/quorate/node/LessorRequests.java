@@ -1,8 +1,8 @@
 package io.quorate.node;
 
+import io.quorate.base.Bytes;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.replica.SharedBudget;
-import io.quorate.store.auth.Authority;
 import java.util.ArrayList;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
@@ -18,18 +18,18 @@ final class LessorRequests {
 
   /// Sends a request to the leader.
   interface Route {
-    void ask(ReplicaId leader, long number, boolean renew, long lease, Authority authority);
+    void ask(ReplicaId leader, long number, boolean renew, long lease, Bytes authority);
   }
 
   private static final class Request {
     final long lease;
     final boolean renew;
-    final Authority authority;
+    final Bytes authority;
     final Callback<LeaseState> call;
     final long start;
     long retryAt;
 
-    Request(long lease, boolean renew, Authority authority, Callback<LeaseState> call, long start) {
+    Request(long lease, boolean renew, Bytes authority, Callback<LeaseState> call, long start) {
       this.lease = lease;
       this.renew = renew;
       this.authority = authority;
@@ -77,7 +77,7 @@ final class LessorRequests {
     this.route = route;
   }
 
-  void ask(long now, boolean renew, long lease, Authority authority, Callback<LeaseState> call) {
+  void ask(long now, boolean renew, long lease, Bytes authority, Callback<LeaseState> call) {
     if (!room.fits(Group.REQUEST_BYTES)) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;

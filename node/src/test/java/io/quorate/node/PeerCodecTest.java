@@ -12,9 +12,6 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
-import io.quorate.store.auth.Authority;
-import io.quorate.store.request.Failure;
-import io.quorate.store.request.KeyRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -57,12 +54,11 @@ class PeerCodecTest {
                   new GroupMessage.AskBarrier(Long.MAX_VALUE),
                   new GroupMessage.BarrierReady(300, 1_000_000),
                   new GroupMessage.BarrierLost(0),
-                  new GroupMessage.AskLessor(7, true, -3, Authority.ANONYMOUS),
-                  new GroupMessage.AskLessor(
-                      7, true, -3, new Authority(9, 4, false, List.of(KeyRange.ALL))),
-                  new GroupMessage.LessorAnswer(8, LeaseState.refused(Failure.POLICY_CHANGED)),
-                  new GroupMessage.LessorAnswer(8, LeaseState.refused(Failure.PERMISSION_DENIED)),
-                  new GroupMessage.AskLessor(0, false, Long.MIN_VALUE, Authority.ANONYMOUS),
+                  new GroupMessage.AskLessor(7, true, -3, Bytes.EMPTY),
+                  new GroupMessage.AskLessor(7, true, -3, Bytes.utf8("an authority")),
+                  new GroupMessage.LessorAnswer(8, LeaseState.OUTDATED),
+                  new GroupMessage.LessorAnswer(8, LeaseState.DENIED),
+                  new GroupMessage.AskLessor(0, false, Long.MIN_VALUE, Bytes.EMPTY),
                   new GroupMessage.LessorAnswer(300, new LeaseState(9_000_000_000L, -1)),
                   new GroupMessage.LessorAnswer(1, LeaseState.GONE),
                   new GroupMessage.NoLessor(5),
@@ -94,7 +90,16 @@ class PeerCodecTest {
     }
   }
 
-  /// Has the form of version 0.1.0, without later fields.
+  /// Has the form of version 0.1.0, without later fields. These bytes are those of version 0.3.0.
+  @Test
+  void authorityHasNoLengthOnTheWire() {
+    var nobody = GroupMessage.CODEC.encode(new GroupMessage.AskLessor(7, true, 0, Bytes.EMPTY));
+    assertThat(nobody.toArray()).containsExactly(6, 7, 1, 0, 0, 0, 0, 0, 0, 0, 0);
+    var user = new GroupMessage.AskLessor(7, true, 0, Bytes.of(new byte[] {19, 4, 1, 0}));
+    assertThat(GroupMessage.CODEC.encode(user).toArray())
+        .containsExactly(15, 7, 1, 0, 0, 0, 0, 0, 0, 0, 0, 19, 4, 1, 0);
+  }
+
   @Test
   void helloOfVersion010HasNoStarts() throws Exception {
     var old =

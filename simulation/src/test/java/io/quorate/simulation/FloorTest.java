@@ -11,8 +11,8 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
+import io.quorate.node.lease.Lessor;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,10 +79,11 @@ class FloorTest extends AuthFixture {
         new Authority(scenario.store(world.host(LAGGING)).policy().version(), 1, true, List.of());
     world
         .host(0)
-        .onLoop(
-            () -> group(0, 1).askLessor(true, lease, outdated, Callback.of(sent::add, _ -> {})));
+        .onLoop(() ->
+            group(0, 1)
+                .askLessor(true, lease, Lessor.encoded(outdated), Callback.of(sent::add, _ -> {})));
     world.run(SECOND);
-    assertThat(sent).containsExactly(LeaseState.refused(Failure.POLICY_CHANGED));
+    assertThat(sent).containsExactly(LeaseState.OUTDATED);
   }
 
   @Test

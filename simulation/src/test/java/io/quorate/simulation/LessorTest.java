@@ -15,7 +15,6 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.store.auth.Authority;
 import io.quorate.store.request.Outcome;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +66,7 @@ class LessorTest {
 
   private Renewal ask(SimulatedHost<Outcome> host, boolean renew) {
     var renewal = new Renewal();
-    host.onLoop(
-        () -> Scenario.nodeOf(host).group().askLessor(renew, LEASE, Authority.ANONYMOUS, renewal));
+    host.onLoop(() -> Scenario.nodeOf(host).group().askLessor(renew, LEASE, Bytes.EMPTY, renewal));
     return renewal;
   }
 

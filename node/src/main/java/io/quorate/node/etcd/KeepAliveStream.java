@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
+import io.quorate.node.lease.Lessor;
 import io.quorate.node.rpc.Caller;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.node.rpc.StreamRpc;
@@ -39,7 +40,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
       if (authority.isTooLarge()) {
         fail(RpcError.of(Failure.TOO_MANY_WRITABLE_RANGES));
       } else {
-        served.group().askLessor(true, lease, authority, this);
+        served.group().askLessor(true, lease, Lessor.encoded(authority), this);
       }
     }
 
@@ -49,10 +50,10 @@ final class KeepAliveStream implements StreamRpc.Requests {
       if (refusal == null) {
         state = now;
         sendAnswered();
-      } else if (refusal == Failure.POLICY_CHANGED && !over) {
+      } else if (refusal == LeaseState.Refusal.POLICY_CHANGED && !over) {
         caller.checkAgain(this::ask, (code, text) -> fail(new RpcError(code, text)));
       } else {
-        fail(RpcError.of(refusal));
+        fail(RpcError.of(Failure.PERMISSION_DENIED));
       }
     }
 

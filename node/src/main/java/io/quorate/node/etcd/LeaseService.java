@@ -22,7 +22,6 @@ import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.node.rpc.Scope;
 import io.quorate.node.rpc.StreamRpc;
-import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
@@ -188,7 +187,7 @@ final class LeaseService {
         .askLessor(
             false,
             lease,
-            Authority.ANONYMOUS,
+            Bytes.EMPTY,
             new Callback<>() {
               @Override
               public void onResult(LeaseState state) {

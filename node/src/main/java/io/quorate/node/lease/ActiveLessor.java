@@ -12,6 +12,7 @@ import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
+import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -201,7 +202,8 @@ final class ActiveLessor {
             if (refusal == null) {
               reply(renew, id, answer);
             } else {
-              answer.accept(LeaseState.refused(refusal));
+              answer.accept(
+                  refusal == Failure.POLICY_CHANGED ? LeaseState.OUTDATED : LeaseState.DENIED);
             }
           }
 

@@ -1,5 +1,8 @@
 package io.quorate.node.lease;
 
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
 import io.quorate.consensus.Leadership;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -176,10 +179,29 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
 
   // Requests
 
+  /// Encodes an authority for [Group#askLessor]. Versions without users know only the empty one.
+  public static Bytes encoded(Authority authority) {
+    return authority.equals(Authority.ANONYMOUS) ? Bytes.EMPTY : Authority.CODEC.encode(authority);
+  }
+
+  /// Returns null if the bytes are malformed.
+  private static @Nullable Authority decoded(Bytes authority) {
+    try {
+      return authority.length() == 0
+          ? Authority.ANONYMOUS
+          : Authority.CODEC.read(new WireReader(authority));
+    } catch (MalformedException e) {
+      return null;
+    }
+  }
+
   @Override
   public void onRequest(
-      boolean renew, long lease, Authority authority, Consumer<@Nullable LeaseState> answer) {
-    if (active == null) {
+      boolean renew, long lease, Bytes encoded, Consumer<@Nullable LeaseState> answer) {
+    var authority = decoded(encoded);
+    if (authority == null) {
+      answer.accept(LeaseState.DENIED);
+    } else if (active == null) {
       answer.accept(null);
     } else {
       active.onRequest(renew, lease, authority, answer);
