@@ -67,30 +67,6 @@ public final class Group<R> {
     }
   }
 
-  /// Compares the data of replicas.
-  public interface HashHandler {
-    /// Another replica asks for the hash of this one, up to a revision.
-    void onRequest(ReplicaId from, long revision);
-
-    void onAnswer(ReplicaId from, StateHash hash);
-  }
-
-  /// Exchanges the reports of nodes, in the group `default`.
-  public interface ReportHandler {
-    /// The report of this node.
-    NodeReport report();
-
-    void onReport(long node, long number, NodeReport report);
-  }
-
-  /// Exchanges the applied indexes of all replicas of nodes, in the group `default`.
-  public interface PositionHandler {
-    /// Those of this node, by the number of the group.
-    SortedMap<Long, Long> positions();
-
-    void onPositions(long node, long number, SortedMap<Long, Long> applied);
-  }
-
   /// The estimated memory of a waiting request, in addition to its command.
   static final long REQUEST_BYTES = 640;
 
@@ -122,6 +98,9 @@ public final class Group<R> {
   private final Proposals<R> proposals;
   private final Barriers barriers;
   private final LessorRequests lessorRequests;
+  private final Questions<StateHash> hashes;
+  private final Questions<NodeReport> reports;
+  private final Questions<SortedMap<Long, Long>> positions;
   private final Replica<R> replica;
 
   /// Barriers that the replica was asked for, by the number of their [ReadId].
@@ -132,13 +111,10 @@ public final class Group<R> {
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
   private final List<Consumer<Era>> eraListeners = new ArrayList<>();
-  private @Nullable ReportHandler reportHandler;
-  private @Nullable PositionHandler positionHandler;
   private long nextRead = 1;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
   private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
-  private HashHandler hashHandler = new NoHashes();
   private Consumer<ElectionEvent> electionListener = event -> {};
 
   /// @throws DamageException if the replica's journal or store is damaged
@@ -169,6 +145,19 @@ public final class Group<R> {
             incarnation, timeoutNanos, leader, clocks, requests.part(), this::askForBarrier);
     this.lessorRequests =
         new LessorRequests(incarnation, timeoutNanos, leader, requests.part(), this::askLessor);
+    this.hashes =
+        new Questions<>(
+            self,
+            incarnation,
+            sender,
+            GroupMessage.AskHash::new,
+            (_, hash) -> new GroupMessage.HashAnswer(hash));
+    this.reports =
+        new Questions<>(
+            self, incarnation, sender, GroupMessage.AskReport::new, GroupMessage.Report::new);
+    this.positions =
+        new Questions<>(
+            self, incarnation, sender, GroupMessage.AskPositions::new, GroupMessage.Positions::new);
     this.replica = opener.open(new Listener());
     stopIfLeft();
   }
@@ -249,38 +238,19 @@ public final class Group<R> {
     return leaseHandler.hasLeaseRunningOut();
   }
 
-  /// Sets who compares this replica with others.
-  public void handleHashes(HashHandler handler) {
-    hashHandler = handler;
+  /// Questions for the hash of a replica. Their number is the last revision that it covers.
+  public Questions<StateHash> hashes() {
+    return hashes;
   }
 
-  /// Asks another replica for its hash up to a revision. Request and answer may be lost.
-  public void askForHash(ReplicaId of, long revision) {
-    sender.send(of, new GroupMessage.AskHash(revision));
+  /// Questions for the report of a node, in the group `default`.
+  public Questions<NodeReport> reports() {
+    return reports;
   }
 
-  public void answerHash(ReplicaId to, StateHash hash) {
-    sender.send(to, new GroupMessage.HashAnswer(hash));
-  }
-
-  /// Sets who exchanges reports with other nodes.
-  public void handleReports(ReportHandler handler) {
-    reportHandler = handler;
-  }
-
-  /// Asks the node of another replica for its report. Request and answer may be lost.
-  public void askForReport(ReplicaId of, long number) {
-    sender.send(of, new GroupMessage.AskReport(number));
-  }
-
-  /// Sets who exchanges positions with other nodes.
-  public void handlePositions(PositionHandler handler) {
-    positionHandler = handler;
-  }
-
-  /// Asks the nodes of all other replicas for their positions. Requests and answers may be lost.
-  public void askForPositions(long number) {
-    sendToOthers(new GroupMessage.AskPositions(number));
+  /// Questions for the applied indexes of a node by group, in the group `default`.
+  public Questions<SortedMap<Long, Long>> positions() {
+    return positions;
   }
 
   public Leadership leadership() {
@@ -479,31 +449,16 @@ public final class Group<R> {
       case GroupMessage.AskLessor request -> onLeaseRequest(from, request);
       case GroupMessage.LessorAnswer(long number, var state) -> onLeaseAnswer(number, state);
       case GroupMessage.NoLessor(long number) -> onLeaseAnswer(number, null);
-      case GroupMessage.AskHash(long revision) -> hashHandler.onRequest(from, revision);
-      case GroupMessage.HashAnswer(var hash) -> hashHandler.onAnswer(from, hash);
+      case GroupMessage.AskHash(long revision) -> hashes.onQuestion(from, revision);
+      case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Ping _ -> replica.wake();
-      case GroupMessage.AskReport(long number) -> {
-        if (reportHandler != null) {
-          sender.send(from, new GroupMessage.Report(number, reportHandler.report()));
-        }
-      }
-      case GroupMessage.Report(long number, var report) -> {
-        if (reportHandler != null) {
-          reportHandler.onReport(from.node(), number, report);
-        }
-      }
+      case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
+      case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
-      case GroupMessage.AskPositions(long number) -> {
-        if (positionHandler != null) {
-          sender.send(from, new GroupMessage.Positions(number, positionHandler.positions()));
-        }
-      }
-      case GroupMessage.Positions(long number, var applied) -> {
-        if (positionHandler != null) {
-          positionHandler.onPositions(from.node(), number, applied);
-        }
-      }
+      case GroupMessage.AskPositions(long number) -> positions.onQuestion(from, number);
+      case GroupMessage.Positions(long number, var applied) ->
+          positions.onAnswer(from, number, applied);
     }
   }
 
@@ -536,14 +491,6 @@ public final class Group<R> {
     } else {
       lessorRequests.onAnswer(number, state);
     }
-  }
-
-  private static final class NoHashes implements HashHandler {
-    @Override
-    public void onRequest(ReplicaId from, long revision) {}
-
-    @Override
-    public void onAnswer(ReplicaId from, StateHash hash) {}
   }
 
   /// The network suspects a node, or no longer does.

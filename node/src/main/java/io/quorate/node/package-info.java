@@ -10,6 +10,7 @@
 /// | [GroupTable] | opens and deletes the node's replicas |
 /// | [Group] | a node's part in one group |
 /// | [Proposals], [Barriers], [LessorRequests] | send writes, reads and lease requests to the leader |
+/// | [Questions] | asks other replicas, and matches their answers |
 /// | [PeerTransport] | exchanges frames with other nodes |
 /// | [FailureDetector] | finds the nodes that are down, for the groups that sleep |
 /// | [Peers] | the other nodes, and their addresses |

@@ -7,8 +7,6 @@ import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.MoveLeaderResponse;
 import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Leadership;
-import io.quorate.consensus.ReplicaId;
 import io.quorate.node.rpc.ApiMethod;
 import io.quorate.node.rpc.MethodTable;
 import io.quorate.node.rpc.Reader;
@@ -19,9 +17,6 @@ import io.quorate.node.rpc.Scope;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.hash.StoreHash;
 import io.quorate.store.request.Code;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Part of etcd's `Maintenance`: status, hashes, defragmentation and leadership transfer (etcd-M1,
 /// M10 to M12, M17).
@@ -51,28 +46,15 @@ final class MaintenanceService {
               .at("maintenance/transfer-leadership")
               .unary(MaintenanceService::moveLeader));
 
-  private record Transfer(ReplicaId to, Rpc.Reply reply) {
-    void succeeded() {
-      confirmMove(reply);
-    }
-
-    void failed() {
-      reply.fail(
-          Code.UNKNOWN.number(), "etcdserver: request timed out, leader transfer took too long");
-    }
-  }
-
   private final ServedGroup served;
   private final ReadLatencies times;
   private final long quotaBytes;
-  private final List<Transfer> moves = new ArrayList<>();
 
   /// @param quotaBytes negative: no quota
   MaintenanceService(ServedGroup served, ReadLatencies times, long quotaBytes) {
     this.served = served;
     this.times = times;
     this.quotaBytes = quotaBytes;
-    served.group().onLeadership(this::onLeadership);
   }
 
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -137,62 +119,24 @@ final class MaintenanceService {
   }
 
   private void moveLeader(Rpc.Metadata metadata, MoveLeaderRequest request, Rpc.Reply reply) {
-    var group = served.group();
-    var to = voter(request.getTargetID());
-    if (!group.leadership().isLedBy(group.replica().id())) {
+    long target = request.getTargetID();
+    if (!served.group().isLeader()) {
       reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: not leader");
-    } else if (to == null) {
+    } else if (served.group().replica().voters().stream().noneMatch(it -> it.node() == target)) {
       reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: bad leader transferee");
-    } else if (to.equals(group.replica().id())) {
-      confirmMove(reply);
+    } else if (target == served.node().id()) {
+      onMoved(true, reply);
     } else {
-      served.node().keepLeaders(ServedGroup.LEADERS_STAY_NANOS);
-      await(new Transfer(to, reply));
-      group.transferTo(to);
+      served.leaderMoves().moveTo(target, hasMoved -> onMoved(hasMoved, reply));
     }
   }
 
-  /// A leader silently cancels the transfer after an election timeout. If the target took over at
-  /// the last moment, this node learns of it within another one.
-  private void await(Transfer move) {
-    moves.add(move);
-    served
-        .node()
-        .after(
-            2 * served.node().timing().electionNanos(),
-            () -> {
-              if (moves.remove(move)) {
-                move.failed();
-              }
-            });
-  }
-
-  private @Nullable ReplicaId voter(long node) {
-    for (var voter : served.group().replica().voters()) {
-      if (voter.node() == node) {
-        return voter;
-      }
+  private static void onMoved(boolean hasMoved, Rpc.Reply reply) {
+    if (hasMoved) {
+      reply.complete(MoveLeaderResponse.newBuilder());
+    } else {
+      reply.fail(
+          Code.UNKNOWN.number(), "etcdserver: request timed out, leader transfer took too long");
     }
-    return null;
-  }
-
-  /// A transfer ends when any node becomes the leader.
-  private void onLeadership(Leadership now) {
-    if (now.leader() == null) {
-      return;
-    }
-    var over = List.copyOf(moves);
-    moves.clear();
-    for (var move : over) {
-      if (now.isLedBy(move.to)) {
-        move.succeeded();
-      } else {
-        move.failed();
-      }
-    }
-  }
-
-  private static void confirmMove(Rpc.Reply reply) {
-    reply.complete(Bytes.of(MoveLeaderResponse.getDefaultInstance().toByteArray()));
   }
 }

@@ -27,10 +27,6 @@ import java.util.function.Consumer;
 /// One group on this node, as its services use it: proposes the commands of callers, waits for
 /// barriers and feature levels, and encodes answers with the group's header.
 public final class ServedGroup {
-  /// How long no other leader moves by itself after an operator has moved one, who may have a plan
-  /// for all of them.
-  public static final long LEADERS_STAY_NANOS = 600_000_000_000L;
-
   private static final int CLUSTER_ID_TAG = 1 << 3;
   private static final int MEMBER_ID_TAG = 2 << 3;
   private static final int REVISION_TAG = 3 << 3;
@@ -52,6 +48,7 @@ public final class ServedGroup {
   private final SessionService sessions = new SessionService(this);
   private final LockWaits locks;
   private final SeniorDisks disks;
+  private final LeaderMoves leaderMoves;
   private final RpcMethods rpcs = new RpcMethods();
 
   /// @param maxRequestBytes maximum size of a command
@@ -68,6 +65,7 @@ public final class ServedGroup {
     this.store = store;
     this.maxRequestBytes = maxRequestBytes;
     this.locks = locks;
+    this.leaderMoves = new LeaderMoves(node, group);
     this.disks = new SeniorDisks(node);
   }
 
@@ -90,6 +88,10 @@ public final class ServedGroup {
 
   public SessionService sessions() {
     return sessions;
+  }
+
+  public LeaderMoves leaderMoves() {
+    return leaderMoves;
   }
 
   public LockWaits locks() {
@@ -223,7 +225,6 @@ public final class ServedGroup {
   /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
   /// a lock of a transaction across groups, it is proposed again after that transaction.
   public void propose(Caller caller, Command command, Callback<Outcome> call) {
-
     var replica = group().replica();
     if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);

@@ -21,8 +21,6 @@ final class LeaderMoveService {
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(LeaderMoveService::move));
 
-  private static final long CHECK_NANOS = 20_000_000;
-
   private final ServedGroup ofDefault;
   private final GroupKeeper groups;
 
@@ -60,9 +58,7 @@ final class LeaderMoveService {
           } else if (!node.isReachable(target)) {
             refuse("%s does not answer: start it, or choose another node".formatted(name), reply);
           } else {
-            node.keepLeaders(ServedGroup.LEADERS_STAY_NANOS);
-            served.group().askForTransfer(target);
-            await(served, target, node.now() + 2 * node.timing().electionNanos(), reply);
+            served.leaderMoves().moveTo(target, hasMoved -> answer(served, hasMoved, name, reply));
           }
         });
   }
@@ -71,18 +67,14 @@ final class LeaderMoveService {
     reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + why);
   }
 
-  private static void await(ServedGroup served, long target, long deadline, Rpc.Reply reply) {
-    var node = served.node();
-    var leader = served.group().leadership().leader();
-    if (leader != null && leader.node() == target) {
+  private static void answer(ServedGroup served, boolean hasMoved, String name, Rpc.Reply reply) {
+    if (hasMoved) {
       reply.complete(MoveGroupLeaderResponse.newBuilder().setHeader(served.header(0)));
-    } else if (node.now() < deadline) {
-      node.after(CHECK_NANOS, () -> await(served, target, deadline, reply));
     } else {
       reply.fail(
           Code.UNAVAILABLE.number(),
           "quorate: %s has not taken over in time: try again, or use quorate move-leader"
-              .formatted(node.members().label(target)));
+              .formatted(name));
     }
   }
 }

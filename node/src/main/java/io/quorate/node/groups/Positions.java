@@ -1,6 +1,5 @@
 package io.quorate.node.groups;
 
-import io.quorate.node.Group;
 import io.quorate.node.Node;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,16 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Asks the other nodes how far their replicas are. This wakes no group.
-final class Positions implements Group.PositionHandler {
+final class Positions {
   private final Node<?> node;
   private final List<Consumer<Map<Long, SortedMap<Long, Long>>>> waiting = new ArrayList<>();
-  private final Map<Long, SortedMap<Long, Long>> byNode = new TreeMap<>();
-  private long round;
 
   Positions(Node<?> node) {
     this.node = node;
-    this.round = node.incarnation() << 32;
-    node.group().handlePositions(this);
+    node.group().positions().answerWith((_, then) -> then.accept(own()));
   }
 
   /// Calls back within half an election timeout. Callers at the same time share one round.
@@ -27,43 +23,25 @@ final class Positions implements Group.PositionHandler {
   /// @param then takes the applied indexes by node and group, of all nodes that have answered
   void collect(Consumer<Map<Long, SortedMap<Long, Long>>> then) {
     waiting.add(then);
-    if (waiting.size() > 1) {
-      return;
+    if (waiting.size() == 1) {
+      var asked = new ArrayList<>(node.group().replica().era().members());
+      asked.removeIf(each -> each.node() == node.id() || !node.isReachable(each.node()));
+      asked.add(node.group().replica().id());
+      var questions = node.group().positions();
+      long timeout = node.timing().electionNanos() / 2;
+      questions.ask(node, questions.newNumber(), asked, timeout, 1, this::finish);
     }
-    long started = round;
-    node.group().askForPositions(started);
-    node.after(node.timing().electionNanos() / 2, () -> finish(started));
-    onPositions(node.id(), started, positions());
   }
 
-  @Override
-  public SortedMap<Long, Long> positions() {
+  private SortedMap<Long, Long> own() {
     var applied = new TreeMap<Long, Long>();
     node.groups().forEach(group -> applied.put((long) group.number(), group.replica().applied()));
     return applied;
   }
 
-  @Override
-  public void onPositions(long from, long number, SortedMap<Long, Long> applied) {
-    if (number != round) {
-      return;
-    }
-    byNode.put(from, applied);
-    if (node.members().nodes().keySet().stream()
-        .allMatch(id -> byNode.containsKey(id) || !node.isReachable(id))) {
-      finish(number);
-    }
-  }
-
-  private void finish(long number) {
-    if (number != round) {
-      return;
-    }
-    round++;
-    var result = new TreeMap<>(byNode);
+  private void finish(Map<Long, SortedMap<Long, Long>> byNode) {
     var callers = List.copyOf(waiting);
-    byNode.clear();
     waiting.clear();
-    callers.forEach(caller -> caller.accept(result));
+    callers.forEach(caller -> caller.accept(byNode));
   }
 }

@@ -1,7 +1,5 @@
 package io.quorate.node.upkeep;
 
-import io.quorate.consensus.ReplicaId;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
@@ -24,7 +22,7 @@ import java.util.function.Consumer;
 ///
 /// If the store was compacted since the last check, the compacted revision is compared, because its
 /// hash is already known. Otherwise all replicas compute a hash.
-public final class CorruptionCheck implements Group.HashHandler {
+public final class CorruptionCheck {
   /// The member id of an alarm if it is unknown which node is corrupt (etcd-M9).
   static final long UNKNOWN_MEMBER = 0;
 
@@ -33,10 +31,6 @@ public final class CorruptionCheck implements Group.HashHandler {
   private final Group<Outcome> group;
   private final KvStore store;
 
-  /// The hashes received since the last check.
-  private final Map<ReplicaId, StateHash> answers = new TreeMap<>();
-
-  private long revision;
   private long lastCompaction = -1;
 
   public CorruptionCheck(Scheduler node, String groupName, Group<Outcome> group, KvStore store) {
@@ -48,33 +42,17 @@ public final class CorruptionCheck implements Group.HashHandler {
 
   /// @param intervalNanos time between two checks
   public void addTo(GroupTasks tasks, long intervalNanos) {
-    group.handleHashes(this);
-    tasks.every(intervalNanos, () -> true, this::check);
+    group.hashes().answerWith(this::answer);
+    tasks.every(intervalNanos, () -> true, () -> check(intervalNanos));
   }
 
-  private void check() {
-    compare();
-    answers.clear();
+  private void check(long timeoutNanos) {
     if (group.isLeader()) {
-      requestHashes();
+      long compaction = store.lastHashedCompaction();
+      long revision = compaction > lastCompaction ? compaction : store.revision();
+      lastCompaction = Math.max(compaction, lastCompaction);
+      group.hashes().ask(node, revision, group.replica().voters(), timeoutNanos, 1, this::compare);
     }
-  }
-
-  private void requestHashes() {
-    long compaction = store.lastHashedCompaction();
-    revision = compaction > lastCompaction ? compaction : store.revision();
-    lastCompaction = Math.max(compaction, lastCompaction);
-    var self = group.replica().id();
-    for (var voter : voters()) {
-      if (!voter.equals(self)) {
-        group.askForHash(voter, revision);
-      }
-    }
-    hash(revision, hash -> onAnswer(self, hash));
-  }
-
-  private List<ReplicaId> voters() {
-    return List.copyOf(group.replica().voters());
   }
 
   /// Computes the hash up to a revision. If this replica has a lower revision although it has
@@ -90,54 +68,34 @@ public final class CorruptionCheck implements Group.HashHandler {
   }
 
   /// Waits for a barrier, because the leader may have applied more entries than this replica.
-  @Override
-  public void onRequest(ReplicaId from, long upTo) {
-    group.barrier(
-        new Callback<>() {
-          @Override
-          public void onResult(Long index) {
-            hash(upTo, hash -> group.answerHash(from, hash));
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {}
-        });
-  }
-
-  @Override
-  public void onAnswer(ReplicaId from, StateHash hash) {
-    if (hash.revision() == revision) {
-      answers.put(from, hash);
-      if (answers.size() == voters().size()) {
-        compare();
-        answers.clear();
-      }
-    }
+  private void answer(long upTo, Consumer<StateHash> then) {
+    group.barrier(Callback.of(_ -> hash(upTo, then), _ -> {}));
   }
 
   /// Compares the hashes. A replica is corrupt if it differs from a majority of the voters.
-  private void compare() {
-    var own = answers.get(group.replica().id());
-    if (own == null) {
+  private void compare(Map<Long, StateHash> answers) {
+    var own = answers.get(group.replica().id().node());
+    if (own == null || group.isStopped()) {
       return;
     }
     var byHash = new TreeMap<Integer, List<Long>>();
-    answers.forEach((replica, hash) -> {
+    answers.forEach((id, hash) -> {
       if (hash.compacted() == own.compacted()) {
-        byHash.computeIfAbsent(hash.hash(), each -> new ArrayList<>()).add(replica.node());
+        byHash.computeIfAbsent(hash.hash(), each -> new ArrayList<>()).add(id);
       }
     });
     if (byHash.size() > 1) {
-      boolean isMajority = byHash.values().removeIf(same -> same.size() > voters().size() / 2);
+      boolean isMajority =
+          byHash.values().removeIf(same -> same.size() > group.replica().voters().size() / 2);
       if (isMajority) {
-        byHash.values().forEach(same -> same.forEach(this::raiseAlarm));
+        byHash.values().forEach(same -> same.forEach(id -> raiseAlarm(id, own.revision())));
       } else {
-        raiseAlarm(UNKNOWN_MEMBER);
+        raiseAlarm(UNKNOWN_MEMBER, own.revision());
       }
     }
   }
 
-  private void raiseAlarm(long corrupt) {
+  private void raiseAlarm(long corrupt, long revision) {
     if (store.alarms().contains(new Alarm(corrupt, Alarm.CORRUPT))) {
       return;
     }
