@@ -20,6 +20,7 @@ import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -184,7 +185,23 @@ final class ThreeGroups {
     return content;
   }
 
+  private boolean haveAppliedAlike() {
+    return world.hosts().stream()
+            .map(host ->
+                Objects.requireNonNull(host.node()).groups().stream()
+                    .map(group -> group.replica().applied())
+                    .toList())
+            .distinct()
+            .count()
+        == 1;
+  }
+
+  /// Waits first, because a lease may be expiring.
   void checkEqual() {
+    check(
+        world.runUntil(this::haveAppliedAlike, SECOND / 100, 10 * SECOND),
+        "C16",
+        "the nodes do not reach the same entries");
     var digests = new TreeMap<Integer, Long>();
     for (var host : world.hosts()) {
       machines
