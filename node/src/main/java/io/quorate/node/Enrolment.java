@@ -6,6 +6,8 @@ import io.quorate.base.MalformedException;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
+import io.quorate.node.peers.Join;
+import io.quorate.node.peers.Peers;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;

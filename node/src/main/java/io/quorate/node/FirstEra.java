@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.peers.Members;
 import java.util.ArrayList;
 import java.util.List;
 

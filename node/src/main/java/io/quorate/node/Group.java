@@ -14,6 +14,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
+import io.quorate.node.peers.Network;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;

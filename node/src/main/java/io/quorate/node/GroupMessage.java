@@ -8,19 +8,14 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
+import io.quorate.node.peers.FailureDetector;
+import io.quorate.node.peers.Hello;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
 /// lease requests on their way to the leader, hashes to compare, and requests about leaders.
 sealed interface GroupMessage {
-  /// The highest kind of message that this version supports. A node gets no higher kind than it
-  /// named in its [Hello]: it would drop the link.
-  int KINDS = 19;
-
-  /// The highest kind that version 0.1.0 supports. Its [Hello] names none.
-  int KINDS_OF_0_1_0 = 8;
-
   /// Asks the leader to order a batch. The batch may be sent again under the same id, and takes
   /// effect once.
   record Forward(Payload.Batch batch) implements GroupMessage {}
@@ -81,7 +76,7 @@ sealed interface GroupMessage {
   /// @param applied the applied index of each replica, by the number of its group
   record Positions(long number, SortedMap<Long, Long> applied) implements GroupMessage {}
 
-  /// The number of the message's type on the wire.
+  /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
       case Forward _ -> 1;

@@ -7,6 +7,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Disk;
 import io.quorate.journal.FormatException;
+import io.quorate.node.peers.Join;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 

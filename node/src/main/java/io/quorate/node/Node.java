@@ -15,6 +15,18 @@ import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Journal;
+import io.quorate.node.peers.Admission;
+import io.quorate.node.peers.FailureDetector;
+import io.quorate.node.peers.FoundingGuard;
+import io.quorate.node.peers.Handshake;
+import io.quorate.node.peers.Hello;
+import io.quorate.node.peers.Join;
+import io.quorate.node.peers.Members;
+import io.quorate.node.peers.Network;
+import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.PeerTransport;
+import io.quorate.node.peers.Peers;
+import io.quorate.node.peers.Roster;
 import io.quorate.replica.Outbox;
 import io.quorate.replica.Replica;
 import io.quorate.replica.StateMachine;
@@ -260,7 +272,7 @@ public final class Node<R> implements Scheduler {
   }
 
   private boolean sendsHeartbeats(long node) {
-    return handshake.understands(node, new GroupMessage.Ping());
+    return handshake.understands(node, new GroupMessage.Ping().kind());
   }
 
   private void heartbeat() {
@@ -347,7 +359,7 @@ public final class Node<R> implements Scheduler {
 
     @Override
     public void send(int group, ReplicaId from, ReplicaId to, GroupMessage message) {
-      if (handshake.understands(to.node(), message)) {
+      if (handshake.understands(to.node(), message.kind())) {
         GroupMessage.CODEC.write(
             message, transport.begin(group, PeerTransport.GROUP_LAYER, from, to));
         transport.end();

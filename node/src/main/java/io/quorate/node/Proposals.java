@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// long. No timer delays a single command.
 ///
 /// @param <R> the result of a command
-final class Proposals<R> {
+public final class Proposals<R> {
   /// A batch with this many bytes or commands is full: it is sent without waiting for the one
   /// before it.
-  static final int FULL_BATCH_BYTES = 64 << 10;
+  public static final int FULL_BATCH_BYTES = 64 << 10;
 
   private static final int FULL_BATCH_COMMANDS = 256;
 

@@ -1,6 +1,11 @@
 package io.quorate.node;
 
-import io.quorate.node.Hello.Answer.Cause;
+import io.quorate.node.peers.Admission;
+import io.quorate.node.peers.FoundingGuard;
+import io.quorate.node.peers.Handshake;
+import io.quorate.node.peers.Hello.Answer.Cause;
+import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.Peers;
 import io.quorate.replica.Replica;
 import java.util.Set;
 import java.util.TreeSet;

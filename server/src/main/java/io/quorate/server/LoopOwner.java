@@ -1,7 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Network;
+import io.quorate.node.peers.Network;
 
 /// Passes network events to the node on its loop. An exception there ends the node: closing the
 /// link and continuing would hide a broken state.

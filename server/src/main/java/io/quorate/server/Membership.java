@@ -7,7 +7,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Disk;
 import io.quorate.journal.Identity;
-import io.quorate.node.Members;
+import io.quorate.node.peers.Members;
 import io.quorate.server.config.ServerConfig;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.InvariantException;
-import io.quorate.node.Network;
+import io.quorate.node.peers.Network;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcMethods;
 import io.quorate.server.config.ServerConfig;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
-import io.quorate.node.Members;
+import io.quorate.node.peers.Members;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.disk.FileDisk;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Network;
+import io.quorate.node.peers.Network;
 import io.quorate.simulation.watch.Onlooker;
 import java.util.ArrayList;
 import java.util.Arrays;

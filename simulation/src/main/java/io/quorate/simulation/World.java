@@ -13,9 +13,9 @@ import io.quorate.consensus.zab.Zab;
 import io.quorate.journal.Journal;
 import io.quorate.node.FirstEra;
 import io.quorate.node.Group;
-import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
+import io.quorate.node.peers.Members;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Emission;
@@ -79,7 +79,6 @@ final class World<R> {
       Journal.Options journal,
       long snapshotBytes,
       String group) {
-
     /// Tests the group `default`.
     Settings(
         int nodes,

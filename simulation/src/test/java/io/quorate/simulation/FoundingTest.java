@@ -4,9 +4,9 @@ import static io.quorate.simulation.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.FoundingGuard;
-import io.quorate.node.Members;
 import io.quorate.node.Node;
+import io.quorate.node.peers.FoundingGuard;
+import io.quorate.node.peers.Members;
 import io.quorate.simulation.SimulatedDisk.Loss;
 import io.quorate.simulation.watch.Watch;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.node.members;
 
 import io.quorate.consensus.Era;
-import io.quorate.node.Members;
+import io.quorate.node.peers.Members;
 import io.quorate.store.directory.GroupPlan;
 import io.quorate.store.directory.Placement;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.quorate.node.members;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.journal.DiskId;
-import io.quorate.node.Join;
-import io.quorate.node.Members;
 import io.quorate.node.Node;
+import io.quorate.node.peers.Join;
+import io.quorate.node.peers.Members;
 import io.quorate.node.rpc.Caller;
 import io.quorate.node.rpc.RpcError;
 import io.quorate.store.KvStore;

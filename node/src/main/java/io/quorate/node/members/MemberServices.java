@@ -1,12 +1,12 @@
 package io.quorate.node.members;
 
 import io.quorate.journal.DiskId;
-import io.quorate.node.Members;
 import io.quorate.node.Node;
-import io.quorate.node.Roster;
 import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.etcd.GroupServices;
 import io.quorate.node.etcd.ServedGroup;
+import io.quorate.node.peers.Members;
+import io.quorate.node.peers.Roster;
 import io.quorate.node.rpc.MethodTable;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;

@@ -1,6 +1,6 @@
 package io.quorate.node.members;
 
-import io.quorate.node.Members;
+import io.quorate.node.peers.Members;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.request.Failure;
 import java.util.List;

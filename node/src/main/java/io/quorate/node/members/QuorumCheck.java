@@ -2,9 +2,9 @@ package io.quorate.node.members;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
-import io.quorate.node.Members;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
+import io.quorate.node.peers.Members;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Placement;

@@ -1,6 +1,6 @@
 package io.quorate.server.config;
 
-import io.quorate.node.Members;
+import io.quorate.node.peers.Members;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +23,6 @@ public record ClusterConfig(
     boolean autoJoin,
     boolean forceNewCluster,
     int maxLearners) {
-
   /// @param hasBegun whether the node has data
   static ClusterConfig of(Flags flags, String name, boolean hasBegun) {
     if (!flags.get(ServerFlags.STRICT_RECONFIG_CHECK)) {

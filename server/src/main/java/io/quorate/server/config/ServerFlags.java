@@ -14,8 +14,8 @@ import static io.quorate.server.config.FlagType.number;
 import static io.quorate.server.config.FlagType.oneOf;
 import static io.quorate.server.config.FlagType.text;
 
-import io.quorate.node.Network;
 import io.quorate.node.Protocols;
+import io.quorate.node.peers.Network;
 import io.quorate.server.config.FlagType.Notation;
 import java.nio.file.Path;
 import java.time.Duration;

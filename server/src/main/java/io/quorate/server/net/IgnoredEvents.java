@@ -1,7 +1,7 @@
 package io.quorate.server.net;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.Network;
+import io.quorate.node.peers.Network;
 
 /// The listener before the network starts and after it has closed: ignores all events.
 final class IgnoredEvents implements Network.Owner {

@@ -12,7 +12,7 @@ import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.resolver.AddressResolver;
 import io.netty.util.concurrent.Future;
 import io.quorate.base.Bytes;
-import io.quorate.node.Network;
+import io.quorate.node.peers.Network;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.UsageException;
 import java.net.InetSocketAddress;

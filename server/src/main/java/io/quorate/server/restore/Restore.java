@@ -6,7 +6,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
-import io.quorate.node.Members;
+import io.quorate.node.peers.Members;
 import io.quorate.server.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.quorate.api.tls.Certificates;
 import io.quorate.base.Bytes;
-import io.quorate.node.PeerClaim;
+import io.quorate.node.peers.PeerClaim;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;

@@ -2,7 +2,7 @@ package io.quorate.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.PeerClaim;
+import io.quorate.node.peers.PeerClaim;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

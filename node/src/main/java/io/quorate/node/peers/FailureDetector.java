@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.consensus.Input.Suspicion;
 import io.quorate.consensus.Self;
@@ -13,9 +13,9 @@ import java.util.function.LongPredicate;
 /// others.
 ///
 /// Version 0.2.0 sends no heartbeats. Its silence counts only after its link has broken.
-final class FailureDetector {
+public final class FailureDetector {
   /// Takes the changes.
-  interface Listener {
+  public interface Listener {
     void onChange(long node, boolean isDown);
   }
 
@@ -31,24 +31,23 @@ final class FailureDetector {
   private final Listener listener;
 
   /// @param sendsHeartbeats whether the version of a node sends heartbeats
-  FailureDetector(Self.Timing timing, LongPredicate sendsHeartbeats, Listener listener) {
-
+  public FailureDetector(Self.Timing timing, LongPredicate sendsHeartbeats, Listener listener) {
     this.timing = timing;
     this.sendsHeartbeats = sendsHeartbeats;
     this.listener = listener;
   }
 
   /// Watches a node from now on.
-  void add(long node) {
+  public void add(long node) {
     peers.computeIfAbsent(node, first -> new Peer());
   }
 
   /// The time between two heartbeats of a node, and between two calls of [#tick].
-  long intervalNanos() {
+  public long intervalNanos() {
     return Math.min(3 * timing.heartbeatNanos(), timing.electionNanos() / 4);
   }
 
-  void tick() {
+  public void tick() {
     peers.forEach((node, peer) -> {
       boolean isSilent = peer.silentTicks++ * intervalNanos() >= timing.electionNanos();
       if (isSilent && !peer.isDown && (!peer.isLinked || sendsHeartbeats.test(node))) {
@@ -58,7 +57,7 @@ final class FailureDetector {
     });
   }
 
-  void onHeard(long node) {
+  public void onHeard(long node) {
     var peer = peers.get(node);
     if (peer == null) {
       return;
@@ -71,7 +70,7 @@ final class FailureDetector {
     }
   }
 
-  void onSuspicion(long node, Suspicion suspicion) {
+  public void onSuspicion(long node, Suspicion suspicion) {
     var peer = peers.get(node);
     if (suspicion == Suspicion.WITHDRAWN) {
       onHeard(node);
@@ -81,13 +80,13 @@ final class FailureDetector {
   }
 
   /// See [io.quorate.replica.Liveness#isDown].
-  boolean isDown(long node) {
+  public boolean isDown(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isDown;
   }
 
   /// See [io.quorate.replica.Liveness#isReachable].
-  boolean isReachable(long node) {
+  public boolean isReachable(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isLinked && !peer.isDown;
   }

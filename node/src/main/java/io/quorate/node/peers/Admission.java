@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import java.util.Map;
 import java.util.Set;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Whether the other nodes admit this one: which of them have welcomed it since its start, and
 /// which refuse it and why.
-final class Admission {
+public final class Admission {
   private final Set<Long> welcomedBy = new TreeSet<>();
 
   /// Nodes that knew another disk of this node before.
@@ -48,7 +48,7 @@ final class Admission {
   }
 
   /// The reason of a refusal with this cause that is still valid; null if there is none.
-  @Nullable String exclusion(Hello.Answer.Cause cause) {
+  public @Nullable String exclusion(Hello.Answer.Cause cause) {
     for (var each : excludedBy.entrySet()) {
       if (each.getValue() == cause) {
         return refusedBy.get(each.getKey());
@@ -58,39 +58,39 @@ final class Admission {
   }
 
   /// Whether a running cluster refuses this node for its ids or its data directory.
-  boolean isExcluded() {
+  public boolean isExcluded() {
     return !excludedBy.isEmpty();
   }
 
   /// The reason of one of these refusals; null unless [#isExcluded].
-  @Nullable String firstExclusion() {
+  public @Nullable String firstExclusion() {
     return excludedBy.keySet().stream().findFirst().map(refusedBy::get).orElse(null);
   }
 
   /// A node is removed, so its refusal no longer matters.
-  void forget(long node) {
+  public void forget(long node) {
     refusedBy.remove(node);
     excludedBy.remove(node);
   }
 
   /// The reasons for which other nodes refuse this one, by node.
-  Map<Long, String> refusedBy() {
+  public Map<Long, String> refusedBy() {
     return refusedBy;
   }
 
   /// A node's address refuses connections.
-  void onUnreachable(long node) {
+  public void onUnreachable(long node) {
     unreachable.add(node);
   }
 
   /// Whether a node has answered or is unreachable.
-  boolean hasHeardFrom(long node) {
+  public boolean hasHeardFrom(long node) {
     return welcomedBy.contains(node) || refusedBy.containsKey(node) || unreachable.contains(node);
   }
 
   /// Whether these nodes admit this one. Either more than half of them have welcomed it and knew no
   /// other disk of it, or all of them have welcomed it.
-  boolean isAdmittedBy(Set<Long> others) {
+  public boolean isAdmittedBy(Set<Long> others) {
     long first =
         others.stream()
             .filter(each -> welcomedBy.contains(each) && !knewOtherDisk.contains(each))

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.journal.Disk;
 import io.quorate.journal.DiskId;
@@ -39,7 +39,7 @@ public final class FoundingGuard {
   /// When the node began its first era; null unless that was in this life.
   private @Nullable Long foundedAt;
 
-  FoundingGuard(
+  public FoundingGuard(
       Handshake.Subject node, Peers peers, Disk disk, LongSupplier clock, Consumer<String> log) {
     this.node = node;
     this.peers = peers;
@@ -49,28 +49,28 @@ public final class FoundingGuard {
   }
 
   /// Reads what an earlier life has found.
-  void open() {
+  public void open() {
     if (disk.list("").contains(FILE)) {
       disown(contested("another cluster expects a member at this address"));
     }
   }
 
   /// Why this empty node must not found a cluster, and what to do; null if no hello forbids it.
-  @Nullable String sign() {
+  public @Nullable String sign() {
     return isLate ? null : sign;
   }
 
   /// Why a cluster runs with another data directory in this node's place; null if no hello has
   /// shown that.
-  @Nullable String disownedReason() {
+  public @Nullable String disownedReason() {
     return disownedReason;
   }
 
-  void onWelcome(Hello hello) {
+  public void onWelcome(Hello hello) {
     isLate |= !node.hasBegun() && hello.hasBegun();
   }
 
-  void onFounded() {
+  public void onFounded() {
     foundedAt = clock.getAsLong();
   }
 
@@ -78,7 +78,7 @@ public final class FoundingGuard {
   ///
   /// @param own the data directory of this node
   /// @return whether the sender's cluster expects another node here, which this one may become
-  boolean isExpectedElsewhere(Hello hello, DiskId own) {
+  public boolean isExpectedElsewhere(Hello hello, DiskId own) {
     if (peers.isRemoved(hello.from())) {
       return false;
     } else if (hello.cluster() == peers.cluster() && hello.hasBegun() && hasLostData(hello, own)) {

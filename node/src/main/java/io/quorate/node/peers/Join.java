@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
@@ -42,7 +42,7 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
     }
   }
 
-  static final Codec<Join> CODEC =
+  public static final Codec<Join> CODEC =
       new Codec<>() {
         @Override
         public void write(Join join, WireWriter out) {
@@ -64,7 +64,7 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
 
   /// The kinds differ from those of [Hello.Answer], with which an earlier version refuses the
   /// request.
-  static final Codec<Answer> ANSWER_CODEC =
+  public static final Codec<Answer> ANSWER_CODEC =
       new Codec<>() {
         @Override
         public void write(Answer answer, WireWriter out) {

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import static java.util.Objects.requireNonNull;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Addresses come from hellos, from the directory and from the flags, and all are tried. A node
 /// that was down for long may know no address of a present member, until that member sends a hello.
-final class Peers {
+public final class Peers {
   /// Nodes that are known from their hellos alone.
   private static final int MAX_STRANGERS = 64;
 
@@ -44,7 +44,7 @@ final class Peers {
   private boolean isOpen;
 
   /// @param onAdded takes each node to which a link is kept from now on
-  Peers(long self, Members configured, Network network, LongConsumer onAdded) {
+  public Peers(long self, Members configured, Network network, LongConsumer onAdded) {
     this.self = self;
     this.first = configured;
     this.members = configured;
@@ -56,7 +56,7 @@ final class Peers {
   }
 
   /// This node has joined a cluster, whose ids replace those of the flags.
-  void become(long id, Members joined) {
+  public void become(long id, Members joined) {
     self = id;
     first = withSelf(joined.cluster(), joined.nodes().values());
     members = first;
@@ -74,37 +74,37 @@ final class Peers {
   }
 
   /// Keeps links to all known nodes from now on.
-  void open() {
+  public void open() {
     isOpen = true;
     relink();
   }
 
-  long self() {
+  public long self() {
     return self;
   }
 
-  long cluster() {
+  public long cluster() {
     return members.cluster();
   }
 
-  String ownName() {
+  public String ownName() {
     return ownName;
   }
 
   /// The addresses of this node, from its flags and from the directory.
-  List<String> ownUrls() {
+  public List<String> ownUrls() {
     return requireNonNull(members.nodes().get(self)).peerUrls();
   }
 
-  Members members() {
+  public Members members() {
     return members;
   }
 
-  @Nullable Roster roster() {
+  public @Nullable Roster roster() {
     return roster;
   }
 
-  void follow(Roster now) {
+  public void follow(Roster now) {
     roster = now;
     members = withSelf(cluster(), now.nodes().stream().map(this::named).toList());
     fromHellos.keySet().removeAll(now.removed());
@@ -133,7 +133,7 @@ final class Peers {
   }
 
   /// The addresses from [#onInvitation] that [#urls] lacks.
-  List<String> invitingUrls() {
+  public List<String> invitingUrls() {
     var known = urls();
     return inviting.stream().filter(url -> !known.contains(url) && !ownUrls.contains(url)).toList();
   }
@@ -144,7 +144,7 @@ final class Peers {
         .anyMatch(other -> !Collections.disjoint(other.peerUrls(), urls));
   }
 
-  boolean isRemoved(long node) {
+  public boolean isRemoved(long node) {
     return roster != null && roster.removed().contains(node);
   }
 
@@ -155,12 +155,12 @@ final class Peers {
 
   /// Whether a node is known, but will never be asked: it is removed, or its successor has its
   /// addresses.
-  boolean isGone(long node) {
+  public boolean isGone(long node) {
     return isRemoved(node) || (members.contains(node) && !linked.containsKey(node));
   }
 
   /// The addresses of all other nodes.
-  List<String> urls() {
+  public List<String> urls() {
     return known().stream().flatMap(node -> urlsOf(node).stream()).distinct().toList();
   }
 

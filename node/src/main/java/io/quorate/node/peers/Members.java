@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It also holds the starts of each node, by which an older copy of a data directory is recognized.
 /// [Handshake] decides with these facts.
-final class PeerDisks {
+public final class PeerDisks {
   /// The group number of the node's own journal items.
-  static final int NODE_GROUP = 0;
+  public static final int NODE_GROUP = 0;
 
   private static final int INCARNATION = 1;
   private static final int PEER_DISK = 2;
@@ -54,7 +54,7 @@ final class PeerDisks {
   /// Adds an item that an earlier life of the node journaled.
   ///
   /// @throws MalformedException if no node writes such an item
-  void add(long frame, int type, Bytes content) throws MalformedException {
+  public void add(long frame, int type, Bytes content) throws MalformedException {
     var in = new WireReader(content);
     switch (type) {
       case INCARNATION -> {
@@ -106,7 +106,7 @@ final class PeerDisks {
   /// Begins a new life of the node, and makes it durable.
   ///
   /// @param random the random number of this start
-  void begin(Identity own, Journal written, long random) {
+  public void begin(Identity own, Journal written, long random) {
     identity = own;
     journal = written;
     var start = new StartHistory.Start(random, written.pendingFrame());
@@ -121,7 +121,7 @@ final class PeerDisks {
     written.force();
   }
 
-  long incarnation() {
+  public long incarnation() {
     return starts.incarnation();
   }
 
@@ -141,7 +141,7 @@ final class PeerDisks {
     return its != null && its.replaces;
   }
 
-  Map<Long, DiskId> disks() {
+  public Map<Long, DiskId> disks() {
     var disks = new TreeMap<Long, DiskId>();
     peers.forEach((node, its) -> disks.put(node, its.disk));
     return disks;
@@ -161,7 +161,7 @@ final class PeerDisks {
     return journal;
   }
 
-  DiskId disk() {
+  public DiskId disk() {
     return identity().disk();
   }
 
@@ -231,7 +231,7 @@ final class PeerDisks {
 
   /// Journals how far the journals of other nodes have come, so that this node still recognizes an
   /// older copy after a restart.
-  void saveDurable() {
+  public void saveDurable() {
     for (long node : List.copyOf(unsaved)) {
       var its = peers.get(node);
       if (its != null) {
@@ -241,7 +241,7 @@ final class PeerDisks {
   }
 
   /// Writes everything again, at the head of a new journal segment.
-  void checkpoint() {
+  public void checkpoint() {
     var out = journal().begin(NODE_GROUP, CHECKPOINT);
     out.varint(starts.incarnation());
     out.varint(peers.size());

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @param understands the highest feature level that the sender supports
 /// @param starts the sender's latest starts; empty from a version that does not remember them
 /// @param replaces in a welcome: whether the sender knew another disk of the welcomed node before
-/// @param kinds the highest kind of [GroupMessage] that the sender supports
+/// @param kinds the highest kind of group message that the sender supports
 /// @param situation null from a version that cannot change members
-record Hello(
+public record Hello(
     long cluster,
     long from,
     long to,
@@ -34,6 +34,13 @@ record Hello(
     boolean replaces,
     int kinds,
     @Nullable Situation situation) {
+  /// The highest kind of group message that this version supports. A node gets no higher kind than
+  /// it named: it would drop the link.
+  public static final int KINDS = 19;
+
+  /// The highest kind that version 0.1.0 supports. Its hello names none.
+  static final int KINDS_OF_0_1_0 = 8;
+
   /// The sender's view of the members.
   ///
   /// @param peerUrls its own, so that a node that has never heard of it can connect
@@ -68,9 +75,7 @@ record Hello(
           out.varint(hello.understands);
           // Version 0.1.0 writes an empty string here, and ignores what it reads.
           var added = new WireWriter();
-          if (!hello.starts.isEmpty()
-              || hello.replaces
-              || hello.kinds > GroupMessage.KINDS_OF_0_1_0) {
+          if (!hello.starts.isEmpty() || hello.replaces || hello.kinds > KINDS_OF_0_1_0) {
             StartHistory.Start.LIST.write(hello.starts, added);
             added.bool(hello.replaces);
             added.u8(hello.kinds);
@@ -118,7 +123,7 @@ record Hello(
               understands,
               isOld ? List.of() : StartHistory.Start.LIST.read(added),
               !isOld && added.bool(),
-              added.remaining() == 0 ? GroupMessage.KINDS_OF_0_1_0 : added.u8(),
+              added.remaining() == 0 ? KINDS_OF_0_1_0 : added.u8(),
               added.remaining() == 0
                   ? null
                   : new Situation(
@@ -165,7 +170,7 @@ record Hello(
   }
 
   /// The answer to a hello.
-  sealed interface Answer {
+  public sealed interface Answer {
     /// The node is admitted, and its disk id is durable in the sender's journal.
     record Welcome(Hello hello) implements Answer {}
 

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,7 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.raft.RaftMessage;
+import io.quorate.node.Proposals;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

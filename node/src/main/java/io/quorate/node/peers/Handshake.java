@@ -1,15 +1,15 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
 import io.quorate.journal.DiskId;
-import io.quorate.node.Hello.Answer.Cause;
-import io.quorate.node.Hello.Answer.Exclusion;
-import io.quorate.node.Hello.Answer.Outdated;
-import io.quorate.node.Hello.Answer.Refusal;
-import io.quorate.node.Hello.Answer.Welcome;
+import io.quorate.node.peers.Hello.Answer.Cause;
+import io.quorate.node.peers.Hello.Answer.Exclusion;
+import io.quorate.node.peers.Hello.Answer.Outdated;
+import io.quorate.node.peers.Hello.Answer.Refusal;
+import io.quorate.node.peers.Hello.Answer.Welcome;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Set;
@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// founder takes part in a group only once more than half of the *other* voters have welcomed it.
 /// So a node whose disk was wiped cannot rejoin under its old id: see
 /// `docs/decisions/0002-identity-follows-the-disk.md`.
-final class Handshake {
+public final class Handshake {
   private static final int MAX_LOGGED = 64;
 
   /// The state of this node.
-  interface Subject {
+  public interface Subject {
     /// The era that the group `default` is in here, or will begin with.
     Era era();
 
@@ -74,7 +74,7 @@ final class Handshake {
   private @Nullable String outdatedReason;
 
   /// @param version the software version, for people
-  Handshake(
+  public Handshake(
       Subject node,
       Peers peers,
       PeerDisks disks,
@@ -90,18 +90,18 @@ final class Handshake {
   }
 
   /// Why another node says that this data directory is an older copy; null if none does.
-  @Nullable String outdatedReason() {
+  public @Nullable String outdatedReason() {
     return outdatedReason;
   }
 
   /// Whether another node supports a message, as its last hello said.
-  boolean understands(long other, GroupMessage message) {
+  public boolean understands(long other, int kind) {
     var hello = hellos.get(other);
-    return message.kind() <= (hello == null ? GroupMessage.KINDS_OF_0_1_0 : hello.kinds());
+    return kind <= (hello == null ? Hello.KINDS_OF_0_1_0 : hello.kinds());
   }
 
   /// Whether a node supports a feature level, as its last hello said.
-  boolean supports(long other, long level) {
+  public boolean supports(long other, long level) {
     var hello = hellos.get(other);
     return other == peers.self() || (hello == null ? 0 : hello.understands()) >= level;
   }
@@ -128,7 +128,7 @@ final class Handshake {
         FeatureLevel.UNDERSTOOD,
         disks.starts(),
         disks.isReplaced(to),
-        GroupMessage.KINDS,
+        Hello.KINDS,
         new Hello.Situation(peers.ownUrls(), node.hasBegun(), peers.boundDisk(to)));
   }
 
@@ -174,7 +174,7 @@ final class Handshake {
   }
 
   /// Journal frames up to this one are durable. Sends the welcomes that waited for them.
-  void onDurable(long frame) {
+  public void onDurable(long frame) {
     while (!pendingWelcomes.isEmpty() && pendingWelcomes.getFirst().frame <= frame) {
       var next = pendingWelcomes.removeFirst();
       next.greeting.accept(next.from, Hello.Answer.CODEC.encode(new Welcome(helloTo(next.from))));

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.node.peers;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -20,12 +20,12 @@ import java.util.zip.CRC32C;
 /// eras of the sending and the receiving replica, the layer, and the content. The last message says
 /// how far the sender's journal is durable. The checksum is needed because some networks corrupt
 /// data that TCP delivers.
-final class PeerTransport implements Network.Owner {
+public final class PeerTransport implements Network.Owner {
   /// Messages between the replicas of a group.
-  static final int REPLICA_LAYER = 1;
+  public static final int REPLICA_LAYER = 1;
 
   /// Messages between nodes about a group.
-  static final int GROUP_LAYER = 2;
+  public static final int GROUP_LAYER = 2;
 
   /// Messages between nodes about themselves, in [PeerDisks#NODE_GROUP].
   static final int NODE_LAYER = 3;
@@ -36,7 +36,7 @@ final class PeerTransport implements Network.Owner {
   private static final int HEADER_BYTES = 4;
 
   /// Takes the messages of other nodes.
-  interface Owner {
+  public interface Owner {
     /// @throws MalformedException if the content is not a message; it is dropped
     void onMessage(int group, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException;
@@ -56,7 +56,7 @@ final class PeerTransport implements Network.Owner {
   private int messageStart;
   private long receiver;
 
-  PeerTransport(
+  public PeerTransport(
       LongSupplier self,
       Network network,
       PeerDisks peerDisks,
@@ -71,14 +71,14 @@ final class PeerTransport implements Network.Owner {
     this.log = log;
   }
 
-  long damagedFrames() {
+  public long damagedFrames() {
     return damagedFrames;
   }
 
   // Sending
 
   /// Begins a message. The caller writes its content to the returned writer, then calls [#end()].
-  WireWriter begin(int group, int layer, ReplicaId from, ReplicaId to) {
+  public WireWriter begin(int group, int layer, ReplicaId from, ReplicaId to) {
     receiver = to.node();
     var frame = frames.computeIfAbsent(receiver, node -> new WireWriter(1 << 12));
     if (frame.length() == 0) {
@@ -101,7 +101,7 @@ final class PeerTransport implements Network.Owner {
     frame.u32At(messageStart, frame.length() - messageStart - 4);
   }
 
-  void end() {
+  public void end() {
     var frame = frames.get(receiver);
     if (frame == null) {
       throw new IllegalStateException("no message was begun");
@@ -112,7 +112,7 @@ final class PeerTransport implements Network.Owner {
     }
   }
 
-  Outbox outboxOf(int group, ReplicaId from) {
+  public Outbox outboxOf(int group, ReplicaId from) {
     return new Outbox() {
       @Override
       public WireWriter begin(ReplicaId to) {
@@ -127,7 +127,7 @@ final class PeerTransport implements Network.Owner {
   }
 
   /// Sends all messages.
-  void flush() {
+  public void flush() {
     frames.forEach((node, frame) -> {
       if (frame.length() > 0) {
         send(node, frame);
