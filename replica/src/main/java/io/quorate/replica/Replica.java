@@ -5,11 +5,9 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.Effects;
-import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
-import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
@@ -21,13 +19,11 @@ import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// One replica of one group. Steps the era's consensus machine, journals its records, sends its
 /// messages once their records are durable, applies decided entries, and catches up when the
@@ -94,7 +90,6 @@ public final class Replica<R> {
   private final StateMachine<R> stateMachine;
   private final ReplicaListener<R> listener;
   private final EntryIndex index;
-  private final Eras eras;
   private final EntryReader reader;
   private final Applier<R> applier;
   private final CatchUpReaders readers;
@@ -105,29 +100,13 @@ public final class Replica<R> {
   private final HangDetector hangs;
   private final Sleeper sleeper;
   private final EraAnnouncer announcer;
-  private final EarlyMessages early;
-  private final Effects effects = new MachineEffects();
+  private final Participation participation;
+  private final EraChange eraChange;
+  private final ImageSwitch imageSwitch;
+  private final Effects effects;
 
-  private EraMachine machine;
-
-  /// The frame that holds the start of the era.
-  private long eraFrame;
-
-  /// The era that a stop-sign names, between its decision and the end of that step.
-  private @Nullable Era nextEra;
-
-  /// The voters that the era has added. Until [#listensUntil], the replica enters it only when they
-  /// have answered this node, because they may know that its data directory is an older copy.
-  private List<ReplicaId> newVoters = List.of();
-
-  private long listensUntil;
   private long lastStep;
-  private boolean hasBegun;
-  private boolean isJoining;
-  private boolean isWithheld;
-  private Leadership leadership = Leadership.NONE;
   private boolean isReadingBack;
-
   private long flushAt = Long.MAX_VALUE;
 
   /// Restores a replica from its journal. If its group has begun, it takes part from its first step
@@ -149,16 +128,13 @@ public final class Replica<R> {
     this.stateMachine = stateMachine;
     this.listener = listener;
     this.index = history.index();
-    this.eras = history.eras();
+    var eras = history.eras();
     var self = settings.self();
-    var restored = history.era();
-    this.hasBegun = restored != null;
+    long electionNanos = self.timing().electionNanos();
     var parts = new Parts();
     this.sleeper = new Sleeper(parts, !settings.isDefault(), self, ports.clock(), ports.liveness());
     this.announcer = new EraAnnouncer(parts, self);
-    this.early = new EarlyMessages(ports.memory().early());
-    this.machine =
-        new EraMachine(restored == null ? firstEra : restored, settings.protocols(), self);
+    this.participation = new Participation(settings, ports, listener, history.era(), firstEra);
     this.reader =
         new EntryReader(
             journal, settings.group(), index, eras, settings.protocols(), ports.reader());
@@ -171,7 +147,7 @@ public final class Replica<R> {
             ports.clock(),
             ports.memory().unapplied(),
             listener);
-    if (hasBegun) {
+    if (hasBegun()) {
       requireOrigin(era().origin());
       applier.onRestored(history.lastDecided(stateMachine.durableState(), reader));
       stateMachine.deleteRemains();
@@ -188,16 +164,16 @@ public final class Replica<R> {
             stateMachine,
             settings.snapshotBytes(),
             applier.decided().index());
-    this.hangs = new HangDetector(journal, applier, stateMachine, self.timing().electionNanos());
+    this.hangs = new HangDetector(journal, applier, stateMachine, electionNanos);
     this.gate = new DurabilityGate(journal, this::deliver);
     this.catchUp =
         new CatchUp(
             parts,
             ports.storage(),
             ports.images(),
-            others(),
+            participation.others(),
             ports.clock(),
-            self.timing().electionNanos());
+            electionNanos);
     this.catchUpSource =
         new CatchUpSource(
             index,
@@ -208,24 +184,23 @@ public final class Replica<R> {
             readers,
             ports.images(),
             self.incarnation());
-    if (hasBegun) {
-      restoreMachine(history);
-    }
-  }
-
-  private void restoreMachine(JournalHistory history) {
-    var records = history.records();
-    var state = stateMachine.durableState();
-    var ofState = state.metadata().isEmpty() ? era() : ReplicaMetadata.of(state).era();
-    if (ofState.number() > era().number()) {
-      // The state has applied the stop-sign, but the start of the next era was not durable.
-      records = List.of();
-      replaceMachine(ofState);
-      eraFrame = log.writeCheckpoint(machine, applier.decided());
-      gate.stepAfter(eraFrame);
-    }
-    if (machine.isMember()) {
-      machine.restore(applier.decided(), records);
+    this.eraChange =
+        new EraChange(
+            participation, ports, electionNanos, eras, log, gate, applier, catchUp, announcer);
+    this.imageSwitch =
+        new ImageSwitch(
+            participation,
+            settings.protocols(),
+            stateMachine,
+            log,
+            gate,
+            applier,
+            catchUp,
+            eraChange);
+    this.effects =
+        new MachineEffects(participation, log, gate, applier, catchUp, eraChange, listener);
+    if (hasBegun()) {
+      eraChange.restore(history, stateMachine.durableState());
     }
   }
 
@@ -244,57 +219,41 @@ public final class Replica<R> {
 
   /// Begins the group's first era. The replica takes part once that is durable.
   public void begin() {
-    require(!hasBegun && !isJoining, "era %s begun twice", era());
-    hasBegun = true;
-    eras.add(era());
-    gate.stepAfter(log.writeEraStart(era()));
+    eraChange.begin();
   }
 
   /// Begins a replica that a later era has added. It starts from the image of another replica,
   /// because the log of a restored group lacks the initial state.
   public void join() {
-    require(!hasBegun && !isJoining && era().number() > 1, "cannot join era %s", era());
-    isJoining = true;
-    stateMachine.deleteRemains();
-    catchUp.onBehind(firstSource(), era().base());
-  }
-
-  /// A voter that is up, and if possible not the leader, which has more to do than the others.
-  private ReplicaId firstSource() {
-    return others().stream()
-        .max(
-            Comparator.comparing((ReplicaId each) -> ports.liveness().isReachable(each.node()))
-                .thenComparing(each -> era().voters().contains(each))
-                .thenComparing(each -> !each.equals(era().firstLeader())))
-        .orElseThrow();
-  }
-
-  private List<ReplicaId> others() {
-    return era().members().stream().filter(member -> !member.equals(id())).toList();
+    eraChange.join(stateMachine);
   }
 
   /// Whether the replica waits for its first image.
   public boolean isJoining() {
-    return isJoining;
+    return participation.state() instanceof ReplicaState.Joining;
   }
 
   /// Whether an era has removed this replica. It still serves replicas that catch up.
   public boolean hasLeft() {
-    return hasBegun && era().number() >= id().era() && !machine.isMember();
+    return participation.hasLeft();
   }
 
   /// Whether the replica has a state: its group has begun here, in this life or an earlier one.
   public boolean hasBegun() {
-    return hasBegun;
+    return participation.hasBegun();
   }
 
   public ReplicaId id() {
-    return settings.self().id();
+    return participation.id();
   }
 
   /// The era that the replica is in, or that its group will begin with.
   public Era era() {
-    return machine.era();
+    return participation.era();
+  }
+
+  private EraMachine machine() {
+    return participation.machine();
   }
 
   /// See [StateMachine#featureLevel()].
@@ -307,13 +266,13 @@ public final class Replica<R> {
   /// Orders a batch if this replica leads. Otherwise the batch is refused.
   public void propose(Payload.Batch batch) {
     wake();
-    if (!machine.isMember() || isJoining) {
+    if (!participation.takesRequests()) {
       listener.onRefused(batch.id(), Refusal.NOT_LEADER);
       return;
     }
     boolean hasRoom =
-        machine.undecidedBytes() == 0 || ports.memory().undecided().fits(batch.size());
-    if (!hasRoom || applier.isFull() || !machine.propose(batch)) {
+        machine().undecidedBytes() == 0 || ports.memory().undecided().fits(batch.size());
+    if (!hasRoom || applier.isFull() || !machine().propose(batch)) {
       listener.onRefused(batch.id(), Refusal.FULL);
     }
   }
@@ -321,8 +280,8 @@ public final class Replica<R> {
   /// Asks for a read index. The listener gets the answer.
   public void barrier(ReadId id) {
     wake();
-    if (machine.isMember() && !isJoining) {
-      machine.add(new Input.ReadBarrier(id));
+    if (participation.takesRequests()) {
+      machine().add(new Input.ReadBarrier(id));
     } else {
       listener.onReadLost(id);
     }
@@ -331,13 +290,13 @@ public final class Replica<R> {
   /// Hands leadership over if this replica leads.
   public void transfer(ReplicaId to) {
     wake();
-    machine.add(new Input.Transfer(to));
+    machine().add(new Input.Transfer(to));
   }
 
   /// Decides an entry without an effect, if this replica leads.
   public void proposeNoOp() {
     wake();
-    machine.add(new Input.Propose(new Payload.NoOp()));
+    machine().add(new Input.Propose(new Payload.NoOp()));
   }
 
   /// Proposes a stop-sign, if this replica leads. [#era()] shows whether it was decided.
@@ -346,22 +305,22 @@ public final class Replica<R> {
   public void proposeStopSign(Era next) {
     require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
     wake();
-    machine.add(new Input.Propose(new Payload.StopSign(next)));
+    machine().add(new Input.Propose(new Payload.StopSign(next)));
   }
 
   /// The network suspects a node, or no longer does.
   public void onSuspicion(long node, Input.Suspicion suspicion) {
-    if (!hasBegun && !isJoining) {
+    if (participation.state() instanceof ReplicaState.Created) {
       return;
     }
     for (var member : era().members()) {
       if (member.node() == node) {
         // The network reports each failed attempt to reach a node that is down.
-        if (!isDown(member) || leadership.isLedBy(member)) {
+        if (!isDown(member) || participation.leadership().isLedBy(member)) {
           wake();
         }
-        if (!sleeper.isAsleep() && hasBegun && machine.isMember()) {
-          machine.add(new Input.Suspect(member, suspicion));
+        if (!sleeper.isAsleep() && hasBegun() && machine().isMember()) {
+          machine().add(new Input.Suspect(member, suspicion));
         }
         if (suspicion == Input.Suspicion.REFUSED) {
           catchUp.onUnreachable(member);
@@ -385,42 +344,19 @@ public final class Replica<R> {
       wake();
     }
     switch (received) {
-      case ReplicaMessage.OfMachine message -> onMachineMessage(from, message);
+      case ReplicaMessage.OfMachine message -> eraChange.onMachineMessage(from, message);
       case ReplicaMessage.Pull pull -> {
-        if (hasBegun) {
+        if (hasBegun()) {
           catchUpSource.onPull(era(), from, pull, applier.decided().index(), this::send);
         }
       }
       case ReplicaMessage.PullPiece pull -> catchUpSource.onPullPiece(from, pull, this::send);
       case ReplicaMessage.Pulled answer -> catchUp.onPulled(from, answer);
       case ReplicaMessage.Offer offer -> catchUp.onOffer(from, offer);
-      case ReplicaMessage.InEra(long era, long base) -> onOtherEra(from, era, base);
+      case ReplicaMessage.InEra(long era, long base) -> eraChange.onOtherEra(from, era, base);
       case ReplicaMessage.Piece piece -> catchUp.onPiece(from, piece);
       case ReplicaMessage.ImageGone gone -> catchUp.onImageGone(from, gone);
       case ReplicaMessage.Sleep sleep -> throw new AssertionError(sleep);
-    }
-  }
-
-  private void onMachineMessage(ReplicaId from, ReplicaMessage.OfMachine message)
-      throws MalformedException {
-    if (message.era() != era().number()) {
-      onOtherEra(from, message.era(), decided() + 1);
-    }
-    if (message.era() < era().number() || hasLeft()) {
-      return;
-    } else if (!machine.hasEntered() || message.era() > era().number()) {
-      early.add(from, message);
-    } else {
-      machine.receive(from, message.message());
-    }
-  }
-
-  /// @param base the sender holds the entries up to this index, if its era is the later one
-  private void onOtherEra(ReplicaId from, long era, long base) {
-    if (era < era().number()) {
-      announcer.tell(from);
-    } else if ((hasBegun || isJoining) && !hasLeft()) {
-      catchUp.onLaterEra(from, base);
     }
   }
 
@@ -454,32 +390,17 @@ public final class Replica<R> {
 
   /// Whether [#step] has something to do now.
   public boolean wantsStep(long now) {
-    return canStep() && (machine.wantsStep(now) || isHanging(now) != machine.isImpaired());
+    return canStep() && (machine().wantsStep(now) || isHanging(now) != machine().isImpaired());
   }
 
   private boolean canStep() {
-    return hasBegun
-        && !isWithheld
-        && !sleeper.isAsleep()
-        && gate.allowsStep()
-        && (machine.hasEntered() || (machine.isMember() && !isListening()));
-  }
-
-  private boolean isListening() {
-    return !newVoters.stream().allMatch(voter -> ports.liveness().hasAnswered(voter.node()))
-        && ports.clock().getAsLong() < listensUntil;
+    return !sleeper.isAsleep() && gate.allowsStep() && participation.allowsStep();
   }
 
   /// Withholds the replica, or lets it take part again. While withheld it takes no steps and sends
   /// nothing.
   public void withhold(boolean isWithheldNow) {
-    if (isWithheldNow && !isWithheld && !leadership.equals(Leadership.NONE)) {
-      leadership = Leadership.NONE;
-      listener.onLeadership(leadership);
-      listener.onElectionEvent(
-          new ElectionEvent.LeaderChanged(leadership, ElectionEvent.Reason.WITHHELD.cause()));
-    }
-    isWithheld = isWithheldNow;
+    participation.withhold(isWithheldNow);
   }
 
   /// Whether journal or storage have not answered for so long that another replica should lead.
@@ -493,7 +414,7 @@ public final class Replica<R> {
 
   /// Whether another replica should lead, because journal or storage do not answer here.
   public boolean isImpaired() {
-    return machine.isImpaired();
+    return machine().isImpaired();
   }
 
   /// Steps the consensus machine once with all inputs.
@@ -502,193 +423,23 @@ public final class Replica<R> {
       return;
     }
     writeCheckpointIfDue();
-    if (!machine.hasEntered()) {
-      machine.enter(applier.decided());
-      takeEarlyMessages();
+    eraChange.beforeStep();
+    if (isHanging(now) != machine().isImpaired()) {
+      machine().onImpaired(!machine().isImpaired());
     }
-    if (isHanging(now) != machine.isImpaired()) {
-      machine.onImpaired(!machine.isImpaired());
-    }
-    machine.limitWindow(ports.memory().window().getAsLong());
-    machine.step(now, effects);
+    machine().limitWindow(ports.memory().window().getAsLong());
+    machine().step(now, effects);
     lastStep = now;
-    ports.memory().undecided().set(machine.undecidedBytes());
+    ports.memory().undecided().set(machine().undecidedBytes());
     log.writeDecidedBesideRecords(applier.decided().index());
-    var before = era();
-    if (enterNextEra()) {
-      gate.runAfter(eraFrame, () -> announcer.tellAll(before));
-    }
-  }
-
-  // From one era to the next
-
-  /// Passes decided entries on, and notes a stop-sign at their end.
-  private void onDecided(List<Entry> entries) {
-    for (var entry : entries) {
-      require(nextEra == null, "entry %d is decided behind a stop-sign", entry.index());
-      if (entry.payload() instanceof Payload.StopSign(var next)) {
-        require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
-        nextEra = next.withBase(entry.index());
-      }
-    }
-    applier.onDecided(entries);
-  }
-
-  /// Begins the next era if a stop-sign is decided. The replica takes part once that is durable,
-  /// and so is everything before.
-  private boolean enterNextEra() {
-    var next = nextEra;
-    if (next == null) {
-      return false;
-    }
-    nextEra = null;
-    replaceMachine(next);
-    eraFrame = log.writeCheckpoint(machine, applier.decided());
-    gate.stepAfter(eraFrame);
-    reportEra();
-    return true;
-  }
-
-  private void replaceMachine(Era next) {
-    var known = hasBegun ? era().voters() : List.<ReplicaId>of();
-    newVoters =
-        next.voters().stream()
-            .filter(voter -> !known.contains(voter) && !voter.equals(id()))
-            .toList();
-    listensUntil = ports.clock().getAsLong() + settings.self().timing().electionNanos();
-    eras.add(next);
-    machine = new EraMachine(next, settings.protocols(), settings.self());
-    gate.dropMessages();
-    ports.memory().undecided().releaseAll();
-    catchUp.onEra(others());
-    if (hasLeft()) {
-      early.takeAll();
-    }
-  }
-
-  /// At the base of an era, callers turn to its first leader at once. Its machine then orders what
-  /// they have sent.
-  private void reportEra() {
-    var era = era();
-    listener.onEra(era);
-    if (!isWithheld) {
-      boolean isAtBase = machine.isMember() && decided() == era.base();
-      onLeadership(new Leadership(isAtBase ? era.firstLeader() : null, era.firstTerm()));
-    }
-  }
-
-  private void onLeadership(Leadership inEra) {
-    var now = new Leadership(inEra.leader(), era().visibleTerm(inEra.term()));
-    if (!now.equals(leadership)) {
-      leadership = now;
-      listener.onLeadership(now);
-    }
-  }
-
-  /// The members that have just answered this leader and lack few entries, and the leader itself.
-  /// Empty if this replica does not lead. Answers from before a sleep do not count.
-  public Set<ReplicaId> membersInStep() {
-    var inStep = new TreeSet<ReplicaId>();
-    var status = status();
-    if (status.leadership().isLedBy(id()) && !sleeper.isAsleep()) {
-      inStep.add(id());
-      long lately =
-          Math.min(settings.self().timing().electionNanos() / 2, lastStep - sleeper.awakeSince());
-      for (var peer : status.peers()) {
-        if (peer.silenceNanos() < lately
-            && peer.matched() > Math.max(era().base(), status.decided() - MAX_LAG)) {
-          inStep.add(peer.id());
-        }
-      }
-    }
-    return inStep;
-  }
-
-  /// Whether the replica follows a leader of an era that names it, and has applied nearly
-  /// everything.
-  public boolean isCurrent() {
-    return hasBegun
-        && machine.isMember()
-        && leadership.leader() != null
-        && !catchUp.isInstalling()
-        && catchUp.target() - applied() <= MAX_LAG
-        && decided() - applied() <= MAX_LAG;
-  }
-
-  private void takeEarlyMessages() {
-    for (var message : early.takeAll()) {
-      try {
-        onMachineMessage(message.from(), message.content());
-      } catch (MalformedException e) {
-        // Dropped, as if the network had lost it.
-      }
-    }
-  }
-
-  private final class MachineEffects implements Effects {
-    @Override
-    public void journal(JournalRecord record) {
-      log.writeRecord(machine, record);
-      applier.expect(record.entries());
-    }
-
-    @Override
-    public void send(ReplicaId to, Message.Notice message) {
-      gate.notifyAfter(log.lastHardStateFrame(), to, message);
-    }
-
-    @Override
-    public void sendDurably(ReplicaId to, Message message) {
-      gate.sendAfter(log.lastRecordFrame(), to, message);
-    }
-
-    @Override
-    public void decided(List<Entry> next) {
-      onDecided(next);
-    }
-
-    @Override
-    public void refused(Payload payload, Refusal why) {
-      if (payload instanceof Payload.Batch batch) {
-        listener.onRefused(batch.id(), why);
-      }
-    }
-
-    @Override
-    public void readReady(ReadId readId, long readIndex) {
-      listener.onReadReady(readId, readIndex);
-    }
-
-    @Override
-    public void readLost(ReadId readId) {
-      listener.onReadLost(readId);
-    }
-
-    @Override
-    public void behind(ReplicaId hint, long atLeast) {
-      catchUp.onBehind(hint, atLeast);
-    }
-
-    @Override
-    public void leadership(Leadership now) {
-      if (nextEra == null) {
-        onLeadership(now);
-      }
-    }
-
-    @Override
-    public void report(ElectionEvent event) {
-      if (nextEra == null) {
-        listener.onElectionEvent(event);
-      }
-    }
+    eraChange.afterStep();
   }
 
   private void deliver(ReplicaId to, Message message) {
     if (to.equals(id())) {
-      machine.add(new Input.Received(to, message));
+      machine().add(new Input.Received(to, message));
     } else {
-      machine.write(message, ports.outbox().begin(to));
+      machine().write(message, ports.outbox().begin(to));
       ports.outbox().end();
     }
   }
@@ -700,7 +451,7 @@ public final class Replica<R> {
 
   /// More frames of the journal are durable.
   public void onDurable() {
-    gate.onDurable(isWithheld);
+    gate.onDurable(participation.isWithheld());
   }
 
   // Applying
@@ -756,7 +507,7 @@ public final class Replica<R> {
   public boolean writeCheckpointIfDue() {
     boolean isDue = log.isCheckpointDue();
     if (isDue) {
-      log.writeCheckpoint(machine, applier.decided());
+      log.writeCheckpoint(machine(), applier.decided());
     }
     return isDue;
   }
@@ -773,8 +524,6 @@ public final class Replica<R> {
     return log.needsCheckpoint();
   }
 
-  // Catching up
-
   /// The replica as its parts see it.
   private final class Parts implements CatchUp.Target, Sleeper.Subject, EraAnnouncer.Subject {
     @Override
@@ -789,7 +538,7 @@ public final class Replica<R> {
 
     @Override
     public Leadership leadership() {
-      return leadership;
+      return participation.leadership();
     }
 
     @Override
@@ -799,14 +548,14 @@ public final class Replica<R> {
 
     @Override
     public boolean mayAnnounce() {
-      return hasBegun && !isWithheld && eraFrame <= journal.durable();
+      return eraChange.mayAnnounce();
     }
 
     @Override
     public boolean isAtRest() {
       return canStep()
-          && machine.hasEntered()
-          && !machine.isImpaired()
+          && participation.state() instanceof ReplicaState.Active
+          && !machine().isImpaired()
           && stateMachine.maySleep()
           && stateMachine.isFlushed()
           && flushAt == Long.MAX_VALUE
@@ -820,13 +569,13 @@ public final class Replica<R> {
     @Override
     public void onAsleep() {
       readers.clear();
-      machine.limitWindow(0); // a replica that is down will catch up from the journal
+      machine().limitWindow(0); // a replica that is down will catch up from the journal
       listener.onSleepChange();
     }
 
     @Override
     public void onAwake(long pausedNanos) {
-      machine.onSlept(pausedNanos);
+      machine().onSlept(pausedNanos);
       listener.onSleepChange();
     }
 
@@ -837,7 +586,7 @@ public final class Replica<R> {
 
     @Override
     public boolean isEmpty() {
-      return !hasBegun;
+      return !hasBegun();
     }
 
     @Override
@@ -855,21 +604,10 @@ public final class Replica<R> {
       return applier.decided().index();
     }
 
-    /// Entries behind a stop-sign are left for the next request, because they belong to another
-    /// era.
     @Override
     public void onFetched(List<Entry> fetched) {
-      int count = 1;
-      while (count < fetched.size()
-          && !(fetched.get(count - 1).payload() instanceof Payload.StopSign)) {
-        count++;
-      }
-      var entries = fetched.subList(0, count);
       writeCheckpointIfDue();
-      gate.stepAfter(log.writeFetched(entries));
-      machine.onCaughtUp(entries.getLast().point());
-      onDecided(entries);
-      enterNextEra();
+      eraChange.onFetched(fetched);
     }
 
     @Override
@@ -881,43 +619,8 @@ public final class Replica<R> {
     @Override
     public void onInstalled(StateMachine.Installation installation, StateMachine.Durable state) {
       writeCheckpointIfDue();
-      var its = ReplicaMetadata.of(state).era();
-      var installed = new JournalItems.Installed(state.applied(), its, installation.directory());
-      long frame = log.writeInstalled(installed);
-      if (isOtherEra(its)) {
-        log.writeEraOf(installed, settings.protocols().apply(its.protocol()));
-      }
-      gate.stepAfter(frame);
-      gate.runAfter(frame, () -> switchState(installation, state));
+      imageSwitch.onInstalled(installation, state);
     }
-  }
-
-  private boolean isOtherEra(Era ofImage) {
-    return !hasBegun || ofImage.number() != era().number();
-  }
-
-  private void switchState(StateMachine.Installation installation, StateMachine.Durable state) {
-    var point = state.applied();
-    require(
-        point.index() > applier.decided().index(),
-        "installed %s behind %s",
-        point,
-        applier.decided());
-    stateMachine.switchTo(installation);
-    log.onInstalled(point, installation.directory());
-    var its = ReplicaMetadata.of(state).era();
-    boolean isOtherEra = isOtherEra(its);
-    if (isOtherEra) {
-      replaceMachine(its);
-      hasBegun = true;
-      isJoining = false;
-    }
-    applier.onInstalled(state);
-    machine.onCaughtUp(point);
-    if (isOtherEra) {
-      reportEra();
-    }
-    catchUp.onSwitched();
   }
 
   // Timers
@@ -927,10 +630,10 @@ public final class Replica<R> {
     long deadline = Math.min(flushAt, catchUpSource.nextDeadline());
     deadline = Math.min(deadline, readers.nextDeadline());
     if (canStep()) {
-      deadline = Math.min(deadline, machine.nextDeadline());
-      deadline = Math.min(deadline, machine.isImpaired() ? Long.MAX_VALUE : hangDeadline());
-    } else if (!machine.hasEntered() && isListening()) {
-      deadline = Math.min(deadline, listensUntil);
+      deadline = Math.min(deadline, machine().nextDeadline());
+      deadline = Math.min(deadline, machine().isImpaired() ? Long.MAX_VALUE : hangDeadline());
+    } else {
+      deadline = Math.min(deadline, participation.nextDeadline());
     }
     deadline = Math.min(deadline, announcer.nextDeadline());
     return Math.min(deadline, catchUp.nextDeadline());
@@ -953,6 +656,36 @@ public final class Replica<R> {
 
   // State, for others
 
+  /// The members that have just answered this leader and lack few entries, and the leader itself.
+  /// Empty if this replica does not lead. Answers from before a sleep do not count.
+  public Set<ReplicaId> membersInStep() {
+    var inStep = new TreeSet<ReplicaId>();
+    var status = status();
+    if (status.leadership().isLedBy(id()) && !sleeper.isAsleep()) {
+      inStep.add(id());
+      long lately =
+          Math.min(settings.self().timing().electionNanos() / 2, lastStep - sleeper.awakeSince());
+      for (var peer : status.peers()) {
+        if (peer.silenceNanos() < lately
+            && peer.matched() > Math.max(era().base(), status.decided() - MAX_LAG)) {
+          inStep.add(peer.id());
+        }
+      }
+    }
+    return inStep;
+  }
+
+  /// Whether the replica follows a leader of an era that names it, and has applied nearly
+  /// everything.
+  public boolean isCurrent() {
+    return hasBegun()
+        && machine().isMember()
+        && participation.leadership().leader() != null
+        && !catchUp.isInstalling()
+        && catchUp.target() - applied() <= MAX_LAG
+        && decided() - applied() <= MAX_LAG;
+  }
+
   /// Whether the state of another replica is replacing the one here.
   public boolean isInstalling() {
     return catchUp.isInstalling();
@@ -970,21 +703,21 @@ public final class Replica<R> {
 
   /// The consensus machine's own view. Its role is `waiting` until the era is entered.
   public Status status() {
-    return machine.status();
+    return machine().status();
   }
 
   /// The size of the undecided entries in memory.
   public long undecidedBytes() {
-    return machine.undecidedBytes();
+    return machine().undecidedBytes();
   }
 
   public List<ReplicaId> voters() {
-    return hasBegun ? era().voters() : List.of();
+    return hasBegun() ? era().voters() : List.of();
   }
 
   /// Whether the node's replica is a learner: it follows, but does not vote.
   public boolean isLearner(long node) {
-    return hasBegun && era().learners().stream().anyMatch(learner -> learner.node() == node);
+    return hasBegun() && era().learners().stream().anyMatch(learner -> learner.node() == node);
   }
 
   @Override
@@ -1000,7 +733,6 @@ public final class Replica<R> {
 
   /// Deletes the replica's data, after the journal has recorded the deletion. No step may follow.
   public void delete(Runnable then) {
-
     catchUp.stop();
     gate.runAfter(
         log.writeDeleted(),
@@ -1009,7 +741,7 @@ public final class Replica<R> {
           catchUpSource.stop();
           ports.memory().undecided().releaseAll();
           ports.memory().unapplied().releaseAll();
-          early.takeAll();
+          eraChange.dropEarlyMessages();
           stateMachine.delete();
           then.run();
         });

@@ -2,8 +2,9 @@
 /// decided entries, and catches up.
 ///
 /// [Replica] is the entry point, and [StateMachine] is the port to the replicated state.
-/// [EraMachine] holds the consensus machine and its inputs. [ReplicaLog] writes the replica's
-/// journal items, which [JournalItems] defines.
+/// [ReplicaState] lists the states of a replica, and [Participation] holds the present one.
+/// [EraMachine] holds the consensus machine and its inputs, and [MachineEffects] takes its outputs.
+/// [ReplicaLog] writes the replica's journal items, which [JournalItems] defines.
 ///
 /// **Durability**
 ///
@@ -22,10 +23,9 @@
 ///
 /// **Eras**
 ///
-/// - A decided stop-sign ends the era. The replica drops its machine and that machine's held
-///   messages, and journals a checkpoint of the next era. It takes part in that era once the
-///   checkpoint is durable. The journal is written in order, so the complete past is durable then,
-///   too.
+/// - A decided stop-sign ends the era. [EraChange] drops the machine and its held messages, and
+///   journals a checkpoint of the next era. The replica takes part in that era once the checkpoint
+///   is durable. The journal is written in order, so the complete past is durable then, too.
 /// - Entries behind the stop-sign are void. Their origins propose them again under the same ids.
 /// - [EraAnnouncer] tells replicas of earlier eras to catch up. Decided entries look the same under
 ///   every protocol, so any replica can serve them.
@@ -37,8 +37,8 @@
 /// A consensus machine keeps only the latest decided entries. If a replica needs older ones,
 /// [CatchUp] fetches them from any member that has them, and [CatchUpSource] answers. If no member
 /// has them, it fetches an image of the state in pieces. The image is written to a separate storage
-/// engine, made durable and recorded in the journal. Only then does it replace the old state.
-/// [ImageLimits] bounds the images of all groups of a node.
+/// engine, made durable and recorded in the journal. Only then does [ImageSwitch] replace the old
+/// state. [ImageLimits] bounds the images of all groups of a node.
 @NullMarked
 package io.quorate.replica;
 

@@ -1,0 +1,229 @@
+package io.quorate.replica;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.ReplicaId;
+import java.util.Comparator;
+import java.util.List;
+
+/// Takes a replica into its first era, and from each era to the next. It makes all transitions of
+/// [ReplicaState], and sorts the messages of machines by their era.
+final class EraChange {
+  private final Participation replica;
+  private final Replica.Ports ports;
+  private final long electionNanos;
+  private final Eras eras;
+  private final ReplicaLog log;
+  private final DurabilityGate gate;
+  private final Applier<?> applier;
+  private final CatchUp catchUp;
+  private final EraAnnouncer announcer;
+  private final EarlyMessages early;
+
+  /// The frame that holds the start of the era.
+  private long eraFrame;
+
+  EraChange(
+      Participation replica,
+      Replica.Ports ports,
+      long electionNanos,
+      Eras eras,
+      ReplicaLog log,
+      DurabilityGate gate,
+      Applier<?> applier,
+      CatchUp catchUp,
+      EraAnnouncer announcer) {
+    this.replica = replica;
+    this.ports = ports;
+    this.electionNanos = electionNanos;
+    this.eras = eras;
+    this.log = log;
+    this.gate = gate;
+    this.applier = applier;
+    this.catchUp = catchUp;
+    this.announcer = announcer;
+    this.early = new EarlyMessages(ports.memory().early());
+  }
+
+  private Era era() {
+    return replica.era();
+  }
+
+  // The first era of this start
+
+  /// Continues in the era of the journal, or in that of the state if it is later.
+  void restore(JournalHistory history, StateMachine.Durable state) {
+    var records = history.records();
+    var ofState = state.metadata().isEmpty() ? era() : ReplicaMetadata.of(state).era();
+    if (ofState.number() > era().number()) {
+      // The state has applied the stop-sign, but the start of the next era was not durable.
+      records = List.of();
+      start(ofState);
+    }
+    if (replica.machine().isMember()) {
+      replica.machine().restore(applier.decided(), records);
+      replica.moveTo(new ReplicaState.Active());
+    }
+  }
+
+  void begin() {
+    require(replica.state() instanceof ReplicaState.Created, "era %s begun twice", era());
+    replica.moveTo(ReplicaState.Waiting.FOR_NOBODY);
+    eras.add(era());
+    gate.stepAfter(log.writeEraStart(era()));
+  }
+
+  void join(StateMachine<?> stateMachine) {
+    require(
+        replica.state() instanceof ReplicaState.Created && era().number() > 1,
+        "cannot join era %s",
+        era());
+    replica.moveTo(new ReplicaState.Joining());
+    stateMachine.deleteRemains();
+    catchUp.onBehind(firstSource(), era().base());
+  }
+
+  /// A voter that is up, and if possible not the leader, which has more to do than the others.
+  private ReplicaId firstSource() {
+    return replica.others().stream()
+        .max(
+            Comparator.comparing((ReplicaId each) -> ports.liveness().isReachable(each.node()))
+                .thenComparing(each -> era().voters().contains(each))
+                .thenComparing(each -> !each.equals(era().firstLeader())))
+        .orElseThrow();
+  }
+
+  // From one era to the next
+
+  /// Enters the era if this is the first step in it.
+  void beforeStep() {
+    if (replica.state() instanceof ReplicaState.Waiting) {
+      replica.machine().enter(applier.decided());
+      replica.moveTo(new ReplicaState.Active());
+      takeEarlyMessages();
+    }
+  }
+
+  /// Passes decided entries on, and notes a stop-sign at their end.
+  void onDecided(List<Entry> entries) {
+    for (var entry : entries) {
+      require(!isEnding(), "entry %d is decided behind a stop-sign", entry.index());
+      if (entry.payload() instanceof Payload.StopSign(var next)) {
+        require(next.number() == era().number() + 1, "era %s cannot follow %s", next, era());
+        replica.moveTo(new ReplicaState.Ending(next.withBase(entry.index())));
+      }
+    }
+    applier.onDecided(entries);
+  }
+
+  boolean isEnding() {
+    return replica.state() instanceof ReplicaState.Ending;
+  }
+
+  /// Starts and announces the next era if the step has decided a stop-sign.
+  void afterStep() {
+    var before = era();
+    if (startNextEra()) {
+      gate.runAfter(eraFrame, () -> announcer.tellAll(before));
+    }
+  }
+
+  /// Takes decided entries from another replica. Those behind a stop-sign are left for the next
+  /// request, because they belong to another era.
+  void onFetched(List<Entry> fetched) {
+    int count = 1;
+    while (count < fetched.size()
+        && !(fetched.get(count - 1).payload() instanceof Payload.StopSign)) {
+      count++;
+    }
+    var entries = fetched.subList(0, count);
+    gate.stepAfter(log.writeFetched(entries));
+    replica.machine().onCaughtUp(entries.getLast().point());
+    onDecided(entries);
+    startNextEra();
+  }
+
+  private boolean startNextEra() {
+    if (!(replica.state() instanceof ReplicaState.Ending(var next))) {
+      return false;
+    }
+    start(next);
+    replica.reportEra(applier.decided().index());
+    return true;
+  }
+
+  /// Journals the start of an era. The replica takes part once that is durable, and so is
+  /// everything before.
+  private void start(Era next) {
+    moveTo(next);
+    eraFrame = log.writeCheckpoint(replica.machine(), applier.decided());
+    gate.stepAfter(eraFrame);
+  }
+
+  /// Drops everything of the present era, and waits for the next one.
+  void moveTo(Era next) {
+    var known = replica.hasBegun() ? era().voters() : List.<ReplicaId>of();
+    var newVoters =
+        next.voters().stream()
+            .filter(voter -> !known.contains(voter) && !voter.equals(replica.id()))
+            .toList();
+    long listensUntil = ports.clock().getAsLong() + electionNanos;
+    eras.add(next);
+    replica.replaceMachine(next);
+    gate.dropMessages();
+    ports.memory().undecided().releaseAll();
+    catchUp.onEra(replica.others());
+    if (replica.hasLeft()) {
+      dropEarlyMessages();
+    }
+    replica.moveTo(new ReplicaState.Waiting(newVoters, listensUntil));
+  }
+
+  /// See [EraAnnouncer.Subject#mayAnnounce].
+  boolean mayAnnounce() {
+    return replica.hasBegun() && !replica.isWithheld() && eraFrame <= ports.journal().durable();
+  }
+
+  // Messages
+
+  void onMachineMessage(ReplicaId from, ReplicaMessage.OfMachine message)
+      throws MalformedException {
+    if (message.era() != era().number()) {
+      onOtherEra(from, message.era(), applier.decided().index() + 1);
+    }
+    if (message.era() < era().number() || replica.hasLeft()) {
+      return;
+    } else if (replica.state() instanceof ReplicaState.Active && message.era() == era().number()) {
+      replica.machine().receive(from, message.message());
+    } else {
+      early.add(from, message);
+    }
+  }
+
+  /// @param base the sender holds the entries up to this index, if its era is the later one
+  void onOtherEra(ReplicaId from, long era, long base) {
+    if (era < era().number()) {
+      announcer.tell(from);
+    } else if (!(replica.state() instanceof ReplicaState.Created) && !replica.hasLeft()) {
+      catchUp.onLaterEra(from, base);
+    }
+  }
+
+  private void takeEarlyMessages() {
+    for (var message : early.takeAll()) {
+      try {
+        onMachineMessage(message.from(), message.content());
+      } catch (MalformedException e) {
+        // Dropped, as if the network had lost it.
+      }
+    }
+  }
+
+  void dropEarlyMessages() {
+    early.takeAll();
+  }
+}

@@ -1,0 +1,57 @@
+package io.quorate.replica;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Protocol;
+import java.util.function.Function;
+
+/// Replaces the state of a replica by an image that [CatchUp] has installed beside it. The journal
+/// records the image first, and the switch waits until that is durable.
+record ImageSwitch(
+    Participation replica,
+    Function<String, Protocol> protocols,
+    StateMachine<?> stateMachine,
+    ReplicaLog log,
+    DurabilityGate gate,
+    Applier<?> applier,
+    CatchUp catchUp,
+    EraChange eraChange) {
+
+  void onInstalled(StateMachine.Installation installation, StateMachine.Durable state) {
+    var its = ReplicaMetadata.of(state).era();
+    var installed = new JournalItems.Installed(state.applied(), its, installation.directory());
+    long frame = log.writeInstalled(installed);
+    if (isOtherEra(its)) {
+      log.writeEraOf(installed, protocols.apply(its.protocol()));
+    }
+    gate.stepAfter(frame);
+    gate.runAfter(frame, () -> switchState(installation, state, its));
+  }
+
+  private boolean isOtherEra(Era ofImage) {
+    return !replica.hasBegun() || ofImage.number() != replica.era().number();
+  }
+
+  private void switchState(
+      StateMachine.Installation installation, StateMachine.Durable state, Era its) {
+    var point = state.applied();
+    require(
+        point.index() > applier.decided().index(),
+        "installed %s behind %s",
+        point,
+        applier.decided());
+    stateMachine.switchTo(installation);
+    log.onInstalled(point, installation.directory());
+    boolean isOtherEra = isOtherEra(its);
+    if (isOtherEra) {
+      eraChange.moveTo(its);
+    }
+    applier.onInstalled(state);
+    replica.machine().onCaughtUp(point);
+    if (isOtherEra) {
+      replica.reportEra(applier.decided().index());
+    }
+    catchUp.onSwitched();
+  }
+}

@@ -1,0 +1,146 @@
+package io.quorate.replica;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Leadership;
+import io.quorate.consensus.ReplicaId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How a replica takes part in its group now: its [ReplicaState], the machine of its era, and the
+/// leadership that its listener knows.
+final class Participation {
+  private final Replica.Settings settings;
+  private final Replica.Ports ports;
+  private final ReplicaListener<?> listener;
+
+  private ReplicaState state;
+  private EraMachine machine;
+  private Leadership leadership = Leadership.NONE;
+
+  /// Not a state: the node may withhold a replica in any state, and transitions continue meanwhile.
+  private boolean isWithheld;
+
+  /// @param restored the era in the journal; null if the group has not begun here
+  Participation(
+      Replica.Settings settings,
+      Replica.Ports ports,
+      ReplicaListener<?> listener,
+      @Nullable Era restored,
+      Era firstEra) {
+    this.settings = settings;
+    this.ports = ports;
+    this.listener = listener;
+    this.state = restored == null ? new ReplicaState.Created() : ReplicaState.Waiting.FOR_NOBODY;
+    this.machine =
+        new EraMachine(
+            restored == null ? firstEra : restored, settings.protocols(), settings.self());
+  }
+
+  ReplicaState state() {
+    return state;
+  }
+
+  void moveTo(ReplicaState next) {
+    require(state.leadsTo(next), "a replica cannot go from %s to %s", state, next);
+    state = next;
+  }
+
+  EraMachine machine() {
+    return machine;
+  }
+
+  void replaceMachine(Era next) {
+    machine = new EraMachine(next, settings.protocols(), settings.self());
+  }
+
+  Era era() {
+    return machine.era();
+  }
+
+  ReplicaId id() {
+    return settings.self().id();
+  }
+
+  /// The other members of the era.
+  List<ReplicaId> others() {
+    return era().members().stream().filter(member -> !member.equals(id())).toList();
+  }
+
+  boolean hasBegun() {
+    return switch (state) {
+      case ReplicaState.Created _, ReplicaState.Joining _ -> false;
+      case ReplicaState.Waiting _, ReplicaState.Active _, ReplicaState.Ending _ -> true;
+    };
+  }
+
+  boolean hasLeft() {
+    return !machine.isMember() && hasBegun() && era().number() >= id().era();
+  }
+
+  /// Whether proposals and reads may wait for the machine's next step.
+  boolean takesRequests() {
+    return machine.isMember() && !(state instanceof ReplicaState.Joining);
+  }
+
+  boolean allowsStep() {
+    return !isWithheld
+        && (state instanceof ReplicaState.Active
+            || (state instanceof ReplicaState.Waiting waiting
+                && machine.isMember()
+                && !isListening(waiting)));
+  }
+
+  private boolean isListening(ReplicaState.Waiting waiting) {
+    return !waiting.newVoters().stream()
+            .allMatch(voter -> ports.liveness().hasAnswered(voter.node()))
+        && ports.clock().getAsLong() < waiting.listensUntil();
+  }
+
+  /// When the replica stops waiting for new voters; `Long.MAX_VALUE` if it waits for none.
+  long nextDeadline() {
+    return state instanceof ReplicaState.Waiting waiting && isListening(waiting)
+        ? waiting.listensUntil()
+        : Long.MAX_VALUE;
+  }
+
+  boolean isWithheld() {
+    return isWithheld;
+  }
+
+  void withhold(boolean isWithheldNow) {
+    if (isWithheldNow && !isWithheld && !leadership.equals(Leadership.NONE)) {
+      leadership = Leadership.NONE;
+      listener.onLeadership(leadership);
+      listener.onElectionEvent(
+          new ElectionEvent.LeaderChanged(leadership, ElectionEvent.Reason.WITHHELD.cause()));
+    }
+    isWithheld = isWithheldNow;
+  }
+
+  /// Its term is the one that clients see.
+  Leadership leadership() {
+    return leadership;
+  }
+
+  void onLeadership(Leadership inEra) {
+    var now = new Leadership(inEra.leader(), era().visibleTerm(inEra.term()));
+    if (!now.equals(leadership)) {
+      leadership = now;
+      listener.onLeadership(now);
+    }
+  }
+
+  /// Tells the listener of a new era. At its base, callers turn to its first leader at once. Its
+  /// machine then orders what they have sent.
+  void reportEra(long decided) {
+    var era = era();
+    listener.onEra(era);
+    if (!isWithheld) {
+      boolean isAtBase = machine.isMember() && decided == era.base();
+      onLeadership(new Leadership(isAtBase ? era.firstLeader() : null, era.firstTerm()));
+    }
+  }
+}
