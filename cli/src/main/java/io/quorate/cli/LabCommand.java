@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.cli.lab.LabPage;
 import io.quorate.cli.lab.LabServer;
 import io.quorate.cli.lab.Programme;
@@ -36,7 +38,15 @@ final class LabCommand implements Callable<Integer> {
   private static final int MAX_PORT = 65_535;
 
   private static final List<String> OF_SEEDS =
-      List.of("--faults", "--keep", "--nodes", "--minutes", "--changes", "--at");
+      List.of(
+          "--faults",
+          "--keep",
+          "--nodes",
+          "--minutes",
+          "--changes",
+          "--transactions",
+          "--users",
+          "--at");
 
   static final class SceneNames implements Iterable<String> {
     @Override
@@ -118,11 +128,11 @@ final class LabCommand implements Callable<Integer> {
     var number = seed;
     if (number == null) {
       return new Programme.Scenes(
-          scene == null ? Scene.ELECTION : Setups.scene(scene), options.protocol);
+          scene == null ? Scene.ELECTION : Setups.scene(scene),
+          requireNonNullElse(options.protocol, "raft"));
     }
     var plan = options.plan(number);
-    return new Programme.Seed(
-        options.simulator(), plan, options.describe(plan, null), (long) (at * 1e6));
+    return new Programme.Seed(plan, options.describe(plan, null), (long) (at * 1e6));
   }
 
   private static void save(Programme programme, Path file) throws IOException {

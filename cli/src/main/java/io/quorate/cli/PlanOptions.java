@@ -1,11 +1,12 @@
 package io.quorate.cli;
 
 import io.quorate.node.Protocols;
+import io.quorate.simulation.Plan;
+import io.quorate.simulation.Plan.Part;
 import io.quorate.simulation.Profile;
-import io.quorate.simulation.Simulation.Plan;
-import io.quorate.simulation.Simulator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -14,10 +15,11 @@ final class PlanOptions {
   @Option(
       names = "--protocol",
       paramLabel = "NAME",
-      description = "Consensus protocol: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
-      completionCandidates = ProtocolNames.class,
-      defaultValue = "raft")
-  String protocol = "raft";
+      description =
+          "Consensus protocol of the main group at the start: ${COMPLETION-CANDIDATES} (default:"
+              + " drawn by each seed; raft in the scenes of the lab).",
+      completionCandidates = ProtocolNames.class)
+  @Nullable String protocol;
 
   @Option(
       names = "--faults",
@@ -39,7 +41,7 @@ final class PlanOptions {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Number of nodes, 1 to 9 (default: drawn by each seed).")
+      description = "Number of nodes at the start, 1 to 9 (default: drawn by each seed).")
   int nodes;
 
   @Option(
@@ -50,13 +52,21 @@ final class PlanOptions {
 
   @Option(
       names = "--changes",
-      description =
-          "Change members, protocols and options during each run. --protocol and --nodes then say"
-              + " how the cluster begins.")
+      description = "Change members, protocols and options in each run (default: in some).")
   boolean changes;
 
+  @Option(
+      names = "--transactions",
+      description = "Commit transactions across groups in each run (default: in some).")
+  boolean transactions;
+
+  @Option(
+      names = "--users",
+      description = "Give users rights and take them away in each run (default: in some).")
+  boolean users;
+
   void check() {
-    if (!Protocols.names().contains(protocol)) {
+    if (protocol != null && !Protocols.names().contains(protocol)) {
       throw new IllegalArgumentException(
           "--protocol must be one of %s, not %s"
               .formatted(String.join(", ", Protocols.names()), protocol));
@@ -71,8 +81,15 @@ final class PlanOptions {
     kept();
   }
 
-  Simulator simulator() {
-    return changes ? Simulator.CHANGES : Simulator.FIXED;
+  private List<Part> required() {
+    return Stream.of(Part.values())
+        .filter(part ->
+            switch (part) {
+              case CHANGES -> changes;
+              case TRANSACTIONS -> transactions;
+              case USERS -> users;
+            })
+        .toList();
   }
 
   private Profile profile() {
@@ -101,10 +118,9 @@ final class PlanOptions {
   }
 
   Plan plan(long number) {
-    var agreeing = Protocols.named(protocol);
-    var usual = Plan.of(number, agreeing, profile());
-    long length = minutes == 0 ? usual.faults() : (long) (minutes * 60e9);
-    return new Plan(number, agreeing, nodes, profile(), length, kept());
+    var first = protocol == null ? Plan.protocolOf(number) : Protocols.named(protocol);
+    long length = minutes == 0 ? Plan.USUAL_FAULTS : (long) (minutes * 60e9);
+    return new Plan(number, first, nodes, profile(), length, kept(), required());
   }
 
   /// The options that give this plan.
@@ -113,10 +129,9 @@ final class PlanOptions {
   String describe(Plan plan, @Nullable List<Integer> left) {
     var text =
         new StringBuilder(
-            "--seed %s --protocol %s --faults %s".formatted(plan.seed(), protocol, faults));
-    if (changes) {
-      text.append(" --changes");
-    }
+            "--seed %s --protocol %s --faults %s"
+                .formatted(plan.seed(), plan.protocol().name(), faults));
+    plan.required().forEach(part -> text.append(' ').append(part.option()));
     if (nodes != 0) {
       text.append(" --nodes ").append(nodes);
     }

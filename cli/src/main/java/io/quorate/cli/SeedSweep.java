@@ -1,8 +1,8 @@
 package io.quorate.cli;
 
-import io.quorate.simulation.Simulation.Plan;
-import io.quorate.simulation.Simulation.Report;
-import io.quorate.simulation.Simulator;
+import io.quorate.simulation.Plan;
+import io.quorate.simulation.Report;
+import io.quorate.simulation.Simulation;
 import io.quorate.simulation.Trace;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class SeedSweep {
   private static final long REFRESH_MILLIS = 500;
 
-  private final Simulator simulator;
   private final LongFunction<Plan> plans;
   private final long first;
   private final long count;
@@ -26,8 +25,7 @@ final class SeedSweep {
   private final AtomicLong next = new AtomicLong();
   private final AtomicReference<@Nullable Report> failed = new AtomicReference<>();
 
-  SeedSweep(Simulator simulator, LongFunction<Plan> plans, long first, long count, int threads) {
-    this.simulator = simulator;
+  SeedSweep(LongFunction<Plan> plans, long first, long count, int threads) {
     this.plans = plans;
     this.first = first;
     this.count = count;
@@ -66,7 +64,7 @@ final class SeedSweep {
       if (number >= count) {
         return;
       }
-      var report = simulator.run(plans.apply(first + number), Trace.NONE);
+      var report = Simulation.run(plans.apply(first + number), Trace.NONE);
       totals.add(report);
       if (report.violation() != null) {
         failed.compareAndSet(null, report);

@@ -1,8 +1,9 @@
 package io.quorate.cli;
 
+import io.quorate.simulation.Plan;
+import io.quorate.simulation.Report;
 import io.quorate.simulation.Shrinking;
-import io.quorate.simulation.Simulation.Plan;
-import io.quorate.simulation.Simulation.Report;
+import io.quorate.simulation.Simulation;
 import io.quorate.simulation.Trace;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -64,7 +65,7 @@ final class SimCommand implements Callable<Integer> {
       return runOne(options.plan(single), out);
     }
     long first = from != null ? from : RandomGenerator.getDefault().nextLong(1L << 40);
-    var sweep = new SeedSweep(options.simulator(), options::plan, first, seeds, threads);
+    var sweep = new SeedSweep(options::plan, first, seeds, threads);
     var failed = sweep.run(spec.commandLine().getErr());
     sweep.totals().print(out);
     if (failed == null) {
@@ -87,7 +88,7 @@ final class SimCommand implements Callable<Integer> {
 
   private int runOne(Plan plan, PrintWriter out) {
     var totals = new SimTotals();
-    var report = options.simulator().run(plan, trace ? Trace.to(out::println) : Trace.NONE);
+    var report = Simulation.run(plan, trace ? Trace.to(out::println) : Trace.NONE);
     totals.add(report);
     totals.print(out);
     if (report.violation() == null) {
@@ -115,10 +116,9 @@ final class SimCommand implements Callable<Integer> {
       violation.cause().printStackTrace(out);
     }
     out.flush();
-    var left =
-        options.keep != null ? null : Shrinking.of(options.simulator(), failed, SHRINKING_RUNS);
+    var left = options.keep != null ? null : Shrinking.of(failed, SHRINKING_RUNS);
     if (left != null) {
-      var all = options.simulator().faults(failed.plan());
+      var all = Simulation.faults(failed.plan());
       out.printf("%n%s of its %s faults are enough to reproduce it:%n", left.size(), all.size());
       left.forEach(number -> out.printf(Locale.ROOT, "%5d %s%n", number, all.get(number)));
     }

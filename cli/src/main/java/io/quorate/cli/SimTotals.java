@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.simulation.Simulation.Report;
+import io.quorate.simulation.Report;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
@@ -38,10 +38,10 @@ final class SimTotals {
     elections += report.elections();
     starts += report.starts();
     decided += report.decided();
-    answered += report.answered();
-    unknown += report.unknown();
-    searched += report.searched();
-    undecided += report.undecided();
+    answered += report.calls().answered();
+    unknown += report.calls().unknown();
+    searched += report.calls().searched();
+    undecided += report.calls().undecided();
   }
 
   private double seconds() {

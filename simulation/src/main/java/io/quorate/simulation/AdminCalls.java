@@ -28,7 +28,6 @@ import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
-import io.quorate.store.request.Outcome;
 import java.util.function.Supplier;
 
 /// The calls with which an operator changes a cluster. Each goes to the node at one site.
@@ -38,10 +37,10 @@ final class AdminCalls {
   /// Longer than a node waits for a change.
   private static final long TIMEOUT = 35_000 * MILLISECOND;
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
 
-  AdminCalls(World<Outcome> world, Caller caller) {
+  AdminCalls(World world, Caller caller) {
     this.world = world;
     this.caller = caller;
   }
@@ -122,8 +121,7 @@ final class AdminCalls {
     world.trace().line(() -> "the operator calls " + what.get());
     call.whenOver(() -> world.trace().line(() -> "%s ends: %s".formatted(what.get(), call)));
     Runnable broken = () -> call.fail(Code.UNAVAILABLE.number(), "no connection");
-    var node = at.host.node();
-    if (node == null || node.isAwaitingAdmission()) {
+    if (!at.host.takesCalls()) {
       broken.run();
     } else {
       at.host.whenCrashed(broken);

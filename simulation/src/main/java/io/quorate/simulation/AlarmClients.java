@@ -9,22 +9,21 @@ import io.quorate.api.DefragmentRequest;
 import io.quorate.simulation.history.AlarmHistory;
 import io.quorate.simulation.history.AlarmHistory.Alarm;
 import io.quorate.simulation.history.AlarmHistory.Kind;
-import io.quorate.store.request.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Clients that raise alarms, and an operator who lists alarms, defragments and disarms them.
 final class AlarmClients {
-  private final World<Outcome> world;
+  private final World world;
   private final KvClients clients;
   private final Caller caller;
   private final Draw draw;
   private final AlarmHistory history;
 
-  AlarmClients(World<Outcome> world, KvClients clients, Draw draw, AlarmHistory history) {
+  AlarmClients(World world, Caller caller, KvClients clients, Draw draw, AlarmHistory history) {
     this.world = world;
     this.clients = clients;
-    this.caller = new Caller(clients::rpcs);
+    this.caller = caller;
     this.draw = draw;
     this.history = history;
   }
@@ -51,7 +50,7 @@ final class AlarmClients {
     }
   }
 
-  private void raise(SimulatedHost<Outcome> host, Alarm alarm) {
+  private void raise(SimulatedHost host, Alarm alarm) {
     var change = history.onRaise(alarm, host.trueTime());
     call(
         host,
@@ -61,7 +60,7 @@ final class AlarmClients {
   }
 
   /// Compacts the whole history.
-  void compact(SimulatedHost<Outcome> host) {
+  void compact(SimulatedHost host) {
     call(
         host,
         AlarmAction.GET,
@@ -78,7 +77,7 @@ final class AlarmClients {
   }
 
   /// Disarms all active alarms.
-  void endAll(SimulatedHost<Outcome> host) {
+  void endAll(SimulatedHost host) {
     call(
         host,
         AlarmAction.GET,
@@ -96,7 +95,7 @@ final class AlarmClients {
         });
   }
 
-  private void end(SimulatedHost<Outcome> host, Alarm alarm) {
+  private void end(SimulatedHost host, Alarm alarm) {
     var change = history.onDisarm(alarm, host.trueTime());
     call(
         host,
@@ -110,10 +109,7 @@ final class AlarmClients {
 
   /// @param of the kind of alarm; null for all
   private void call(
-      SimulatedHost<Outcome> host,
-      AlarmAction action,
-      @Nullable Alarm of,
-      Consumer<AlarmResponse> then) {
+      SimulatedHost host, AlarmAction action, @Nullable Alarm of, Consumer<AlarmResponse> then) {
     var request = AlarmRequest.newBuilder().setAction(action);
     if (of != null) {
       request

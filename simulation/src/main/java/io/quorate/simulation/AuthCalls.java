@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the calls of an [AuthSimulation], each at a random node.
+/// Makes the calls of a [UserWorkload], each at a random node.
 final class AuthCalls {
   private static final long PATIENCE = 1_500_000_000L;
   private static final long PAUSE = 20_000_000;
@@ -47,11 +47,11 @@ final class AuthCalls {
     }
   }
 
-  private final ThreeGroups cluster;
+  private final SimulatedCluster cluster;
   private final Draw draw;
   private @Nullable String rootToken;
 
-  AuthCalls(ThreeGroups cluster, Draw draw) {
+  AuthCalls(SimulatedCluster cluster, Draw draw) {
     this.cluster = cluster;
     this.draw = draw;
   }
@@ -60,10 +60,6 @@ final class AuthCalls {
   static Rpc.Metadata metadata(
       @Nullable String token, String group, SessionId.@Nullable Sequence sequence) {
     return new Rpc.Metadata(false, null, sequence, group).with(new Credentials(token, null, ""));
-  }
-
-  Rpc.Metadata ofRoot(String group) {
-    return metadata(rootToken, group, null);
   }
 
   /// Makes one attempt.
@@ -148,7 +144,7 @@ final class AuthCalls {
     var used = rootToken;
     once(
         method,
-        ofRoot(group),
+        metadata(rootToken, group, null),
         request,
         answer -> {
           if (answer.isDenied()) {

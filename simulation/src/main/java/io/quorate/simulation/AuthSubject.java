@@ -22,6 +22,8 @@ import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.SessionId;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.SessionId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -38,7 +40,7 @@ final class AuthSubject {
 
   private final String name;
   private final @Nullable String token;
-  private final ThreeGroups cluster;
+  private final SimulatedCluster cluster;
   private final AuthCalls calls;
   private final Draw draw;
 
@@ -52,7 +54,7 @@ final class AuthSubject {
 
   /// @param token null for a client of a cluster without authentication
   AuthSubject(
-      String name, @Nullable String token, ThreeGroups cluster, AuthCalls calls, Draw draw) {
+      String name, @Nullable String token, SimulatedCluster cluster, AuthCalls calls, Draw draw) {
     this.name = name;
     this.token = token;
     this.cluster = cluster;
@@ -71,7 +73,8 @@ final class AuthSubject {
 
   /// Calls until a time.
   void begin(long until) {
-    ThreeGroups.NAMES.forEach(group -> cluster.world.hosts().forEach(host -> watch(host, group)));
+    SimulatedCluster.GROUPS.forEach(
+        group -> cluster.world.hosts().forEach(host -> watch(host, group)));
     takeLease();
     var timeline = cluster.world.timeline();
     timeline.repeat(timeline.now(), until, () -> draw.delay(30 * MILLISECOND), this::act);
@@ -84,13 +87,9 @@ final class AuthSubject {
 
   /// The change that takes the right in a group away is answered.
   void onForbidden(String group) {
-    int number =
-        group.equals(GroupEntry.DEFAULT)
-            ? Node.DEFAULT_GROUP
-            : Node.DEFAULT_GROUP + 1 + ThreeGroups.NAMES.indexOf(group);
     long newest = 0;
     for (var host : cluster.world.hosts()) {
-      var store = cluster.machines.all(host).get(number);
+      var store = cluster.machines.all(host).get(cluster.numberOf(group));
       newest = Math.max(newest, store == null ? 0 : store.revision());
     }
     limits.put(group, newest);
@@ -98,7 +97,7 @@ final class AuthSubject {
   }
 
   private void act() {
-    var group = draw.pick(ThreeGroups.NAMES);
+    var group = draw.pick(SimulatedCluster.GROUPS);
     switch (draw.below(8)) {
       case 0, 1, 2 -> call("etcdserverpb.KV/Put", group, put("/put"), _ -> {});
       case 3, 4 -> read(group);
@@ -163,7 +162,7 @@ final class AuthSubject {
         group);
   }
 
-  private void watch(SimulatedHost<Outcome> host, String group) {
+  private void watch(SimulatedHost host, String group) {
     var request = WatchRequest.newBuilder();
     request.getCreateRequestBuilder().setKey(key(name, "/s")).setRangeEnd(key(name, "0"));
     stream(
@@ -224,7 +223,7 @@ final class AuthSubject {
   }
 
   private void stream(
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       String method,
       String group,
       MessageLite.Builder first,

@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import io.quorate.simulation.Fault.Way;
 import io.quorate.simulation.Fault.Who;
-import io.quorate.store.request.Outcome;
 import java.util.List;
 
 /// Strikes a node just after it has journaled or decided a stop-sign. The border between two eras
@@ -10,12 +9,12 @@ import java.util.List;
 final class BorderFaults {
   private static final long MILLISECOND = 1_000_000;
 
-  private final World<Outcome> world;
-  private final Faults<Outcome> faults;
+  private final World world;
+  private final Faults faults;
   private final Draw draw;
   private final double probability;
 
-  BorderFaults(World<Outcome> world, Faults<Outcome> faults, Draw draw) {
+  BorderFaults(World world, Faults faults, Draw draw) {
     this.world = world;
     this.faults = faults;
     this.draw = draw;

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.MessageLite;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
@@ -8,17 +10,37 @@ import io.quorate.node.rpc.RpcMethods;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Outcome;
 import java.util.function.BiFunction;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.StreamRpc;
+import io.quorate.store.command.GroupEntry;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Calls nodes for clients. A node that is down or crashes never answers.
 ///
-/// @param services the services of a running node
-record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> services) {
+/// @param stamp adds what this client sends with each call
+record Caller(KvMachines machines, UnaryOperator<Rpc.Metadata> stamp) {
+  Caller(KvMachines machines) {
+    this(machines, metadata -> metadata);
+  }
+
+  /// A caller that names this group in each call.
+  Caller in(String group) {
+    return group.equals(GroupEntry.DEFAULT)
+        ? this
+        : new Caller(machines, metadata -> stamp.apply(metadata).in(group));
+  }
+
+  /// A caller with a client certificate for the user `root`.
+  Caller asRoot() {
+    return new Caller(machines, metadata -> stamp.apply(metadata).from("", "root"));
+  }
+
   /// Calls a method of etcd's API and ignores failures.
   ///
   /// @param method service and method, such as `KV/Put`
-  void call(SimulatedHost<Outcome> host, String method, MessageLite request, Consumer<Bytes> then) {
+  void call(SimulatedHost host, String method, MessageLite request, Consumer<Bytes> then) {
     call(
         host,
         "etcdserverpb." + method,
@@ -37,20 +59,25 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
 
   /// @param method the full name
   void call(
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       String method,
       Rpc.Metadata metadata,
       MessageLite request,
       Rpc.Reply reply) {
-    onServices(
-        host,
-        services -> {
-          var rpc = services.unary().get(method);
-          if (rpc == null) {
-            throw new IllegalStateException(method);
-          }
-          rpc.call(metadata, Bytes.of(request.toByteArray()), reply);
-        });
+    if (host.takesCalls()) {
+      host.onLoop(() -> callOnLoop(host, method, metadata, request, reply));
+    }
+  }
+
+  /// The same from within the node's loop.
+  void callOnLoop(
+      SimulatedHost host,
+      String method,
+      Rpc.Metadata metadata,
+      MessageLite request,
+      Rpc.Reply reply) {
+    requireNonNull(machines.services(host).unary().get(method), method)
+        .call(stamp.apply(metadata), Bytes.of(request.toByteArray()), reply);
   }
 
   /// Opens a stream and sends its first request.
@@ -59,7 +86,7 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
   /// @param responses created when the node takes the call
   /// @param then takes the open stream
   void open(
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       String method,
       MessageLite first,
       Supplier<StreamRpc.Responses> responses,
@@ -68,29 +95,19 @@ record Caller(BiFunction<SimulatedHost<Outcome>, Node<Outcome>, RpcMethods> serv
   }
 
   void open(
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       String method,
       Rpc.Metadata metadata,
       MessageLite first,
       Supplier<StreamRpc.Responses> responses,
       Consumer<StreamRpc.Requests> then) {
-    onServices(
-        host,
-        services -> {
-          var rpc = services.streams().get(method);
-          if (rpc == null) {
-            throw new IllegalStateException(method);
-          }
-          var requests = rpc.open(metadata, responses.get());
-          requests.onRequest(Bytes.of(first.toByteArray()));
-          then.accept(requests);
-        });
-  }
-
-  private void onServices(SimulatedHost<Outcome> host, Consumer<RpcMethods> action) {
-    var node = host.node();
-    if (node != null && !node.isAwaitingAdmission()) {
-      host.onLoop(() -> action.accept(services.apply(host, node)));
+    if (host.takesCalls()) {
+      host.onLoop(() -> {
+        var rpc = requireNonNull(machines.services(host).streams().get(method), method);
+        var requests = rpc.open(stamp.apply(metadata), responses.get());
+        requests.onRequest(Bytes.of(first.toByteArray()));
+        then.accept(requests);
+      });
     }
   }
 }

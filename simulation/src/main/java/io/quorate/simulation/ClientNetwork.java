@@ -41,7 +41,7 @@ final class ClientNetwork implements Transport {
     }
   }
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
   private final Consumer<Runnable> onClient;
@@ -57,7 +57,7 @@ final class ClientNetwork implements Transport {
   private long lastArrival;
 
   /// @param onClient runs an event in the client's process
-  ClientNetwork(World<Outcome> world, Caller caller, Draw draw, Consumer<Runnable> onClient) {
+  ClientNetwork(World world, Caller caller, Draw draw, Consumer<Runnable> onClient) {
     this.world = world;
     this.caller = caller;
     this.draw = draw;
@@ -74,7 +74,7 @@ final class ClientNetwork implements Transport {
   }
 
   /// @param way as seen from the node
-  void silence(SimulatedHost<Outcome> host, Fault.Way way, long nanos) {
+  void silence(SimulatedHost host, Fault.Way way, long nanos) {
     if (way != Fault.Way.OUT) {
       requestsHeld.merge(host.id(), now() + nanos, Math::max);
     }
@@ -134,7 +134,7 @@ final class ClientNetwork implements Transport {
   }
 
   private final class Socket implements Connection {
-    private final SimulatedHost<Outcome> host;
+    private final SimulatedHost host;
     private final Consumer<Status> onRefusal;
     private final Set<OpenCall<?, ?>> calls = new LinkedHashSet<>();
     private final Deque<Runnable> unread = new ArrayDeque<>();
@@ -145,7 +145,7 @@ final class ClientNetwork implements Transport {
     private boolean isClosed;
     private boolean isBroken;
 
-    Socket(SimulatedHost<Outcome> host, Consumer<Status> onRefusal) {
+    Socket(SimulatedHost host, Consumer<Status> onRefusal) {
       this.host = host;
       this.onRefusal = onRefusal;
     }
@@ -268,7 +268,7 @@ final class ClientNetwork implements Transport {
       this.served =
           new ServedCall(
               method.getFullMethodName(),
-              metadata,
+              caller.stamp().apply(metadata),
               response -> arrive(() -> responses.addLast(response)),
               status -> arrive(() -> end = status));
     }
@@ -313,10 +313,7 @@ final class ClientNetwork implements Transport {
       boolean isHidden = hidesOwnServices && method.getFullMethodName().startsWith("quorate.");
       socket.toNode(() ->
           served.onRequest(
-              isHidden
-                  ? new RpcMethods()
-                  : caller.services().apply(socket.host, Objects.requireNonNull(socket.node)),
-              bytes));
+              isHidden ? new RpcMethods() : caller.machines().services(socket.host), bytes));
     }
 
     @Override

@@ -24,7 +24,6 @@ import io.quorate.simulation.history.ClientWrites;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.KvRequest;
 import io.quorate.simulation.history.WatchHistory;
-import io.quorate.store.request.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ final class ClientProgram {
 
   private static final int MAX_OPEN_CALLS = 5;
 
-  private final World<Outcome> world;
+  private final World world;
   private final Draw draw;
   private final SimulatedClient client;
   private final ClientTraffic traffic;
@@ -50,7 +49,7 @@ final class ClientProgram {
   private @Nullable Promise<Done> closing;
 
   ClientProgram(
-      World<Outcome> world,
+      World world,
       Caller caller,
       Draw draw,
       KvHistory others,

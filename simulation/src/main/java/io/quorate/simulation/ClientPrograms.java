@@ -7,7 +7,6 @@ import io.quorate.client.core.Loop;
 import io.quorate.simulation.history.ClientWrites;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.WatchHistory;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +23,7 @@ final class ClientPrograms {
 
   private static final long CHECK_INTERVAL = 50 * Loop.MILLISECOND;
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
   private final KvHistory others;
@@ -41,7 +40,7 @@ final class ClientPrograms {
   /// @param watched null in a run without watches
   /// @param hasSoundClocks whether no clock of a node jumps
   ClientPrograms(
-      World<Outcome> world,
+      World world,
       Caller caller,
       Draw draw,
       KvHistory others,
@@ -131,9 +130,9 @@ final class ClientPrograms {
   }
 
   /// Runs a [ClientTrial] on the healed cluster. The run's histories must be verified before.
-  void runTrial(boolean hasSpareNode) {
+  void runTrial(List<SimulatedHost> intact, boolean hasSpareNode) {
     if (areUsed) {
-      new ClientTrial(world, caller, draw.split()).run(hasSpareNode);
+      new ClientTrial(world, caller, draw.split(), intact).run(hasSpareNode);
     }
   }
 }

@@ -17,7 +17,6 @@ import io.quorate.client.core.recipes.Acquirable;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
 import io.quorate.simulation.watch.ViolationException;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,19 +31,19 @@ final class ClientTrial {
   private static final RangeRequest READ =
       Keys.single(ClientProgram.bytes("z/trial")).range().build();
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
-  private final List<SimulatedHost<Outcome>> intact;
+  private final List<SimulatedHost> intact;
   private boolean isHeld;
   private boolean isWatching;
   private boolean hasRead;
 
-  ClientTrial(World<Outcome> world, Caller caller, Draw draw) {
+  ClientTrial(World world, Caller caller, Draw draw, List<SimulatedHost> intact) {
     this.world = world;
     this.caller = caller;
     this.draw = draw;
-    this.intact = world.hosts().stream().filter(host -> !host.isLost()).toList();
+    this.intact = intact;
   }
 
   /// @param hasSpareNode whether the cluster has a quorum without any one follower
@@ -81,7 +80,7 @@ final class ClientTrial {
     var way = draw.pick(List.of(Fault.Way.values()));
     if (hasSpareNode && !victim.equals(world.leader())) {
       var who = new Fault.Who.Numbered(world.hosts().indexOf(victim));
-      new Faults<>(world)
+      new Faults(world)
           .strike(
               draw.pick(
                   List.<Fault>of(

@@ -8,13 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Applies planned faults to a world and heals it.
-///
-/// @param <R> the result of a command
-final class Faults<R> {
-  private final World<R> world;
+final class Faults {
+  private final World world;
   private final Map<String, Integer> struck = new TreeMap<>();
 
-  Faults(World<R> world) {
+  Faults(World world) {
     this.world = world;
   }
 
@@ -34,7 +32,7 @@ final class Faults<R> {
     world.timeline().at(time, this::heal);
   }
 
-  private SimulatedHost<R> host(Who who) {
+  private SimulatedHost host(Who who) {
     return switch (who) {
       case Who.Numbered(int number) -> world.host(number);
       case Who.Leader(int otherwise) -> {
@@ -119,7 +117,7 @@ final class Faults<R> {
     }
   }
 
-  private void crash(SimulatedHost<R> host, int operations, SimulatedDisk.Loss loss, long away) {
+  private void crash(SimulatedHost host, int operations, SimulatedDisk.Loss loss, long away) {
     if (operations == 0) {
       host.crash(loss);
     } else if (host.isUp()) {
@@ -129,13 +127,12 @@ final class Faults<R> {
   }
 
   /// Restarts a node, and tries again later if it has not ended yet.
-  private void restart(SimulatedHost<R> host, long away) {
+  private void restart(SimulatedHost host, long away) {
     in(away, host::start);
     in(2 * away + 50_000_000, host::start);
   }
 
-  private void cut(
-      List<SimulatedHost<R>> these, List<SimulatedHost<R>> others, Way way, long length) {
+  private void cut(List<SimulatedHost> these, List<SimulatedHost> others, Way way, long length) {
     for (var one : these) {
       for (var other : others) {
         if (one != other) {
@@ -150,13 +147,13 @@ final class Faults<R> {
     }
   }
 
-  private void cut(SimulatedHost<R> from, SimulatedHost<R> to, long length) {
+  private void cut(SimulatedHost from, SimulatedHost to, long length) {
     in(length, world.network().cut(from.id(), to.id()));
   }
 
   private void split(List<Integer> side, Way way, long length) {
-    var these = new ArrayList<SimulatedHost<R>>();
-    var others = new ArrayList<SimulatedHost<R>>();
+    var these = new ArrayList<SimulatedHost>();
+    var others = new ArrayList<SimulatedHost>();
     for (int number = 0; number < world.hosts().size(); number++) {
       (side.contains(number) ? these : others).add(world.host(number));
     }

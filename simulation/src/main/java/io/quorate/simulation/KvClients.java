@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.history.AlarmHistory.Kind;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvHistory;
@@ -16,10 +17,7 @@ import io.quorate.simulation.history.WatchHistory;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
-import io.quorate.store.request.Outcome;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,40 +32,33 @@ final class KvClients {
 
   private static final int ATTEMPTS = 4;
 
-  private final World<Outcome> world;
-  private final KvMachines machines;
+  private final World world;
+  private final Caller caller;
   private final Draw draw;
   private final KvHistory history;
   private final KvRequests requests;
   private final WatchHistory watched;
 
-  private record Open(Node<Outcome> node, RpcMethods services, int life) {}
-
-  /// Clients by host. Runs of a node are identified by the node object, because an incarnation that
-  /// was not durable before a crash is reused.
-  private final Map<Long, Open> open = new TreeMap<>();
-
   private boolean compacts = true;
-  private int lives;
   private int calls;
   private boolean retries = true;
 
   KvClients(
-      World<Outcome> world,
-      KvMachines machines,
+      World world,
+      Caller caller,
       Draw draw,
       KvHistory history,
       KvRequests requests,
       WatchHistory watched) {
     this.world = world;
-    this.machines = machines;
+    this.caller = caller;
     this.draw = draw;
     this.history = history;
     this.requests = requests;
     this.watched = watched;
   }
 
-  /// No automatic compaction, so that the storage fills up.
+  /// From now on, these clients do not compact.
   void neverCompact() {
     compacts = false;
   }
@@ -95,11 +86,7 @@ final class KvClients {
 
   /// Reads all keys at every node.
   void readAll() {
-    for (var host : world.hosts()) {
-      if (!host.isLost()) {
-        askOnce(host, KvRequests::all, answer -> {});
-      }
-    }
+    world.intactHosts().forEach(host -> askOnce(host, KvRequests::all, answer -> {}));
   }
 
   private void act() {
@@ -154,7 +141,7 @@ final class KvClients {
     askOnce(anyHost(), () -> requests.get(key), found -> ask(() -> requests.swap(key, found)));
   }
 
-  private SimulatedHost<Outcome> anyHost() {
+  private SimulatedHost anyHost() {
     return draw.pick(world.hosts());
   }
 
@@ -162,8 +149,7 @@ final class KvClients {
     ask(anyHost(), drawn, 1, ATTEMPTS, answer -> {});
   }
 
-  private void askOnce(
-      SimulatedHost<Outcome> host, Supplier<KvRequest> drawn, Consumer<KvAnswer> then) {
+  private void askOnce(SimulatedHost host, Supplier<KvRequest> drawn, Consumer<KvAnswer> then) {
     ask(host, drawn, 1, 1, then);
   }
 
@@ -172,23 +158,20 @@ final class KvClients {
   ///
   /// @param attempt number of the attempt, from 1
   private void ask(
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       Supplier<KvRequest> drawn,
       int attempt,
       int most,
       Consumer<KvAnswer> then) {
-    var node = host.node();
-    if (node == null || node.isAwaitingAdmission()) {
+    if (!host.takesCalls()) {
       return;
     }
     host.onLoop(() -> {
-      var services = services(host, node);
       var request = drawn.get();
-      var call = history.begin(host.trueTime(), services.life, request);
+      var call = history.begin(host.trueTime(), host.run(), request);
       var method = KvWire.method(request);
       call(
           host,
-          services,
           method,
           KvWire.metadata(request),
           KvWire.message(request),
@@ -249,16 +232,7 @@ final class KvClients {
   }
 
   private void call(
-      SimulatedHost<Outcome> host,
-      Open services,
-      String method,
-      Rpc.Metadata metadata,
-      MessageLite request,
-      Reply reply) {
-    var rpc = services.services.unary().get("etcdserverpb.KV/" + method);
-    if (rpc == null) {
-      throw new IllegalStateException(method);
-    }
+      SimulatedHost host, String method, Rpc.Metadata metadata, MessageLite request, Reply reply) {
     var waiting = new Waiting();
     world.trace().line(() -> "node %s receives %s".formatted(host, method));
     // A node that crashes never answers.
@@ -271,9 +245,11 @@ final class KvClients {
                 reply.onFailure(false, null);
               }
             });
-    rpc.call(
+    caller.callOnLoop(
+        host,
+        "etcdserverpb.KV/" + method,
         metadata,
-        Bytes.of(request.toByteArray()),
+        request,
         new Rpc.Reply() {
           @Override
           public void complete(Bytes response) {
@@ -322,9 +298,8 @@ final class KvClients {
   /// Compacts up to a revision.
   ///
   /// @param physical whether the response waits for the removal
-  void compact(SimulatedHost<Outcome> host, long revision, boolean physical) {
-    var node = host.node();
-    if (node == null || node.isAwaitingAdmission()) {
+  void compact(SimulatedHost host, long revision, boolean physical) {
+    if (!host.takesCalls()) {
       return;
     }
     watched.onCompaction(revision);
@@ -333,7 +308,6 @@ final class KvClients {
     host.onLoop(() ->
         call(
             host,
-            services(host, node),
             "Compact",
             Rpc.Metadata.NONE,
             request,
@@ -350,29 +324,5 @@ final class KvClients {
               @Override
               public void onFailure(boolean certainly, @Nullable Kind alarm) {}
             }));
-  }
-
-  /// The services of a running node.
-  RpcMethods rpcs(SimulatedHost<Outcome> host, Node<Outcome> node) {
-    return services(host, node).services;
-  }
-
-  /// Starts the services of all nodes. Otherwise those of a node start with its first call.
-  void connectAll() {
-    for (var host : world.hosts()) {
-      var node = host.node();
-      if (node != null) {
-        host.onLoop(() -> services(host, node));
-      }
-    }
-  }
-
-  private Open services(SimulatedHost<Outcome> host, Node<Outcome> node) {
-    var last = open.get(host.id());
-    if (last == null || last.node != node) {
-      last = new Open(node, machines.services(host, node), lives++);
-      open.put(host.id(), last);
-    }
-    return last;
   }
 }

@@ -11,8 +11,8 @@ import io.quorate.node.etcd.ReadLatencies;
 import io.quorate.node.groups.KvStores;
 import io.quorate.node.groups.ServedGroups;
 import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.GroupEntry;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.engine.HeapEngines;
@@ -22,19 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// The real key-value store of each host. Its storage survives restarts.
-final class KvMachines implements World.Machines<Outcome> {
+/// The real key-value stores and services of each host. The storage survives restarts.
+final class KvMachines {
   private static final KvStore.Limits SMALL =
       new KvStore.Limits(4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2);
-
-  /// The first group that is created.
-  static final int TESTED_GROUP = Node.DEFAULT_GROUP + 1;
 
   private static final int MAX_LEARNERS = 2;
 
   private final KvStore.Limits limits;
-  private final boolean compared;
 
   /// Negative: none.
   private long quotaBytes = -1;
@@ -49,55 +46,40 @@ final class KvMachines implements World.Machines<Outcome> {
   /// The stores of each host by the number of their group.
   private final Map<Long, Map<Integer, KvStore>> stores = new TreeMap<>();
 
-  /// The services of the latest run of each node, if they start with the node.
-  private final Map<Long, RpcMethods> started = new TreeMap<>();
+  /// The services of each running node.
+  private final Map<Long, RpcMethods> services = new TreeMap<>();
 
-  private boolean servesFromStart;
+  private AutoCompactor.@Nullable Retention retention;
+  private boolean servesOnDemand;
   private boolean autoJoin;
 
-  /// The name of the tested group.
-  private String group = GroupEntry.DEFAULT;
-
-  /// Stores with little memory, so that all of their storage code is used. Their states are
-  /// compared.
+  /// Stores with little memory, so that all of their storage code is used.
   KvMachines() {
-    this(SMALL, true);
+    this(SMALL);
   }
 
-  private KvMachines(KvStore.Limits limits, boolean compared) {
+  private KvMachines(KvStore.Limits limits) {
     this.limits = limits;
-    this.compared = compared;
   }
 
-  /// Stores with production limits. Their states are not compared, because that gets slower with
-  /// each write.
   static KvMachines ofProduction() {
-    return new KvMachines(KvStore.Limits.DEFAULT, false);
+    return new KvMachines(KvStore.Limits.DEFAULT);
   }
 
-  /// Tests another group than the default one.
-  void setGroup(String name) {
-    group = name;
+  /// Unlike in a server, the services of a node then start with its first call. So a scripted
+  /// scenario can control each entry of the log.
+  void serveOnDemand() {
+    servesOnDemand = true;
   }
 
-  /// From now on, the services of a node start with it, as in a server. They steer all changes.
-  ///
-  /// @param joinsWithoutCommand the value of `--auto-join`
-  void serveFromStart(boolean joinsWithoutCommand) {
-    servesFromStart = true;
-    autoJoin = joinsWithoutCommand;
+  /// Sets `--auto-join` for nodes that start from now on.
+  void allowAutoJoin() {
+    autoJoin = true;
   }
 
-  @Override
-  public void onStarted(SimulatedHost<Outcome> host, Node<Outcome> node) {
-    if (servesFromStart) {
-      started.put(host.id(), serve(host, node));
-    }
-  }
-
-  /// The services that have started with the node of a host, for the clients of all groups.
-  RpcMethods started(SimulatedHost<Outcome> host) {
-    return requireNonNull(started.get(host.id()));
+  /// Sets `--auto-compaction-retention` for nodes that start from now on.
+  void compactAfter(long nanos) {
+    retention = new AutoCompactor.Retention.Time(nanos);
   }
 
   /// Sets a storage quota from the next restarts on.
@@ -110,8 +92,9 @@ final class KvMachines implements World.Machines<Outcome> {
     corruptionChecks = interval;
   }
 
-  @Override
-  public Node.StateMachines<Outcome> onHost(SimulatedHost<Outcome> host) {
+  /// Opens the stores with their durable state, at each start of a node.
+  Node.StateMachines<Outcome> onHost(SimulatedHost host) {
+    services.remove(host.id());
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
     var ports =
@@ -122,19 +105,19 @@ final class KvMachines implements World.Machines<Outcome> {
   }
 
   /// What a host has stored of a group.
-  Engines storage(SimulatedHost<Outcome> host, int number) {
+  Engines storage(SimulatedHost host, int number) {
     return number == Node.DEFAULT_GROUP
         ? engines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host)))
         : storageOfOthers(host).of(number);
   }
 
-  private GroupEngines storageOfOthers(SimulatedHost<Outcome> host) {
+  private GroupEngines storageOfOthers(SimulatedHost host) {
     return new GroupEngines(
         groupEngines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host))));
   }
 
   /// The storage is on the host's disk and sometimes flushes by itself.
-  private static HeapEngines.Medium mediumOf(SimulatedHost<Outcome> host) {
+  private static HeapEngines.Medium mediumOf(SimulatedHost host) {
     return new HeapEngines.Medium() {
       @Override
       public void onWrite(String what) {
@@ -153,65 +136,47 @@ final class KvMachines implements World.Machines<Outcome> {
     };
   }
 
-  KvStore of(SimulatedHost<Outcome> host) {
-    var opened = stores.getOrDefault(host.id(), Collections.emptyMap());
-    var store = opened.get(group.equals(GroupEntry.DEFAULT) ? Node.DEFAULT_GROUP : TESTED_GROUP);
-    if (store == null) {
-      throw new IllegalStateException("host %s has not opened group %s".formatted(host, group));
-    }
-    return store;
-  }
-
-  /// Whether a host has opened the tested group.
-  boolean hasGroup(SimulatedHost<Outcome> host) {
-    return all(host)
-        .containsKey(group.equals(GroupEntry.DEFAULT) ? Node.DEFAULT_GROUP : TESTED_GROUP);
+  KvStore of(SimulatedHost host, int group) {
+    return requireNonNull(all(host).get(group), () -> host + " has not opened group " + group);
   }
 
   /// The stores of a host by the number of their group.
-  Map<Integer, KvStore> all(SimulatedHost<Outcome> host) {
+  Map<Integer, KvStore> all(SimulatedHost host) {
     return Collections.unmodifiableMap(stores.getOrDefault(host.id(), Collections.emptyMap()));
   }
 
-  @Override
-  public void onWipe(SimulatedHost<Outcome> host) {
+  /// Deletes the durable state.
+  void onWipe(SimulatedHost host) {
     engines.remove(host.id());
     groupEngines.remove(host.id());
   }
 
-  @Override
-  public long digest(SimulatedHost<Outcome> host) {
-    return of(host).digest();
+  /// A hash of a group's state; empty unless that is exactly the state of the last applied entry.
+  OptionalLong digest(SimulatedHost host, int group) {
+    var store = of(host, group);
+    return store.isWithinEntry() || store.hasPendingDeletes()
+        ? OptionalLong.empty()
+        : OptionalLong.of(store.digest());
   }
 
-  @Override
-  public OptionalLong digest(SimulatedHost<Outcome> host, int number) {
-    var store = requireNonNull(all(host).get(number));
-    return isAtEntry(store) ? OptionalLong.of(store.digest()) : OptionalLong.empty();
-  }
-
-  /// Whether the state is exactly that of the last applied entry.
-  private static boolean isAtEntry(KvStore store) {
-    return !store.isWithinEntry() && !store.hasPendingDeletes();
-  }
-
-  @Override
-  public boolean hasPendingDeletes(SimulatedHost<Outcome> host) {
+  /// Whether a host still writes the slices of a large delete.
+  boolean hasPendingDeletes(SimulatedHost host) {
     return all(host).values().stream().anyMatch(KvStore::hasPendingDeletes);
   }
 
-  @Override
-  public boolean isComparable(SimulatedHost<Outcome> host) {
-    return compared && isAtEntry(of(host));
+  /// The node has started, and has not taken a turn yet.
+  void onStarted(SimulatedHost host) {
+    if (!servesOnDemand) {
+      services(host);
+    }
   }
 
-  /// The services of a node for the clients of the tested group, created anew at each start.
-  RpcMethods services(SimulatedHost<Outcome> host, Node<Outcome> node) {
-    var all = servesFromStart ? started(host) : serve(host, node);
-    return group.equals(GroupEntry.DEFAULT) ? all : new GroupCalls(group).over(all);
+  /// The services of a running node.
+  RpcMethods services(SimulatedHost host) {
+    return services.computeIfAbsent(host.id(), id -> serve(host, requireNonNull(host.node())));
   }
 
-  private RpcMethods serve(SimulatedHost<Outcome> host, Node<Outcome> node) {
+  private RpcMethods serve(SimulatedHost host, Node<Outcome> node) {
     var self = node.members().nodes().get(node.id());
     var settings =
         new ServedGroups.Settings(
@@ -219,7 +184,7 @@ final class KvMachines implements World.Machines<Outcome> {
             List.of("http://client"),
             new EtcdServices.Settings(
                 "simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes, MAX_LEARNERS, autoJoin),
-            null,
+            retention,
             corruptionChecks);
     var reports =
         new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);

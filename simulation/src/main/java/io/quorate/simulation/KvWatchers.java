@@ -27,7 +27,7 @@ final class KvWatchers {
   private static final long MILLISECOND = 1_000_000;
   private static final String ALL = "\0";
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
   private final WatchHistory history;
@@ -38,7 +38,7 @@ final class KvWatchers {
 
   private boolean restless = true;
 
-  KvWatchers(World<Outcome> world, Caller caller, Draw draw, WatchHistory history) {
+  KvWatchers(World world, Caller caller, Draw draw, WatchHistory history) {
     this.world = world;
     this.caller = caller;
     this.draw = draw;
@@ -116,7 +116,7 @@ final class KvWatchers {
   private final class Observer extends WatchCall {
     private WatchHistory.@Nullable Watcher seen;
 
-    Observer(SimulatedHost<Outcome> host, Node<Outcome> node) {
+    Observer(SimulatedHost host, Node<Outcome> node) {
       super(caller, world.trace(), host, node);
     }
 
@@ -277,7 +277,7 @@ final class KvWatchers {
   private final class Through extends WatchCall {
     private final Client client;
 
-    Through(SimulatedHost<Outcome> host, Node<Outcome> node, Client client) {
+    Through(SimulatedHost host, Node<Outcome> node, Client client) {
       super(caller, world.trace(), host, node);
       this.client = client;
     }

@@ -5,8 +5,8 @@ import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.watch.Onlooker;
-import io.quorate.store.request.Outcome;
 
 /// The cluster of the lab: whole nodes with production limits, on a network with one exact delay.
 /// Unlike a [Testbed], it may have several groups and protocols, and all invariants are checked.
@@ -19,23 +19,16 @@ public final class LabCluster {
   /// Short enough that latencies are whole numbers of delays.
   private static final long FLUSH = 50_000;
 
-  /// Longer than any run.
-  private static final long KEEP_LEADERS = 600_000_000_000L;
-
-  private final KvMachines machines = KvMachines.ofProduction();
-  private final World<Outcome> world;
-  private final Caller caller = new Caller((host, node) -> machines.started(host));
+  private final World world;
+  private final Caller caller;
 
   /// Creates a cluster and starts its nodes.
   public LabCluster(long seed, int nodes, Protocol protocol, Onlooker onlooker) {
-    machines.serveFromStart(false);
-    world =
-        new World<>(
-            seed,
-            Testbed.settings(nodes, protocol),
-            machines,
-            new ClusterWatch(era -> Watches.of(Protocols.named(era.protocol()))),
-            Trace.seenBy(onlooker));
+    var settings = World.Settings.ofProduction(nodes, protocol);
+    var cluster =
+        new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.seenBy(onlooker));
+    world = cluster.world;
+    caller = cluster.caller;
     world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world.network().apart(DELAY);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));
@@ -68,13 +61,8 @@ public final class LabCluster {
   /// Hands the leadership of the group `default` to the first node, and keeps nodes from spreading
   /// the leaders afterwards.
   public void leadFromFirstNode() {
-    new Faults<>(world).strike(new Fault.Transfer(0));
-    for (var host : world.hosts()) {
-      var node = host.node();
-      if (node != null) {
-        host.onLoop(() -> node.keepLeaders(KEEP_LEADERS));
-      }
-    }
+    new Faults(world).strike(new Fault.Transfer(0));
+    world.keepLeaders();
   }
 
   public boolean isUp(int node) {

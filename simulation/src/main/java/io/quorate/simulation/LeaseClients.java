@@ -12,7 +12,6 @@ import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.simulation.history.KvHistory;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ final class LeaseClients {
     }
   }
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
   private final KvHistory history;
@@ -61,7 +60,7 @@ final class LeaseClients {
   private long nextId = 1;
 
   /// @param history records the writes of these clients, too
-  LeaseClients(World<Outcome> world, Caller caller, Draw draw, KvHistory history) {
+  LeaseClients(World world, Caller caller, Draw draw, KvHistory history) {
     this.world = world;
     this.caller = caller;
     this.draw = draw;
@@ -75,8 +74,7 @@ final class LeaseClients {
 
   private void act() {
     var host = draw.pick(world.hosts());
-    var node = host.node();
-    if (node == null || node.isAwaitingAdmission()) {
+    if (!host.takesCalls()) {
       return;
     }
     if (held.size() < HELD) {
@@ -103,7 +101,7 @@ final class LeaseClients {
     }
   }
 
-  private void grant(SimulatedHost<Outcome> host) {
+  private void grant(SimulatedHost host) {
     var lease = new Held(nextId++, 2 + draw.below(3), host.trueTime(), clocks());
     var request = LeaseGrantRequest.newBuilder().setID(lease.id).setTTL(lease.ttlSeconds).build();
     caller.call(
@@ -131,7 +129,7 @@ final class LeaseClients {
   }
 
   /// Uses a new stream for each renewal.
-  private void renew(SimulatedHost<Outcome> host, Held lease) {
+  private void renew(SimulatedHost host, Held lease) {
     caller.open(
         host,
         "etcdserverpb.Lease/LeaseKeepAlive",
@@ -141,13 +139,13 @@ final class LeaseClients {
   }
 
   private final class Renewal implements StreamRpc.Responses {
-    private final SimulatedHost<Outcome> host;
+    private final SimulatedHost host;
     private final Held lease;
     private final long sent;
     private final Map<Long, Long> since = clocks();
     private final boolean wasGone;
 
-    Renewal(SimulatedHost<Outcome> host, Held lease) {
+    Renewal(SimulatedHost host, Held lease) {
       this.host = host;
       this.lease = lease;
       this.sent = host.trueTime();
@@ -209,25 +207,5 @@ final class LeaseClients {
 
     @Override
     public void fail(int code, String text) {}
-  }
-
-  boolean areAllGone(KvMachines machines) {
-    return world.hosts().stream()
-        .allMatch(host ->
-            host.isLost() || !machines.hasGroup(host) || machines.of(host).leases().isEmpty());
-  }
-
-  /// Long after the last renewal, no lease may exist (L6).
-  void verifyAllGone(KvMachines machines) {
-    for (var host : world.hosts()) {
-      if (!host.isLost() && machines.hasGroup(host)) {
-        check(
-            machines.of(host).leases().isEmpty(),
-            "L6",
-            "node %s still has leases %s",
-            host,
-            machines.of(host).leases().keySet());
-      }
-    }
   }
 }

@@ -18,7 +18,6 @@ import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
 import io.quorate.client.core.recipes.Permits;
 import io.quorate.simulation.history.LockHistory;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +48,7 @@ final class LockUsers {
           new Target("b", LockQueue.ofElection("b"), CAPACITY),
           new Target("c", new Permits("c", 2), CAPACITY / 2));
 
-  private final World<Outcome> world;
+  private final World world;
   private final Draw draw;
   private final boolean hasSoundClocks;
   private final LockHistory history = new LockHistory();
@@ -61,7 +60,7 @@ final class LockUsers {
   private int begun;
 
   /// @param hasSoundClocks whether no clock of a node jumps
-  LockUsers(World<Outcome> world, Draw draw, boolean hasSoundClocks) {
+  LockUsers(World world, Draw draw, boolean hasSoundClocks) {
     this.world = world;
     this.draw = draw;
     this.hasSoundClocks = hasSoundClocks;

@@ -1,12 +1,13 @@
 package io.quorate.simulation;
 
+import static io.quorate.simulation.watch.ViolationException.check;
+
 import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.Site.Use;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +25,9 @@ final class Operator {
   private static final long SECOND = 1_000 * MILLISECOND;
   private static final String TEMPORARY = "temporary";
 
+  /// After this time without faults, no change may be left.
+  private static final long REPAIR = 60 * SECOND;
+
   /// What the operator of one run may do.
   ///
   /// @param autoJoin whether empty nodes join without a command
@@ -31,8 +35,8 @@ final class Operator {
   /// @param quorums whether it sets quorum sizes; then it loses no disk
   record Habits(boolean autoJoin, boolean leases, boolean quorums) {}
 
-  private final ChangingCluster cluster;
-  private final World<Outcome> world;
+  private final SimulatedCluster cluster;
+  private final World world;
   private final AdminCalls calls;
   private final Draw draw;
   private final Habits habits;
@@ -58,13 +62,19 @@ final class Operator {
   private boolean areFoundersUntouched = true;
   private int openCalls;
 
-  Operator(ChangingCluster cluster, Draw draw, Habits habits) {
+  /// Whether the changes have finished once. From then on, removed nodes stay off.
+  private boolean isOver;
+
+  Operator(SimulatedCluster cluster, Draw draw, Habits habits) {
     this.cluster = cluster;
     this.world = cluster.world;
     this.calls = cluster.calls;
     this.draw = draw;
     this.habits = habits;
     this.losses = new DiskLosses(cluster.watch);
+    if (habits.autoJoin) {
+      cluster.machines.allowAutoJoin();
+    }
     offer(0.9, this::add);
     offer(0.8, this::remove);
     offer(0.8, this::switchGroup);
@@ -90,8 +100,22 @@ final class Operator {
     timeline.repeat(timeline.now(), Long.MAX_VALUE, () -> draw.delay(SECOND / 3), this::attend);
   }
 
+  /// N5: all changes finish, and every member reports that.
+  void awaitChanges() {
+    long end = world.timeline().now() + REPAIR;
+    var unfinished = "";
+    do {
+      check(
+          world.timeline().now() < end, "N5", "a change does not finish: %s; %s", unfinished, this);
+      world.run(SECOND / 2);
+      unfinished = isIdle() ? cluster.unfinished() : "the operator is busy";
+    } while (!unfinished.isEmpty());
+    isOver = true;
+    cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
+  }
+
   /// Whether no call and no work on a machine is left.
-  boolean isIdle() {
+  private boolean isIdle() {
     return openCalls == 0
         && unreplaced.isEmpty()
         && moving == null
@@ -294,15 +318,15 @@ final class Operator {
   // Groups
 
   private void switchGroup() {
-    int number = Node.DEFAULT_GROUP + draw.below(ChangingCluster.GROUPS.size());
+    var group = draw.pick(cluster.groups());
     var protocol = draw.pick(Protocols.names());
     boolean hasLeases = habits.leases && protocol.equals("raft") && draw.chance(0.6);
-    int voters = cluster.watch.era(number).voters().size();
+    int voters = cluster.watch.era(cluster.numberOf(group)).voters().size();
     int deciding = habits.quorums && draw.chance(0.6) ? 1 + draw.below(voters) : 0;
     int least = protocol.equals("paxos") ? 1 : voters / 2 + 1;
     var request =
         SwitchGroupRequest.newBuilder()
-            .setName(ChangingCluster.GROUPS.get(number - Node.DEFAULT_GROUP))
+            .setName(group)
             .setProtocol(protocol)
             .setLeaderLeaseMillis(hasLeases ? (int) draw.between(200, 1_000) : 0)
             .setClockDriftPpm(hasLeases ? Profile.MAX_DRIFT_PPM : 0)
@@ -318,7 +342,7 @@ final class Operator {
   }
 
   private void deleteGroup() {
-    cluster.watch.allowDeletions(Node.DEFAULT_GROUP + ChangingCluster.GROUPS.size());
+    cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
     whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
   }
 
@@ -327,7 +351,7 @@ final class Operator {
   /// Asks any node for its list, and starts the nodes that it waits for.
   private void attend() {
     for (var site : cluster.sites(Use.RETIRED)) {
-      if (draw.chance(0.1)) {
+      if (!isOver && draw.chance(0.1)) {
         world.coverage().record("removed node started again");
         site.host.switchOn();
       } else if (draw.chance(0.4)) {

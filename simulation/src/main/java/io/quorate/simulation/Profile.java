@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static io.quorate.simulation.SimulatedNetwork.Conditions;
 
+import io.quorate.consensus.Self;
 import io.quorate.simulation.Fault.Topology;
 import io.quorate.simulation.Fault.Way;
 import io.quorate.simulation.Fault.Who;
@@ -19,6 +20,9 @@ public enum Profile {
 
   /// Maximum clock drift in ppm.
   static final int MAX_DRIFT_PPM = 20_000;
+
+  /// Time after the faults until there must be a leader: four election timeouts (C16).
+  static final long LEADER_WITHIN = 4 * Self.Timing.DEFAULT.electionNanos();
 
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -87,7 +91,8 @@ public enum Profile {
       often(0.2, 500, () -> new Fault.Weather(weather(), length(300)));
       often(0.4, 500, () -> new Fault.Pause(who(), draw.chance(0.5) ? length(50) : length(1_500)));
       often(0.3, 500, () -> new Fault.Stall(who(), length(1_000)));
-      often(0.3, 500, () -> new Fault.ClockJump(who(), length(500)));
+      // Leases depend on bounded clock drift.
+      often(hasLeases ? 0 : 0.3, 500, () -> new Fault.ClockJump(who(), length(500)));
       often(0.3, 700, () -> new Fault.SlowDisk(who(), length(10), length(500)));
       often(0.2, 1_500, () -> new Fault.FullDisk(who(), length(300)));
       often(0.2, 1_500, () -> new Fault.FailingDisk(who(), draw.below(20), away()));
@@ -162,7 +167,7 @@ public enum Profile {
     private void isolateLastLeader() {
       if (mayLose >= 1 && draw.chance(0.5)) {
         var who = new Who.Leader(draw.below(nodes));
-        add(until + 1, new Fault.Isolate(who, Way.BOTH, Simulation.LEADER_WITHIN));
+        add(until + 1, new Fault.Isolate(who, Way.BOTH, LEADER_WITHIN));
       }
     }
 

@@ -20,7 +20,6 @@ import io.quorate.node.rpc.SessionId;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.SessionHistory;
 import io.quorate.store.request.Failure;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -64,7 +63,7 @@ final class SessionClients {
   /// A write with the metadata of one of its attempts.
   private record Attempt(Write write, SessionId.Sequence sequence) {}
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
   private final KvHistory others;
@@ -74,7 +73,7 @@ final class SessionClients {
   private int opened;
 
   /// @param others records that these clients write, too
-  SessionClients(World<Outcome> world, Caller caller, Draw draw, KvHistory others) {
+  SessionClients(World world, Caller caller, Draw draw, KvHistory others) {
     this.world = world;
     this.caller = caller;
     this.draw = draw;
@@ -107,7 +106,7 @@ final class SessionClients {
     }
   }
 
-  private void open(SimulatedHost<Outcome> host) {
+  private void open(SimulatedHost host) {
     int number = opened++;
     long lease = FIRST_LEASE + number;
     var grant = LeaseGrantRequest.newBuilder().setID(lease).setTTL(2 + draw.below(4)).build();
@@ -136,7 +135,7 @@ final class SessionClients {
                 }));
   }
 
-  private void write(SimulatedHost<Outcome> host, Session session) {
+  private void write(SimulatedHost host, Session session) {
     long number = ++session.last;
     // Some answers are too long to be stored.
     var value = session.key + "/" + number + "x".repeat(draw.chance(0.05) ? 5_000 : 0);
@@ -154,14 +153,14 @@ final class SessionClients {
     attempt(host, session, write);
   }
 
-  private void attempt(SimulatedHost<Outcome> host, Session session, Write write) {
+  private void attempt(SimulatedHost host, Session session, Write write) {
     var sequence = new SessionId.Sequence(session.id, write.number, session.acknowledged());
     var attempt = new Attempt(write, sequence);
     session.sent.add(attempt);
     send(host, session, attempt);
   }
 
-  private void send(SimulatedHost<Outcome> host, Session session, Attempt attempt) {
+  private void send(SimulatedHost host, Session session, Attempt attempt) {
     var write = attempt.write;
     boolean isOld = !session.open.containsKey(write.number);
     caller.call(
@@ -201,7 +200,7 @@ final class SessionClients {
         });
   }
 
-  private void cancel(SimulatedHost<Outcome> host, Session session, Write write) {
+  private void cancel(SimulatedHost host, Session session, Write write) {
     var request =
         SettleRequest.newBuilder()
             .setSession(session.id.toString())
@@ -233,7 +232,7 @@ final class SessionClients {
         });
   }
 
-  private void acknowledge(SimulatedHost<Outcome> host, Session session) {
+  private void acknowledge(SimulatedHost host, Session session) {
     var request =
         AcknowledgeRequest.newBuilder()
             .setSession(session.id.toString())
@@ -269,7 +268,7 @@ final class SessionClients {
     }
   }
 
-  private void read(SimulatedHost<Outcome> host, String key, boolean hasEnded) {
+  private void read(SimulatedHost host, String key, boolean hasEnded) {
     var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     caller.call(
         host,

@@ -1,7 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.simulation.Simulation.Plan;
-import io.quorate.simulation.Simulation.Report;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// Reduces the faults of a failing run to a small set that breaks the same invariant (delta
 /// debugging: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002).
 public final class Shrinking {
-  private final Simulator simulator;
   private final Plan plan;
   private final String invariant;
   private int runsLeft;
 
-  private Shrinking(Simulator simulator, Plan plan, String promise, int runs) {
-    this.simulator = simulator;
+  private Shrinking(Plan plan, String promise, int runs) {
     this.plan = plan;
     this.invariant = promise;
     this.runsLeft = runs;
@@ -23,20 +19,20 @@ public final class Shrinking {
 
   /// @param runs maximum number of runs
   /// @return the numbers of the remaining faults
-  public static List<Integer> of(Simulator simulator, Report failed, int runs) {
+  public static List<Integer> of(Report failed, int runs) {
     var violation = failed.violation();
     if (violation == null) {
       throw new IllegalArgumentException("the run did not fail");
     }
     var plan = failed.plan();
     var all = new ArrayList<Integer>();
-    int drawn = simulator.faults(plan).size();
+    int drawn = Simulation.faults(plan).size();
     for (int number = 0; number < drawn; number++) {
       if (plan.kept().test(number)) {
         all.add(number);
       }
     }
-    return new Shrinking(simulator, plan, violation.invariant(), runs).fewest(all);
+    return new Shrinking(plan, violation.invariant(), runs).fewest(all);
   }
 
   private List<Integer> fewest(List<Integer> faults) {
@@ -74,7 +70,7 @@ public final class Shrinking {
     if (runsLeft-- <= 0) {
       return false;
     }
-    var violation = simulator.run(plan.keeping(faults::contains), Trace.NONE).violation();
+    var violation = Simulation.run(plan.keeping(faults::contains), Trace.NONE).violation();
     return violation != null && violation.invariant().equals(invariant);
   }
 }

@@ -8,7 +8,7 @@ final class SimulatedAuth implements AuthPorts.Passwords {
 
   private SimulatedAuth() {}
 
-  static AuthPorts on(SimulatedHost<?> host) {
+  static AuthPorts on(SimulatedHost host) {
     return new AuthPorts(host.reader(), new SimulatedAuth(), null, TOKEN_TTL_MILLIS, null);
   }
 

@@ -9,7 +9,6 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,8 +37,7 @@ final class SimulatedClient implements Loop {
   private int openCalls;
 
   /// @param hosts its endpoints, in order
-  SimulatedClient(
-      World<Outcome> world, Caller caller, Draw draw, List<SimulatedHost<Outcome>> hosts) {
+  SimulatedClient(World world, Caller caller, Draw draw, List<SimulatedHost> hosts) {
     this.timeline = world.timeline();
     this.draw = draw;
     this.clock = new SimulatedClock(timeline::now);
@@ -49,7 +47,7 @@ final class SimulatedClient implements Loop {
   }
 
   /// Its endpoints are all nodes, beginning with any.
-  static SimulatedClient of(World<Outcome> world, Caller caller, Draw draw) {
+  static SimulatedClient of(World world, Caller caller, Draw draw) {
     var hosts = new ArrayList<>(world.hosts());
     Collections.rotate(hosts, draw.below(hosts.size()));
     return new SimulatedClient(world, caller, draw, hosts);

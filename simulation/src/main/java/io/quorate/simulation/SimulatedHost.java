@@ -16,6 +16,7 @@ import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.JournalFrames;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.store.engine.Readers;
+import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The machine of one node, which survives crashes of the node. It has the clock, the disk and the
 /// storage of the state machine.
-///
-/// @param <R> the result of a command
-final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Environment {
+final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk.Environment {
   private static final long MICROSECOND = 1_000;
   private static final int NEVER = Integer.MAX_VALUE;
 
@@ -39,14 +38,14 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
   }
 
   /// Creates the nodes of this host.
-  interface Maker<R> {
-    Node<R> make(SimulatedHost<R> host);
+  interface Maker {
+    Node<Outcome> make(SimulatedHost host);
   }
 
   private final long id;
-  private final World<R> world;
+  private final World world;
   private final Draw draw;
-  private final Maker<R> maker;
+  private final Maker maker;
   private final SimulatedDisk disk;
   private final SimulatedClock clock;
 
@@ -57,8 +56,9 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
   private List<SimulatedWorker> storeReaders;
 
   private final List<Runnable> crashListeners = new ArrayList<>();
-  private @Nullable Node<R> node;
+  private @Nullable Node<Outcome> node;
   private int life;
+  private int run;
   private boolean turnPlanned;
   private long wakeAt = Long.MAX_VALUE;
   private long busyUntil;
@@ -84,7 +84,7 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
   private long framePosition;
   private boolean tornTail;
 
-  SimulatedHost(long id, World<R> world, Draw draw, Maker<R> maker) {
+  SimulatedHost(long id, World world, Draw draw, Maker maker) {
     this.id = id;
     this.lastNodeId = id;
     this.world = world;
@@ -118,8 +118,19 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     return node != null;
   }
 
-  @Nullable Node<R> node() {
+  @Nullable Node<Outcome> node() {
     return node;
+  }
+
+  /// The number of the node's latest start among the starts of all nodes. An incarnation does not
+  /// identify a run, because it is reused if it was not durable before a crash.
+  int run() {
+    return run;
+  }
+
+  /// Whether clients can connect to its node.
+  boolean takesCalls() {
+    return node != null && !node.isAwaitingAdmission();
   }
 
   SimulatedDisk disk() {
@@ -232,6 +243,7 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     life++;
     failure = null;
     world.onStart(this);
+    run = world.starts();
     world.trace().line(() -> "node %s starts".formatted(this));
     if (tornTail) {
       world.coverage().record("restart with a torn tail");
@@ -247,7 +259,7 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     guarded(() -> {
       made.start();
       disk.onJournalOpen();
-      world.onStarted(this, made);
+      world.onStarted(this);
       world.network().onStart(this);
       planTurn();
     });
@@ -436,7 +448,9 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     }
     guarded(() -> {
       boolean more = running.turn();
-      world.onTurn(this);
+      if (running.equals(node)) {
+        world.onTurn(this, running);
+      }
       if (more) {
         planTurn();
       } else {
@@ -445,7 +459,7 @@ final class SimulatedHost<R> implements SimulatedNetwork.Host, SimulatedDisk.Env
     });
   }
 
-  private void planWake(Node<R> running) {
+  private void planWake(Node<Outcome> running) {
     long deadline = running.nextDeadline();
     if (deadline == Long.MAX_VALUE) {
       return;

@@ -1,7 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.store.request.Outcome;
-
 /// A host as its operator knows it: its name, its address, and what it is used for.
 final class Site {
   enum Use {
@@ -17,7 +15,7 @@ final class Site {
     RETIRED
   }
 
-  final SimulatedHost<Outcome> host;
+  final SimulatedHost host;
   final String name;
   private final int number;
 
@@ -30,7 +28,7 @@ final class Site {
   long idByFlags;
 
   /// @param number from 1
-  Site(SimulatedHost<Outcome> host, int number, Use use) {
+  Site(SimulatedHost host, int number, Use use) {
     this.host = host;
     this.name = "n" + number;
     this.number = number;

@@ -90,6 +90,11 @@ final class Tally implements Watch {
   }
 
   @Override
+  public Watch ofGroup(int number) {
+    return number == Node.DEFAULT_GROUP ? this : NONE;
+  }
+
+  @Override
   public void onStep(long node, List<Input> inputs, List<Emission> emissions, Status after) {
     terms.add(after.leadership().term());
     boolean leads = isLedBy(node, after.leadership());

@@ -7,7 +7,6 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
-import io.quorate.consensus.Era;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
@@ -18,6 +17,8 @@ import io.quorate.node.rpc.RpcMethods;
 import io.quorate.store.request.Outcome;
 import java.util.Map;
 import java.util.TreeMap;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Rpc;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,6 @@ public final class Testbed {
   public static final long ELECTION_TIMEOUT = Self.Timing.DEFAULT.electionNanos();
 
   private static final long MILLISECOND = 1_000_000;
-  private static final int SEGMENT = 1 << 18;
-  private static final int HISTORY = 1 << 20;
   private static final long STEP = MILLISECOND / 10;
 
   /// The totals of all nodes.
@@ -62,31 +61,18 @@ public final class Testbed {
     void onFound(long revision, long at);
   }
 
-  private record Life(Node<Outcome> node, RpcMethods services) {}
-
-  private final KvMachines machines = KvMachines.ofProduction();
-  private final World<Outcome> world;
+  private final World world;
+  private final Caller caller;
   private final Tally tally;
-  private final Map<Long, Life> lives = new TreeMap<>();
-  private final Caller caller = new Caller(this::services);
 
   /// Creates a cluster without starting its nodes.
   public Testbed(long seed, int nodes, Protocol protocol) {
+    var settings = World.Settings.ofProduction(nodes, protocol);
+    var cluster = new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.NONE);
+    world = cluster.world;
+    caller = cluster.caller;
     tally = new Tally(protocol, this::now);
-    world = new World<>(seed, settings(nodes, protocol), machines, tally, Trace.NONE);
-  }
-
-  /// Voters with the default timing and limits of a real node.
-  static World.Settings settings(int nodes, Protocol protocol) {
-    return new World.Settings(
-        nodes,
-        0,
-        protocol,
-        Era.Options.DEFAULT,
-        Self.Timing.DEFAULT,
-        Self.Limits.DEFAULT,
-        new Journal.Options(SEGMENT),
-        HISTORY);
+    world.replaceWatch(tally);
   }
 
   /// Sets the exact one-way delay between nodes and the typical duration of forced writes. Storage
@@ -234,15 +220,6 @@ public final class Testbed {
             at(host.trueTime(), () -> then.accept(null));
           }
         });
-  }
-
-  private RpcMethods services(SimulatedHost<Outcome> host, Node<Outcome> node) {
-    var life = lives.get(host.id());
-    if (life == null || life.node != node) {
-      life = new Life(node, machines.services(host, node));
-      lives.put(host.id(), life);
-    }
-    return life.services;
   }
 
   // Measurements

@@ -12,7 +12,6 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.BufferedTransaction;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.simulation.history.TransactionHistory;
-import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -88,7 +87,7 @@ final class TransactionAttempt {
   /// A refusal counts like a conflict: the history checks that it has no effect (K4).
   ///
   /// @return false after a conflict
-  Promise<Boolean> commit(World<Outcome> world) {
+  Promise<Boolean> commit(World world) {
     var result = client.call(view, buffer::commit);
     result.handle(
         isCommitted -> {

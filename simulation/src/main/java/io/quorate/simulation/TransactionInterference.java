@@ -11,6 +11,7 @@ import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
 
 /// Watches the traffic of a client, and disturbs its transactions. It sends copies of commits to
 /// any node, ends sessions, and compacts revisions that were read.
@@ -24,11 +25,11 @@ final class TransactionInterference implements ClientNetwork.Tap {
         public void fail(int code, String text) {}
       };
 
-  private final World<Outcome> world;
+  private final World world;
   private final Caller caller;
   private final Draw draw;
 
-  TransactionInterference(World<Outcome> world, Caller caller, Draw draw) {
+  TransactionInterference(World world, Caller caller, Draw draw) {
     this.world = world;
     this.caller = caller;
     this.draw = draw;

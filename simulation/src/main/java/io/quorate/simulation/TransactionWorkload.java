@@ -1,236 +1,228 @@
 package io.quorate.simulation;
 
+import static io.quorate.client.core.Loop.MILLISECOND;
+import static io.quorate.client.core.Loop.SECOND;
 import static io.quorate.simulation.watch.ViolationException.check;
 
-import com.google.protobuf.ByteString;
-import io.quorate.api.RangeResponse;
+import io.quorate.api.quorate.SaveBackupRequest;
 import io.quorate.client.core.Done;
+import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.Promise;
+import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
-import io.quorate.client.core.recipes.Keys;
+import io.quorate.client.core.recipes.BufferedTransaction;
+import io.quorate.client.core.recipes.TransactionRetries;
+import io.quorate.node.rpc.StreamRpc;
 import io.quorate.simulation.TransactionAttempt.Body;
-import java.util.Arrays;
+import io.quorate.simulation.history.TransactionHistory;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupEntry;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
-/// The transactions of simulated clients, and the invariants of their keys.
-///
-/// | keys of each group | transactions |
-/// | --- | --- |
-/// | `l0` to `l3` | read lists and append to them |
-/// | `b0`, `b1` | move money between accounts, and delete empty ones. The sum is always 0 |
-/// | `job` | delete it in one group and put it in another. It is always in exactly one |
-/// | `n1`, `n2`, … | are put once, in two groups, without being read |
-final class TransactionWorkload {
-  static final String JOB = "job";
-  static final Keys LISTS = range("l", "m");
+/// Programs that run a [TransactionBodies] on the real core of the client, while their connections
+/// fail. They also read without transactions, and an operator saves backups.
+final class TransactionWorkload implements Workload {
+  /// After this time without faults, no lock and no decision may be left.
+  private static final long REPAIR = 30 * SECOND;
 
-  private static final int MAX_LISTS = 4;
-  private static final int ACCOUNTS = 2;
-
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Caller caller;
   private final Draw draw;
-  private final List<String> groups;
+  private final TransactionBodies bodies;
+  private final TransactionHistory history = new TransactionHistory();
 
-  /// With few lists, transactions conflict more often.
-  private final int lists;
+  /// With short pauses, transactions conflict more often.
+  private final long pause;
 
-  TransactionWorkload(Draw draw, List<String> groups) {
+  private long until;
+  private int committed;
+  private int running;
+
+  TransactionWorkload(SimulatedCluster cluster, Draw draw, int clients) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.caller = cluster.root;
     this.draw = draw;
-    this.groups = groups;
-    this.lists = 1 + draw.below(MAX_LISTS);
+    this.bodies = new TransactionBodies(draw.split(), SimulatedCluster.GROUPS);
+    this.pause = (long) (draw.magnitude(5, 100) * MILLISECOND);
+    this.running = clients;
   }
 
-  private static Keys range(String from, String to) {
-    return new Keys(ByteString.copyFromUtf8(from), ByteString.copyFromUtf8(to));
+  @Override
+  public void prepare() {
+    var calls = cluster.calls;
+    calls.await(calls.put(cluster.serving(), GroupEntry.DEFAULT, TransactionBodies.JOB, ""));
   }
 
-  static Keys single(String key) {
-    return range(key, "");
-  }
-
-  /// Different groups, in random order.
-  List<String> someGroups(int count) {
-    var chosen = new LinkedHashSet<String>();
-    while (chosen.size() < count) {
-      chosen.add(draw.pick(groups));
+  @Override
+  public void begin(long end) {
+    until = end;
+    for (int i = 0; i < running; i++) {
+      new Program().next();
     }
-    return List.copyOf(chosen);
+    world
+        .timeline()
+        .repeat(now() + draw.below(4 * SECOND), end, () -> draw.below(8 * SECOND), this::backUp);
   }
 
-  /// Draws a transaction. It reads the same keys in each attempt.
-  ///
-  /// @param onPut takes the group and the key of a committed put that is never overwritten
-  Body next(BiConsumer<String, String> onPut) {
-    return switch (draw.below(15)) {
-      case 0 -> transfer();
-      case 1 -> audit();
-      case 2 -> moveJob();
-      case 3 -> findJob();
-      case 4, 5 -> putPair(onPut);
-      // The client commits most of these with etcd's API.
-      case 6, 7, 8 -> useList(View.DEFAULT_GROUP);
-      default -> useLists(someGroups(1 + draw.below(groups.size())));
-    };
+  /// No locks, no prepared transactions and no decisions are left (T8, T9). The history is strictly
+  /// serializable.
+  @Override
+  public void finish() {
+    world.runUntil(() -> running == 0 && unfinished().isEmpty(), SECOND / 10, REPAIR);
+    check(running == 0, "T9", "%d programs do not end", running);
+    check(unfinished().isEmpty(), "T9", "transactions are left: %s", unfinished());
+    var last = cluster.content(SimulatedCluster.GROUPS);
+    TransactionBodies.checkMoment(last, "the final state");
+    history.verify(bodies.listsIn(last));
   }
 
-  private Body useLists(List<String> chosen) {
-    return chosen.stream()
-        .map(this::useList)
-        .reduce((first, second) ->
-            attempt -> first.run(attempt).then(done -> second.run(attempt).map(any -> Done.DONE)))
-        .orElseThrow();
+  private List<String> unfinished() {
+    return SimulatedCluster.GROUPS.stream()
+        .flatMap(group -> cluster.stores(group).stream())
+        .map(KvStore::transactions)
+        .filter(left -> !left.isIdle())
+        .map(left -> left.holding() + " and " + left.decisions())
+        .toList();
   }
 
-  private Body useList(String group) {
-    var key = "l" + draw.below(lists);
-    boolean readsAll = draw.chance(0.3);
-    boolean appends = draw.chance(0.6);
-    return attempt ->
-        attempt
-            .read(group, readsAll ? LISTS : single(key))
-            .map(found -> {
-              var entry = attempt.entry();
-              var value = values(found).getOrDefault(key, "");
-              entry.onRead(group + "/" + key, list(value));
-              if (readsAll) {
-                listsIn(Collections.singletonMap(group, found)).forEach(entry::onRead);
-              }
-              if (appends) {
-                entry.onAppend(group + "/" + key);
-                attempt.put(group, key, value + "," + entry.number());
-              }
-              return Done.DONE;
-            });
+  @Override
+  public Counts counts() {
+    return new Counts(committed, 0, 0, 0);
   }
 
-  private Body transfer() {
-    var two = someGroups(2);
-    var key = "b" + draw.below(ACCOUNTS);
-    return attempt ->
-        attempt
-            .read(two, single(key))
-            .map(found -> {
-              found.forEach((group, account) -> {
-                int balance = money(account) + (group.equals(two.getFirst()) ? -1 : 1);
-                if (balance == 0) {
-                  attempt.delete(group, key);
-                } else {
-                  attempt.put(group, key, String.valueOf(balance));
-                }
-              });
-              return Done.DONE;
-            });
+  private long now() {
+    return world.timeline().now();
   }
 
-  private Body audit() {
-    return reading(range("b", "c"), found -> checkMoney(found, "a transaction"));
+  /// A backup has to fit into the history like a transaction that reads everything.
+  private void backUp() {
+    var entry = history.begin(now());
+    var host = draw.pick(world.hosts());
+    var call =
+        new BackupCall(
+            content -> {
+              world.coverage().record("backup restored");
+              TransactionBodies.checkMoment(content, "a backup");
+              bodies.listsIn(content).forEach(entry::onRead);
+              entry.onCommitted(host.trueTime());
+            },
+            why -> world.coverage().record("backup refused"));
+    caller.open(
+        host,
+        BackupCall.METHOD,
+        SaveBackupRequest.getDefaultInstance(),
+        () -> call,
+        StreamRpc.Requests::onEnd);
   }
 
-  private Body findJob() {
-    return reading(single(JOB), found -> checkJob(found, "a transaction"));
-  }
+  private final class Program {
+    private final SimulatedClient client = SimulatedClient.of(world, caller, draw.split());
 
-  private Body reading(Keys keys, Consumer<Map<String, RangeResponse>> check) {
-    var order = someGroups(groups.size());
-    return attempt ->
-        attempt.read(order, keys).map(found -> attempt.whenCommitted(() -> check.accept(found)));
-  }
+    Program() {
+      client.network().tap(new TransactionInterference(world, caller, draw.split()));
+    }
 
-  private Body moveJob() {
-    var two = someGroups(2);
-    return attempt ->
-        attempt
-            .read(two, single(JOB))
-            .map(found -> {
-              if (jobs(found) == 1) {
-                found.forEach((group, job) -> {
-                  if (job.getCount() == 0) {
-                    attempt.put(group, JOB, "");
-                  } else {
-                    attempt.delete(group, JOB);
-                  }
-                });
-              }
-              return Done.DONE;
-            });
-  }
+    void next() {
+      client.later(draw.delay(pause), this::act);
+    }
 
-  private Body putPair(BiConsumer<String, String> onPut) {
-    var two = someGroups(2);
-    return attempt -> {
-      var key = "n" + attempt.entry().number();
-      two.forEach(group -> attempt.put(group, key, "x"));
-      return Promise.of(
-          attempt.whenCommitted(() -> two.forEach(group -> onPut.accept(group, key))));
-    };
-  }
-
-  // Invariants
-
-  private static NavigableMap<String, String> values(RangeResponse found) {
-    var values = new TreeMap<String, String>();
-    found
-        .getKvsList()
-        .forEach(kv -> values.put(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8()));
-    return values;
-  }
-
-  private static List<Integer> list(String value) {
-    return Arrays.stream(value.split(",", -1)).skip(1).map(Integer::valueOf).toList();
-  }
-
-  /// The lists by group and key, including the empty ones.
-  ///
-  /// @param found covers all lists of each of its groups
-  Map<String, List<Integer>> listsIn(Map<String, RangeResponse> found) {
-    var all = new TreeMap<String, List<Integer>>();
-    found.forEach((group, response) -> {
-      var values = values(response);
-      for (int i = 0; i < lists; i++) {
-        all.put(group + "/l" + i, list(values.getOrDefault("l" + i, "")));
+    private void act() {
+      if (now() >= until) {
+        client.close().whenEnded(() -> running--);
+        return;
       }
-    });
-    return all;
-  }
+      if (draw.chance(0.03)) {
+        client.later(draw.delay(5 * MILLISECOND), () -> client.network().disturb(SECOND));
+      }
+      if (draw.chance(0.25)) {
+        // The second read must not miss what the first one has shown.
+        var two = bodies.someGroups(2);
+        readLists(two.getFirst()).then(done -> readLists(two.getLast())).whenEnded(this::next);
+      } else {
+        attempt(
+            someView(),
+            bodies.next(this::readOwnWrite),
+            new TransactionRetries(client.nanos()),
+            new BufferedTransaction());
+      }
+    }
 
-  private static int money(RangeResponse found) {
-    return values(found).subMap("b", "c").values().stream().mapToInt(Integer::parseInt).sum();
-  }
+    private View someView() {
+      var view = View.DEFAULT.within((long) (draw.magnitude(30, 3_000) * MILLISECOND));
+      view = draw.chance(0.3) ? view.writingOnce() : view;
+      return draw.chance(0.2)
+          ? view.reading(draw.pick(List.of(ReadLevel.SEQUENTIAL, ReadLevel.EVENTUAL)))
+          : view;
+    }
 
-  private static long jobs(Map<String, RangeResponse> found) {
-    return found.values().stream().filter(each -> values(each).containsKey(JOB)).count();
-  }
+    private View atAnyNode(String group) {
+      return View.DEFAULT.within(SECOND).inGroup(group).only(draw.below(world.hosts().size()));
+    }
 
-  private static void checkMoney(Map<String, RangeResponse> found, String where) {
-    int sum = found.values().stream().mapToInt(TransactionWorkload::money).sum();
-    check(sum == 0, "T6", "in %s, the accounts add up to %s instead of 0", where, sum);
-  }
-
-  private static void checkJob(Map<String, RangeResponse> found, String where) {
-    check(jobs(found) == 1, "T6", "in %s, %s groups have the job", where, jobs(found));
-  }
-
-  /// @param content all keys of all groups
-  static void checkMoment(Map<String, RangeResponse> content, String where) {
-    checkMoney(content, where);
-    checkJob(content, where);
-    var pairs = new TreeMap<String, Integer>();
-    for (var found : content.values()) {
-      for (var kv : found.getKvsList()) {
-        var key = kv.getKey().toStringUtf8();
-        if (key.startsWith("n")) {
-          check(kv.getVersion() == 1, "T1", "%s was put %s times", key, kv.getVersion());
-          pairs.merge(key, 1, Integer::sum);
+    private void attempt(
+        View view, Body body, TransactionRetries retries, BufferedTransaction buffer) {
+      if (buffer.hasReservation()) {
+        world.coverage().record("keys reserved");
+        if (draw.chance(0.03)) {
+          client.pause(draw.below(4 * SECOND));
         }
       }
+      var attempt = new TransactionAttempt(client, view, buffer, history.begin(now()));
+      var result = body.run(attempt).then(done -> attempt.commit(world));
+      result
+          .ended()
+          .then(done -> client.call(view, buffer::release))
+          .then(done -> result)
+          .handle(
+              isCommitted -> {
+                if (isCommitted) {
+                  committed++;
+                  world.coverage().record("transaction committed");
+                  next();
+                } else {
+                  retry(view, body, retries, buffer);
+                }
+              },
+              why -> next());
     }
-    pairs.forEach(
-        (key, count) -> check(count == 2, "T1", "in %s, only one group has %s", where, key));
+
+    private void retry(
+        View view, Body body, TransactionRetries retries, BufferedTransaction failed) {
+      client
+          .call(view, task -> retries.afterConflict(task, failed))
+          .handle(buffer -> attempt(view, body, retries, buffer), why -> next());
+    }
+
+    private Promise<Done> readLists(String group) {
+      var entry = history.begin(now());
+      var request = TransactionBodies.LISTS.range().build();
+      return client
+          .call(atAnyNode(group), task -> KeyValueCalls.range(task, request))
+          .map(found -> {
+            bodies.listsIn(Collections.singletonMap(group, found)).forEach(entry::onRead);
+            entry.onCommitted(now());
+            return Done.DONE;
+          });
+    }
+
+    private void readOwnWrite(String group, String key) {
+      var request = TransactionBodies.single(key).range().build();
+      client
+          .call(
+              atAnyNode(group).reading(ReadLevel.SEQUENTIAL),
+              task -> KeyValueCalls.range(task, request))
+          .handle(
+              found ->
+                  check(
+                      found.getCount() == 1,
+                      "K5",
+                      "a client misses its own write of %s in group %s",
+                      key,
+                      group),
+              why -> {});
+    }
   }
 }

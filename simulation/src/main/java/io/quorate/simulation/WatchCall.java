@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A call of `Watch` at one run of a node.
 abstract class WatchCall implements StreamRpc.Responses {
-  final SimulatedHost<Outcome> host;
+  final SimulatedHost host;
   boolean ready = true;
   boolean over;
 
@@ -23,7 +23,7 @@ abstract class WatchCall implements StreamRpc.Responses {
   private final Node<Outcome> node;
   private StreamRpc.@Nullable Requests requests;
 
-  WatchCall(Caller caller, Trace trace, SimulatedHost<Outcome> host, Node<Outcome> node) {
+  WatchCall(Caller caller, Trace trace, SimulatedHost host, Node<Outcome> node) {
     this.caller = caller;
     this.trace = trace;
     this.host = host;

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
@@ -8,8 +10,6 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
-import io.quorate.consensus.raft.Raft;
-import io.quorate.consensus.zab.Zab;
 import io.quorate.journal.Journal;
 import io.quorate.node.FirstEra;
 import io.quorate.node.Group;
@@ -20,55 +20,21 @@ import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.Watch;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster with its whole environment, in one thread and virtual time, from one seed.
-///
-/// @param <R> the result of a command
-final class World<R> {
-  /// Creates the state machines of a host. Their durable state survives restarts.
-  interface Machines<R> {
-    /// Opens state machines with the durable state. Called at each start of the node.
-    Node.StateMachines<R> onHost(SimulatedHost<R> host);
-
-    /// The node has started, and has not taken a turn yet.
-    default void onStarted(SimulatedHost<R> host, Node<R> node) {}
-
-    /// Deletes the durable state.
-    void onWipe(SimulatedHost<R> host);
-
-    /// Returns a hash of the applied state.
-    long digest(SimulatedHost<R> host);
-
-    /// Returns a hash of any group's applied state; empty if that cannot be compared now.
-    default OptionalLong digest(SimulatedHost<R> host, int group) {
-      return OptionalLong.empty();
-    }
-
-    /// Whether a host still writes the slices of a large delete.
-    default boolean hasPendingDeletes(SimulatedHost<R> host) {
-      return false;
-    }
-
-    /// Whether the state is exactly that of the last applied entry, without a part of the next one.
-    default boolean isComparable(SimulatedHost<R> host) {
-      return true;
-    }
-  }
-
+final class World {
   /// @param nodes number of nodes
   /// @param learners number of learners, which are the last nodes
-  /// @param protocol the consensus protocol
+  /// @param protocol the consensus protocol of the group `default`
   /// @param options the consensus options of the first era
   /// @param snapshotBytes see [io.quorate.replica.Replica.Settings]
-  /// @param group the name of the group that is tested
   record Settings(
       int nodes,
       int learners,
@@ -77,29 +43,7 @@ final class World<R> {
       Self.Timing timing,
       Self.Limits limits,
       Journal.Options journal,
-      long snapshotBytes,
-      String group) {
-    /// Tests the group `default`.
-    Settings(
-        int nodes,
-        int learners,
-        Protocol protocol,
-        Era.Options options,
-        Self.Timing timing,
-        Self.Limits limits,
-        Journal.Options journal,
-        long snapshotBytes) {
-      this(
-          nodes,
-          learners,
-          protocol,
-          options,
-          timing,
-          limits,
-          journal,
-          snapshotBytes,
-          GroupEntry.DEFAULT);
-    }
+      long snapshotBytes) {
 
     static Settings of(int nodes, Protocol protocol) {
       return of(nodes, 0, protocol, Era.Options.DEFAULT);
@@ -122,18 +66,20 @@ final class World<R> {
     /// @param message maximum bytes of entries in one message
     Settings keeping(long window, long message) {
       var now = new Self.Limits(window, limits.undecidedBytes(), message, limits.inFlightBytes());
-      return new Settings(
-          nodes, learners, protocol, options, timing, now, journal, snapshotBytes, group);
+      return new Settings(nodes, learners, protocol, options, timing, now, journal, snapshotBytes);
     }
 
-    /// Tests another group, which uses the protocol. The group `default` uses a different one.
-    Settings inGroup(String name) {
+    /// Voters with the default timing and limits of a real node.
+    static Settings ofProduction(int nodes, Protocol protocol) {
       return new Settings(
-          nodes, learners, protocol, options, timing, limits, journal, snapshotBytes, name);
-    }
-
-    boolean isDefault() {
-      return group.equals(GroupEntry.DEFAULT);
+          nodes,
+          0,
+          protocol,
+          Era.Options.DEFAULT,
+          Self.Timing.DEFAULT,
+          Self.Limits.DEFAULT,
+          new Journal.Options(1 << 18),
+          1 << 20);
     }
   }
 
@@ -150,10 +96,8 @@ final class World<R> {
 
   static final String TOKEN = "simulation";
 
-  private static final int COMPARE_EVERY = 8;
-
-  /// The same if the states of all groups are compared.
-  private static final int COMPARE_ALL_EVERY = 32;
+  /// Nanoseconds; longer than the rest of a run.
+  private static final long KEEP_LEADERS = 600_000_000_000L;
 
   /// The rate of catching up, which stretches an image over several turns.
   private static final long CATCH_UP_BYTES_PER_SECOND = 256 << 20;
@@ -161,28 +105,23 @@ final class World<R> {
   private final Timeline timeline = new Timeline();
   private final Settings settings;
   private final Members members;
-  private final Machines<R> machines;
+  private final KvMachines machines;
   private Watch watch;
   private final Trace trace;
   private final SimulatedNetwork network;
-  private final Map<Long, SimulatedHost<R>> hosts = new TreeMap<>(Long::compareUnsigned);
+  private final Map<Long, SimulatedHost> hosts = new TreeMap<>(Long::compareUnsigned);
   private final Coverage coverage = new Coverage();
-
-  /// The index of the last state comparison of each host.
-  private final Map<Long, Long> compared = new TreeMap<>();
-
-  /// The same by host and group, if the states of all groups are compared.
-  private final Map<Long, Map<Integer, Long>> comparedAll = new TreeMap<>();
 
   private final Map<Long, Flags> flags = new TreeMap<>();
   private final Draw draw;
-  private Consumer<SimulatedHost<R>> onRemoved = host -> {};
-  private Consumer<SimulatedHost<R>> onStopSign = host -> {};
+  private Consumer<SimulatedHost> onRemoved = host -> {};
+  private Consumer<SimulatedHost> onStopSign = host -> {};
+  private int focus = Node.DEFAULT_GROUP;
   private int starts;
   private long operations;
   private @Nullable CrashPoint crashPoint;
 
-  World(long seed, Settings settings, Machines<R> machines, Watch watch, Trace trace) {
+  World(long seed, Settings settings, KvMachines machines, Watch watch, Trace trace) {
     this.draw = new Draw(seed);
     this.trace = trace;
     trace.clock(timeline::now);
@@ -197,7 +136,7 @@ final class World<R> {
             trace.onlooker(),
             (from, to, frame) -> this.watch.onSent(from, to, Bytes.of(frame.toArray())));
     for (var member : members.nodes().values()) {
-      var host = new SimulatedHost<>(member.id(), this, draw.split(), this::makeNode);
+      var host = new SimulatedHost(member.id(), this, draw.split(), this::makeNode);
       hosts.put(member.id(), host);
       trace.onlooker().onHost(host.id());
       member.peerUrls().forEach(url -> network.listen(url, host));
@@ -218,72 +157,67 @@ final class World<R> {
   }
 
   /// Adds an empty host that is switched off.
-  SimulatedHost<R> addHost(long id) {
-    var host = new SimulatedHost<>(id, this, draw.split(), this::makeNode);
+  SimulatedHost addHost(long id) {
+    var host = new SimulatedHost(id, this, draw.split(), this::makeNode);
     host.switchOff();
     hosts.put(id, host);
     trace.onlooker().onHost(id);
     return host;
   }
 
-  Flags flagsOf(SimulatedHost<R> host) {
+  Flags flagsOf(SimulatedHost host) {
     return flags.getOrDefault(host.id(), new Flags(host.id(), members, false));
   }
 
   /// Sets the flags for the next starts of a host.
-  void setFlags(SimulatedHost<R> host, Flags now) {
+  void setFlags(SimulatedHost host, Flags now) {
     flags.put(host.id(), now);
   }
 
   /// Sets the listener for a node that has ended because it is removed. Its host is switched off
   /// then.
-  void whenRemoved(Consumer<SimulatedHost<R>> listener) {
+  void whenRemoved(Consumer<SimulatedHost> listener) {
     onRemoved = listener;
   }
 
   /// Sets the listener for a step in which a machine journals or decides a stop-sign.
-  void whenStopSign(Consumer<SimulatedHost<R>> listener) {
+  void whenStopSign(Consumer<SimulatedHost> listener) {
     onStopSign = listener;
   }
 
-  void onStopSign(SimulatedHost<R> host) {
+  void onStopSign(SimulatedHost host) {
     onStopSign.accept(host);
   }
 
   private FirstEra firstEra() {
     var ids = List.copyOf(members.nodes().keySet());
     var learners = ids.subList(settings.nodes - settings.learners, settings.nodes);
-    return settings.isDefault()
-        ? new FirstEra(settings.protocol.name(), learners, settings.options)
-        : new FirstEra(another(settings.protocol), learners, Era.Options.DEFAULT);
+    return new FirstEra(settings.protocol.name(), learners, settings.options);
   }
 
-  private static String another(Protocol protocol) {
-    return protocol.equals(Raft.PROTOCOL) ? Zab.PROTOCOL.name() : Raft.PROTOCOL.name();
+  /// Chooses the group that [#leader()] and [#groupOf] refer to, and so the faults that aim at a
+  /// leader. It is `default` at first.
+  void focusOn(int group) {
+    focus = group;
   }
 
-  /// The replica that is tested; null if it is not open yet.
-  @Nullable Group<R> groupOf(Node<R> node) {
-    for (var group : node.groups()) {
-      if (group.number() == (settings.isDefault() ? Node.DEFAULT_GROUP : Node.DEFAULT_GROUP + 1)) {
-        return group;
-      }
-    }
-    return null;
+  /// A node's replica of the group in focus; null if it is not open.
+  @Nullable Group<Outcome> groupOf(Node<Outcome> node) {
+    return replicaOf(node, focus);
   }
 
-  /// A [ClusterWatch] observes all groups. Any other watch observes the tested protocol.
-  private Protocol protocolOf(SimulatedHost<R> host, int group, String name) {
-    if (watch instanceof ClusterWatch all) {
-      return new ObservedProtocol(Protocols.named(name), host.observerFor(all.ofGroup(group)));
-    }
-    return name.equals(settings.protocol.name())
-        ? new ObservedProtocol(settings.protocol, host.observerFor(watch))
-        : Protocols.named(name);
+  private static @Nullable Group<Outcome> replicaOf(@Nullable Node<Outcome> node, int number) {
+    return node == null
+        ? null
+        : node.groups().stream().filter(each -> each.number() == number).findFirst().orElse(null);
+  }
+
+  private Protocol protocolOf(SimulatedHost host, int group, String name) {
+    return new ObservedProtocol(Protocols.named(name), host.observerFor(watch.ofGroup(group)));
   }
 
   /// Lets the onlooker of the trace see the steps of a protocol.
-  private Protocol shown(SimulatedHost<R> host, int group, Protocol protocol) {
+  private Protocol shown(SimulatedHost host, int group, Protocol protocol) {
     if (!trace.hasOnlooker()) {
       return protocol;
     }
@@ -302,7 +236,7 @@ final class World<R> {
         });
   }
 
-  private Node<R> makeNode(SimulatedHost<R> host) {
+  private Node<Outcome> makeNode(SimulatedHost host) {
     var its = flagsOf(host);
     var node =
         new Node<>(
@@ -317,7 +251,7 @@ final class World<R> {
                 settings.journal,
                 settings.snapshotBytes,
                 its.start,
-                watch instanceof ClusterWatch ? CATCH_UP_BYTES_PER_SECOND : Long.MAX_VALUE),
+                CATCH_UP_BYTES_PER_SECOND),
             new Node.Ports(
                 host.disk(),
                 network.portOf(host),
@@ -359,21 +293,21 @@ final class World<R> {
   }
 
   /// Records that the data of a host are lost.
-  void onDataLost(SimulatedHost<R> host) {
+  void onDataLost(SimulatedHost host) {
     machines.onWipe(host);
     watch.onDataLost(host.nodeId());
   }
 
   /// Deletes the stores of a host.
-  void onWipe(SimulatedHost<R> host) {
+  void onWipe(SimulatedHost host) {
     machines.onWipe(host);
   }
 
-  List<SimulatedHost<R>> hosts() {
+  List<SimulatedHost> hosts() {
     return List.copyOf(hosts.values());
   }
 
-  SimulatedHost<R> host(int number) {
+  SimulatedHost host(int number) {
     return hosts().get(number);
   }
 
@@ -396,7 +330,7 @@ final class World<R> {
   private record CrashPoint(long operation, int others, SimulatedDisk.Loss loss) {}
 
   /// Called before each disk operation of a host.
-  void onDiskOperation(SimulatedHost<R> by) {
+  void onDiskOperation(SimulatedHost by) {
     operations++;
     var point = crashPoint;
     if (point != null && operations >= point.operation) {
@@ -417,18 +351,16 @@ final class World<R> {
     return starts;
   }
 
-  void onStart(SimulatedHost<R> host) {
+  void onStart(SimulatedHost host) {
     starts++;
     trace.onlooker().onStart(host.id());
-    compared.remove(host.id());
-    comparedAll.remove(host.id());
   }
 
-  void onStarted(SimulatedHost<R> host, Node<R> node) {
-    machines.onStarted(host, node);
+  void onStarted(SimulatedHost host) {
+    machines.onStarted(host);
   }
 
-  private void onEnd(SimulatedHost<R> host, Node.End end) {
+  private void onEnd(SimulatedHost host, Node.End end) {
     trace.line(() -> "node %s ends: %s".formatted(host, end));
     switch (end) {
       case JOINED -> {
@@ -444,47 +376,14 @@ final class World<R> {
     }
   }
 
-  private void onTurn(SimulatedHost<R> host, Node<R> node, ClusterWatch all) {
-    var last = comparedAll.computeIfAbsent(host.id(), id -> new TreeMap<>());
-    for (var group : node.groups()) {
-      all.onTurn(node.id(), group);
-      long applied = group.replica().applied();
-      boolean isDue = applied % COMPARE_ALL_EVERY == 0 || applied == group.replica().era().base();
-      if (isDue && applied > last.getOrDefault(group.number(), 0L)) {
-        machines
-            .digest(host, group.number())
-            .ifPresent(digest -> {
-              last.put(group.number(), applied);
-              all.ofGroup(group.number()).onApplied(node.id(), applied, digest);
-            });
-      }
-    }
-  }
-
-  boolean hasPendingDeletes(SimulatedHost<R> host) {
+  boolean hasPendingDeletes(SimulatedHost host) {
     return machines.hasPendingDeletes(host);
   }
 
   /// Called after each turn of a node.
-  void onTurn(SimulatedHost<R> host) {
-    var node = host.node();
-    if (node != null && watch instanceof ClusterWatch all) {
-      onTurn(host, node, all);
-      return;
-    }
-    var group = node == null ? null : groupOf(node);
-    if (group == null || !group.replica().hasBegun()) {
-      return;
-    } else if (group.replica().isAsleep()) {
-      coverage.record("turn of a node whose group sleeps");
-    }
-    long applied = group.replica().applied();
-    // Hashing reads the whole state, so it is done only at some indexes, which are the same on all
-    // nodes.
-    if (applied % COMPARE_EVERY == 0
-        && machines.isComparable(host)
-        && !Long.valueOf(applied).equals(compared.put(host.id(), applied))) {
-      watch.onApplied(host.id(), applied, machines.digest(host));
+  void onTurn(SimulatedHost host, Node<Outcome> node) {
+    for (var group : node.groups()) {
+      watch.onTurn(node.id(), group, () -> machines.digest(host, group.number()));
     }
   }
 
@@ -515,54 +414,57 @@ final class World<R> {
     return true;
   }
 
-  /// Whether all nodes have applied the same entries, except those whose data are lost.
-  boolean isCaughtUp() {
-    long applied = -1;
+  /// The hosts that are switched on and have not lost their data.
+  List<SimulatedHost> intactHosts() {
+    return hosts.values().stream().filter(host -> !host.isLost()).toList();
+  }
+
+  /// Whether these hosts run, and have applied the same entries of the same groups.
+  boolean areCaughtUp(List<SimulatedHost> some) {
+    return some.stream().allMatch(host -> host.isUp() && !machines.hasPendingDeletes(host))
+        && some.stream().map(World::progressOf).distinct().count() == 1;
+  }
+
+  /// The applied index of each group of a running node.
+  private static Map<Integer, Long> progressOf(SimulatedHost host) {
+    var applied = new TreeMap<Integer, Long>();
+    for (var group : requireNonNull(host.node()).groups()) {
+      applied.put(group.number(), group.replica().applied());
+    }
+    return applied;
+  }
+
+  /// Whether a host's replica of a group takes part in it.
+  static boolean hasBegun(SimulatedHost host, int number) {
+    var group = replicaOf(host.node(), number);
+    return group != null && group.replica().hasBegun();
+  }
+
+  /// The host that leads the group in focus, or null if there is none or more than one.
+  @Nullable SimulatedHost leader() {
+    return leaderOf(focus);
+  }
+
+  @Nullable SimulatedHost leaderOf(int number) {
+    var leaders =
+        hosts.values().stream()
+            .filter(host -> hasBegun(host, number))
+            .filter(host -> requireNonNull(replicaOf(host.node(), number)).isLeader())
+            .toList();
+    return leaders.size() == 1 ? leaders.getFirst() : null;
+  }
+
+  /// Keeps the running nodes from spreading the leaders for the rest of a run.
+  void keepLeaders() {
     for (var host : hosts.values()) {
       var node = host.node();
-      var group = node == null ? null : groupOf(node);
-      if (host.isLost()) {
-        continue;
-      } else if (group == null || !group.replica().hasBegun() || machines.hasPendingDeletes(host)) {
-        return false;
-      }
-      long its = group.replica().applied();
-      if (applied != -1 && applied != its) {
-        return false;
-      }
-      applied = its;
-    }
-    return true;
-  }
-
-  /// The host of the leader, or null if there is none or more than one.
-  @Nullable SimulatedHost<R> leader() {
-    SimulatedHost<R> found = null;
-    for (var host : hosts.values()) {
-      var node = host.node();
-      var group = node == null ? null : groupOf(node);
-      if (group != null && group.replica().hasBegun() && group.isLeader()) {
-        if (found != null) {
-          return null;
-        }
-        found = host;
+      if (node != null && node.hasStarted()) {
+        host.onLoop(() -> node.keepLeaders(KEEP_LEADERS));
       }
     }
-    return found;
   }
 
-  /// Whether the tested group has begun on every node that has not lost its data.
-  boolean hasBegunEverywhere() {
-    return hosts.values().stream()
-        .filter(host -> !host.isLost())
-        .allMatch(host -> {
-          var node = host.node();
-          var group = node == null ? null : groupOf(node);
-          return group != null && group.replica().hasBegun();
-        });
-  }
-
-  /// Describes the cluster, one line per node.
+  /// Describes the cluster, one line per node and replica.
   String describe() {
     var text = new StringBuilder();
     for (var host : hosts.values()) {
@@ -570,14 +472,11 @@ final class World<R> {
       var node = host.node();
       if (node == null) {
         text.append("down, ").append(host.failure());
-        continue;
-      }
-      if (!node.hasStarted()) {
+      } else if (!node.hasStarted()) {
         text.append("during startup");
-        continue;
-      }
-      if (watch instanceof ClusterWatch) {
-        text.append("node %x, life %s".formatted(node.id(), node.incarnation()));
+      } else {
+        text.append(
+            "node %x, life %s; %s".formatted(node.id(), node.incarnation(), host.describe()));
         for (var group : node.groups()) {
           var replica = group.replica();
           var era = replica.era();
@@ -586,15 +485,7 @@ final class World<R> {
                   .formatted(
                       group.number(), era.agreement(), era.voters(), era.learners(), replica));
         }
-        continue;
       }
-      var group = groupOf(node);
-      text.append(
-          "life %s, %s; %s"
-              .formatted(
-                  node.incarnation(),
-                  group == null ? "no group " + settings.group : group.replica(),
-                  host.describe()));
     }
     return text.toString();
   }

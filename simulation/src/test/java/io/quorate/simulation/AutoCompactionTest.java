@@ -26,7 +26,7 @@ class AutoCompactionTest {
       };
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
 
   private void begin(Retention retention) {
     scenario.begin();

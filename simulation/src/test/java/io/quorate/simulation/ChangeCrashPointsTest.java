@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Node;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -41,7 +40,7 @@ class ChangeCrashPointsTest {
     final Change change;
     final Protocol protocol;
     final ChangeScenario scenario;
-    final World<Outcome> world;
+    final World world;
     final Site first;
     final Site third;
     final long thirdId;
@@ -60,7 +59,7 @@ class ChangeCrashPointsTest {
     }
 
     String nextProtocol() {
-      return ChangeScenario.others(protocol).getFirst();
+      return ChangeScenario.groups(protocol).get("a");
     }
 
     /// @return the number of disk operations until the change has finished
@@ -89,7 +88,7 @@ class ChangeCrashPointsTest {
 
     private void write(int number) {
       if (!isOver) {
-        scenario.put(first, ChangingCluster.GROUPS.get(number % ChangingCluster.GROUPS.size()));
+        scenario.put(first, SimulatedCluster.GROUPS.get(number % SimulatedCluster.GROUPS.size()));
         world.timeline().in(GAP, () -> write(number + 1));
       }
     }

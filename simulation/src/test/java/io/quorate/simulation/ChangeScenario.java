@@ -13,11 +13,14 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
+import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +34,8 @@ final class ChangeScenario {
   static final int GROUP_A = 2;
   static final int GROUP_B = 3;
 
-  final ChangingCluster cluster;
-  final World<Outcome> world;
+  final SimulatedCluster cluster;
+  final World world;
   final AdminCalls calls;
 
   /// The acknowledged keys of each group.
@@ -42,23 +45,31 @@ final class ChangeScenario {
 
   /// A cluster whose nodes have not started. It has two spare hosts.
   ChangeScenario(int nodes, Protocol protocol) {
-    cluster = new ChangingCluster(1, World.Settings.of(nodes, protocol), 2, false, Trace.NONE);
+    cluster =
+        new SimulatedCluster(
+            1, World.Settings.of(nodes, protocol), new KvMachines(), 2, Trace.NONE);
     world = cluster.world;
     calls = cluster.calls;
-    ChangingCluster.GROUPS.forEach(group -> written.put(group, new ArrayList<>()));
+    SimulatedCluster.GROUPS.forEach(group -> written.put(group, new ArrayList<>()));
   }
 
   /// A running cluster with a key in each group. The groups have different protocols.
   static ChangeScenario of(int nodes, Protocol protocol) {
     var scenario = new ChangeScenario(nodes, protocol);
-    scenario.cluster.found(others(protocol));
+    scenario.cluster.found(groups(protocol));
     scenario.write(scenario.site(1));
     scenario.world.run(5 * SECOND); // until the cluster counts as healthy
     return scenario;
   }
 
-  static List<String> others(Protocol protocol) {
-    return Protocols.names().stream().filter(name -> !name.equals(protocol.name())).toList();
+  /// The groups of a cluster whose `default` has this protocol, each with another one.
+  static SequencedMap<String, String> groups(Protocol protocol) {
+    var others = Protocols.names().stream().filter(name -> !name.equals(protocol.name())).toList();
+    var groups = new LinkedHashMap<String, String>();
+    groups.put(GroupEntry.DEFAULT, protocol.name());
+    groups.put("a", others.getFirst());
+    groups.put("b", others.getLast());
+    return groups;
   }
 
   /// @param number from 1
@@ -188,7 +199,7 @@ final class ChangeScenario {
 
   /// Puts a new key in each group, which must succeed.
   void write(Site at) {
-    ChangingCluster.GROUPS.forEach(group -> calls.await(put(at, group)));
+    SimulatedCluster.GROUPS.forEach(group -> calls.await(put(at, group)));
   }
 
   List<String> keys(Site at, String group) {

@@ -17,7 +17,6 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +25,7 @@ abstract class ClientScenario {
   final Scenario scenario;
 
   /// The first endpoint of [#client]. It is a follower, and [#other] does not use it.
-  final SimulatedHost<Outcome> first;
+  final SimulatedHost first;
 
   final SimulatedClient client;
   final SimulatedClient other;

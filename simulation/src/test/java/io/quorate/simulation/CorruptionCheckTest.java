@@ -12,7 +12,6 @@ import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,9 +31,9 @@ class CorruptionCheckTest {
 
   /// Without invariant checks, which would stop a replica whose data differ.
   private final Scenario scenario =
-      new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), new Watch() {});
+      new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE);
 
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
 
   @BeforeEach
   void begin() {
@@ -59,7 +58,7 @@ class CorruptionCheckTest {
   }
 
   /// Changes the data of one replica.
-  private void corrupt(SimulatedHost<Outcome> host) {
+  private void corrupt(SimulatedHost host) {
     var command = Command.of(Command.Type.PUT, Bytes.of(put("c", "d").toByteArray())).encode();
     host.onLoop(() -> scenario.store(host).apply(command, false));
     write(5);

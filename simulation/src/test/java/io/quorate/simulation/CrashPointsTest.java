@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.journal.Journal;
+import io.quorate.node.Node;
 import io.quorate.node.Protocols;
+import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.RevisionCheck;
 import io.quorate.simulation.history.WatchHistory;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,7 @@ class CrashPointsTest {
     final Story story;
     final KvMachines machines = new KvMachines();
     final KvHistory history = new KvHistory();
-    final World<Outcome> world;
+    final World world;
     final KvClients clients;
 
     Run(Story story, Protocol protocol) {
@@ -72,9 +73,11 @@ class CrashPointsTest {
               usual.limits(),
               new Journal.Options(1 << 16),
               story.snapshotBytes);
-      world = new World<>(1, settings, machines, Watches.of(protocol), Trace.NONE);
+      world = new World(1, settings, machines, new ClusterWatch(), Trace.NONE);
       var requests = new KvRequests(new Draw(2), (double) story.writing / GAP);
-      clients = new KvClients(world, machines, new Draw(1), history, requests, new WatchHistory());
+      clients =
+          new KvClients(
+              world, new Caller(machines), new Draw(1), history, requests, new WatchHistory());
     }
 
     void tell() {
@@ -103,10 +106,10 @@ class CrashPointsTest {
       world.run(15 * SECOND);
       RevisionCheck.verify(history, world.coverage());
       assertThat(world.leader()).isNotNull();
-      long digest = machines.digest(world.host(0));
+      long digest = machines.of(world.host(0), Node.DEFAULT_GROUP).digest();
       for (var host : world.hosts()) {
         assertThat(host.failure()).isNull();
-        assertThat(machines.digest(host)).isEqualTo(digest);
+        assertThat(machines.of(host, Node.DEFAULT_GROUP).digest()).isEqualTo(digest);
       }
     }
   }

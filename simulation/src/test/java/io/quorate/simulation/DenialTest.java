@@ -75,7 +75,7 @@ class DenialTest extends AuthFixture {
   DenialTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), new Watch() {}));
+            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Watch.NONE));
   }
 
   static Stream<Named<MethodDescriptor>> methods() {

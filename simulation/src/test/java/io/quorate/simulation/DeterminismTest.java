@@ -2,9 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
-import io.quorate.simulation.Simulation.Plan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,50 +26,37 @@ class DeterminismTest {
   private static final boolean IS_FULL = Boolean.getBoolean("full");
   private static final List<Long> SEEDS = IS_FULL ? List.of(1L, 2L, 3L) : List.of(1L);
 
-  /// The fault phase of runs with transactions across groups, in nanoseconds.
-  private static final long TRANSACTIONS = 3_000_000_000L;
-
   /// One line per seed, with the length and the hash of its trace.
   private static List<String> traces() throws NoSuchAlgorithmException {
     var traces = new ArrayList<String>();
-    for (var protocol : Protocols.names()) {
-      traces.addAll(traces(Protocols.named(protocol)));
-    }
     for (long seed : SEEDS) {
-      var report = TransactionSimulation.run(seed, Profile.SWARM, TRANSACTIONS, Trace.NONE);
-      traces.add("transactions %s %s".formatted(seed, report));
-      traces.add("users " + AuthSimulation.run(seed, Profile.SWARM, TRANSACTIONS, Trace.NONE));
+      for (var protocol : Protocols.names()) {
+        traces.add(trace(Plan.of(seed, Protocols.named(protocol))));
+      }
+      traces.add(trace(Plan.of(seed, Plan.protocolOf(seed), Plan.Part.values())));
     }
     return traces;
   }
 
-  private static List<String> traces(Protocol protocol) throws NoSuchAlgorithmException {
-    var traces = new ArrayList<String>();
-    for (long seed : SEEDS) {
-      var hash = MessageDigest.getInstance("SHA-256");
-      long[] lines = new long[1];
-      var report =
-          Simulation.run(
-              Plan.of(seed, protocol, Profile.SWARM),
-              Trace.to(line -> {
-                lines[0]++;
-                hash.update(line.getBytes(StandardCharsets.UTF_8));
-                hash.update((byte) '\n');
-              }));
-      traces.add(
-          protocol.name()
-              + " "
-              + seed
-              + " "
-              + lines[0]
-              + " "
-              + HexFormat.of().formatHex(hash.digest())
-              + " "
-              + report.events()
-              + " "
-              + report.coverage());
-    }
-    return traces;
+  private static String trace(Plan plan) throws NoSuchAlgorithmException {
+    var hash = MessageDigest.getInstance("SHA-256");
+    long[] lines = new long[1];
+    var report =
+        Simulation.run(
+            plan,
+            Trace.to(line -> {
+              lines[0]++;
+              hash.update(line.getBytes(StandardCharsets.UTF_8));
+              hash.update((byte) '\n');
+            }));
+    return "%s %s %s %s %s %s"
+        .formatted(
+            plan.protocol().name(),
+            plan.seed(),
+            lines[0],
+            HexFormat.of().formatHex(hash.digest()),
+            report.events(),
+            report.coverage());
   }
 
   /// The main method of the other process.

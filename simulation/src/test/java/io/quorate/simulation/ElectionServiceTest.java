@@ -23,6 +23,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.StreamRpc;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +36,7 @@ class ElectionServiceTest {
   private static final LeaderRequest LEADER = LeaderRequest.newBuilder().setName(NAME).build();
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
 
   @BeforeEach
   void begin() {
@@ -121,7 +122,7 @@ class ElectionServiceTest {
     }
   }
 
-  private Observer observe(SimulatedHost<Outcome> at) {
+  private Observer observe(SimulatedHost at) {
     var observer = new Observer();
     scenario.stream(at, "v3electionpb.Election/Observe", LEADER, observer);
     return observer;

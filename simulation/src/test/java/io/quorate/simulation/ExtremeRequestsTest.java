@@ -37,7 +37,6 @@ import io.quorate.node.rpc.StreamRpc;
 import io.quorate.simulation.ExtremeRequest.Change;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,15 +141,14 @@ class ExtremeRequestsTest {
 
     private final Random random;
     private final Scenario scenario;
-    private final SimulatedHost<Outcome> host;
+    private final SimulatedHost host;
     private String group = GroupEntry.DEFAULT;
 
     Cluster(int nodes, Random random) {
       this.random = random;
       var protocols = Scenario.protocols();
       var settings = World.Settings.of(nodes, protocols.get(random.nextInt(protocols.size())));
-      scenario =
-          new Scenario(random.nextLong(), settings, KvMachines.ofProduction(), new Watch() {});
+      scenario = new Scenario(random.nextLong(), settings, KvMachines.ofProduction(), Watch.NONE);
       host = scenario.world.host(0);
       scenario.begin();
       scenario.serve();

@@ -47,7 +47,7 @@ class FoundingTest {
   /// The checks know only one cluster.
   private void loseFirstDiskUnwatched() {
     scenario.cluster.loseDisk(first);
-    scenario.world.replaceWatch(new Watch() {});
+    scenario.world.replaceWatch(Watch.NONE);
     scenario.restart(second);
     scenario.restart(third);
   }

@@ -19,14 +19,13 @@ import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
 /// Three complete nodes that support groups, and the calls that tests of groups make.
 abstract class GroupFixture {
   final Scenario scenario;
-  final World<Outcome> world;
+  final World world;
 
   GroupFixture(Scenario scenario) {
     this.scenario = scenario;

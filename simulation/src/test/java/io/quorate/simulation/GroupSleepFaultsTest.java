@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.store.request.Outcome;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -27,12 +29,11 @@ class GroupSleepFaultsTest {
   @ParameterizedTest
   @MethodSource("runs")
   void replicasAgreeAndSleepAfterFaultsWithoutARequest(Protocol protocol, long seed) {
-    var watch = Watches.of(protocol);
-    watch.setGroup(KvMachines.TESTED_GROUP);
-    var settings = World.Settings.of(seed % 4 == 0 ? 5 : 3, protocol).inGroup("orders");
-    var run = new Run(new Scenario(seed, settings, watch), new Draw(seed));
+    var settings = World.Settings.of(seed % 4 == 0 ? 5 : 3, protocol);
+    var run = new Run(new Scenario(seed, settings, new ClusterWatch()), new Draw(seed));
     run.begin();
     run.create(0, "orders", protocol.name());
+    run.world.focusOn(Node.DEFAULT_GROUP + 1);
     run.world.run(5 * SECOND);
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < 6; i++) {
@@ -51,7 +52,7 @@ class GroupSleepFaultsTest {
       this.draw = draw;
     }
 
-    private Group<Outcome> groupOf(SimulatedHost<Outcome> host) {
+    private Group<Outcome> groupOf(SimulatedHost host) {
       return requireNonNull(world.groupOf(Scenario.nodeOf(host)));
     }
 
@@ -85,7 +86,7 @@ class GroupSleepFaultsTest {
               () -> groups.stream().allMatch(each -> each.replica().isAsleep()),
               SECOND,
               30 * SECOND);
-      assertThat(sleeps && world.isCaughtUp()).as(world::describe).isTrue();
+      assertThat(sleeps && world.areCaughtUp(world.hosts())).as(world::describe).isTrue();
       assertThat(groups.stream().map(Group::leadership).distinct()).as(world::describe).hasSize(1);
     }
   }

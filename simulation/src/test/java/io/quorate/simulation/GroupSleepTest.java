@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupSleepTest extends GroupFixture {
   /// The invariant checks cannot tell two groups with the same protocol apart.
   GroupSleepTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), new Watch() {}));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
   }
 
   private Group<Outcome> group(int node) {

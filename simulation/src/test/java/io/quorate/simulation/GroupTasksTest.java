@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.upkeep.GroupTasks;
-import io.quorate.store.request.Outcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GroupTasksTest {
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
   private boolean isNeeded = true;
   private int runs;
 

@@ -339,7 +339,7 @@ class GroupTest extends GroupFixture {
     assertThat(List.of(get(1, "before"), get(1, "after"))).containsExactly("new", "after");
     for (var host : world.hosts()) {
       host.crash(SimulatedDisk.Loss.EVERYTHING);
-      assertThat(scenario.storage(host, KvMachines.TESTED_GROUP + 1).list()).isEmpty();
+      assertThat(scenario.storage(host, Scenario.FIRST_GROUP + 1).list()).isEmpty();
     }
   }
 
@@ -367,7 +367,7 @@ class GroupTest extends GroupFixture {
     delete(0, "orders");
     create(0, "orders", "paxos");
     put(0, "orders", "new");
-    var late = GroupDeletion.CODEC.encode(new GroupDeletion("orders", KvMachines.TESTED_GROUP));
+    var late = GroupDeletion.CODEC.encode(new GroupDeletion("orders", Scenario.FIRST_GROUP));
     decide(0, Command.Type.DELETE_GROUP, late);
     assertThat(get(1, "orders")).isEqualTo("new");
   }

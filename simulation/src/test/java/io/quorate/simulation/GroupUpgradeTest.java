@@ -37,7 +37,7 @@ class GroupUpgradeTest extends GroupFixture {
   }
 
   private long level() {
-    return scenario.store(world.host(0), KvMachines.TESTED_GROUP).featureLevel();
+    return scenario.store(world.host(0), Scenario.FIRST_GROUP).featureLevel();
   }
 
   @Test

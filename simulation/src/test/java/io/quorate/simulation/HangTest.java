@@ -10,6 +10,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -22,7 +23,7 @@ class HangTest {
   private static final long HANGS = 30 * SECOND;
 
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
   private final AtomicInteger answered = new AtomicInteger();
 
   HangTest(Protocol protocol) {
@@ -30,7 +31,7 @@ class HangTest {
     world = scenario.world;
   }
 
-  private void put(SimulatedHost<Outcome> host) {
+  private void put(SimulatedHost host) {
     scenario.call(
         host,
         "etcdserverpb.KV/Put",
@@ -50,7 +51,7 @@ class HangTest {
   }
 
   /// Clients of another node can write again soon.
-  private void isReplaced(SimulatedHost<Outcome> hanging) {
+  private void isReplaced(SimulatedHost hanging) {
     var other = scenario.followers().getFirst();
     for (int i = 0; i < 60; i++) {
       put(other);

@@ -51,7 +51,7 @@ class HeavyCallersTest extends AuthFixture {
   HeavyCallersTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), new Watch() {}));
+            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Watch.NONE));
   }
 
   @BeforeEach

@@ -41,7 +41,7 @@ class JoiningTest {
         snapshot,
         scenario.cluster.machines.storage(founder.host, Node.DEFAULT_GROUP),
         GroupDirectory.EMPTY);
-    scenario.cluster.found(ChangeScenario.others(RAFT));
+    scenario.cluster.found(ChangeScenario.groups(RAFT));
 
     scenario.calls.await(scenario.calls.add(founder, scenario.site(2), false));
     scenario.join(scenario.site(2));
@@ -54,7 +54,7 @@ class JoiningTest {
   @ValueSource(booleans = {false, true})
   void lateFounderBindsNoSecondDisk(boolean joins) {
     var scenario = withoutFifthFounder();
-    scenario.cluster.found(ChangeScenario.others(RAFT));
+    scenario.cluster.found(ChangeScenario.groups(RAFT));
     scenario.write(scenario.site(5));
     var fifth = scenario.site(5);
     long id = scenario.id(5);
@@ -95,7 +95,7 @@ class JoiningTest {
     scenario.calls.await(scenario.calls.replace(first, scenario.id(5)));
     scenario.join(scenario.site(5));
     scenario.world.run(SECOND);
-    scenario.cluster.createGroups(ChangeScenario.others(RAFT));
+    scenario.cluster.createGroups(ChangeScenario.groups(RAFT));
     scenario.verify();
     assertThat(scenario.voters(Node.DEFAULT_GROUP)).hasSize(5).contains(scenario.id(5));
   }
@@ -137,7 +137,7 @@ class JoiningTest {
     world.run(SECOND / 2);
     copied.crash(Loss.EVERYTHING);
     var copy = copied.disk().image();
-    scenario.cluster.found(ChangeScenario.others(RAFT));
+    scenario.cluster.found(ChangeScenario.groups(RAFT));
     world.run(5 * SECOND);
     var knowing = scenario.site(4);
     var unknowing = scenario.site(5);
@@ -280,7 +280,7 @@ class JoiningTest {
     }
     scenario.site(2).host.crash(Loss.NOTHING);
     scenario.site(3).host.crash(Loss.NOTHING);
-    scenario.world.replaceWatch(new Watch() {}); // two clusters with one id break the invariants
+    scenario.world.replaceWatch(Watch.NONE); // two clusters with one id break the invariants
     scenario.cluster.startEmptyAsFounder(founder);
     scenario.world.run(5 * SECOND);
     assertThat(Scenario.nodeOf(founder.host).outOfService()).isNull();

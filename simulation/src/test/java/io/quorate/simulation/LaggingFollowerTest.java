@@ -13,6 +13,7 @@ import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -29,7 +30,7 @@ class LaggingFollowerTest {
   private static final long ONE_WAY = 20 * MILLISECOND;
 
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
 
   LaggingFollowerTest(Protocol protocol) {
     var settings =
@@ -46,7 +47,7 @@ class LaggingFollowerTest {
     world = scenario.world;
   }
 
-  private void write(SimulatedHost<Outcome> host, long nanos) {
+  private void write(SimulatedHost host, long nanos) {
     for (long t = 0; t < nanos; t += PUT_INTERVAL) {
       scenario.call(
           host,
@@ -66,7 +67,7 @@ class LaggingFollowerTest {
     }
   }
 
-  private static long applied(SimulatedHost<Outcome> host) {
+  private static long applied(SimulatedHost host) {
     return Scenario.nodeOf(host).group().replica().applied();
   }
 

@@ -12,7 +12,6 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.consensus.Protocol;
-import io.quorate.store.request.Outcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -27,7 +26,7 @@ class LargeDeleteTest {
   private static final ByteString TO = ByteString.copyFromUtf8("l");
 
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
   private long revision;
   private long term;
 
@@ -74,7 +73,9 @@ class LargeDeleteTest {
   }
 
   private void awaitEqualStates() {
-    assertThat(world.runUntil(world::isCaughtUp, 100 * MILLISECOND, 100 * SECOND)).isTrue();
+    assertThat(
+            world.runUntil(() -> world.areCaughtUp(world.hosts()), 100 * MILLISECOND, 100 * SECOND))
+        .isTrue();
     assertThat(world.hosts().stream().map(host -> scenario.store(host).digest()).distinct())
         .hasSize(1);
   }

@@ -38,7 +38,7 @@ class LeaderSpreadTest {
 
   private final Protocol protocol;
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
 
   LeaderSpreadTest(Protocol protocol) {
     this.protocol = protocol;
@@ -187,7 +187,7 @@ class LeaderSpreadTest {
     var call =
         call(
             from,
-            "g" + (moved.number() - KvMachines.TESTED_GROUP),
+            "g" + (moved.number() - Scenario.FIRST_GROUP),
             "etcdserverpb.Maintenance/MoveLeader",
             request,
             MoveLeaderResponse.parser());

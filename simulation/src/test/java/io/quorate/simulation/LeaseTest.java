@@ -9,9 +9,8 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.simulation.raft.RaftWatch;
+import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.ViolationException;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,7 @@ class LeaseTest {
 
   private final List<Long> answered = new ArrayList<>();
 
-  private final RaftWatch watch = new RaftWatch();
+  private final ClusterWatch watch = new ClusterWatch();
 
   private Scenario scenario(long seed) {
     var options = Era.Options.DEFAULT.withLeases(1_000, BOUND_PPM);
@@ -55,7 +54,7 @@ class LeaseTest {
     }
   }
 
-  private void read(World<Outcome> world, SimulatedHost<Outcome> host) {
+  private void read(World world, SimulatedHost host) {
     host.onLoop(() ->
         Scenario.nodeOf(host)
             .group()
@@ -88,7 +87,7 @@ class LeaseTest {
   void clockDriftWithinTheBoundIsHarmless(long seed) {
     var scenario = scenario(seed);
     cutOff(scenario, -BOUND_PPM, BOUND_PPM);
-    assertThat(watch.coverage().counts()).containsKey("read answered by a lease");
+    assertThat(watch.coverage()).containsKey("read answered by a lease");
   }
 
   /// Beyond the bound, stale reads are possible. The checks must detect them.

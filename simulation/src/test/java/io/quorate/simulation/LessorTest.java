@@ -16,6 +16,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.auth.Authority;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +35,7 @@ class LessorTest {
   private static final long SOON = 600 * MILLISECOND;
 
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
 
   LessorTest(Protocol protocol) {
     scenario = Scenario.ofThree(protocol);
@@ -64,13 +65,13 @@ class LessorTest {
     }
   }
 
-  private Renewal ask(SimulatedHost<Outcome> host, boolean renew) {
+  private Renewal ask(SimulatedHost host, boolean renew) {
     var renewal = new Renewal();
     host.onLoop(() -> Scenario.nodeOf(host).group().askLessor(renew, LEASE, Bytes.EMPTY, renewal));
     return renewal;
   }
 
-  private void renewed(SimulatedHost<Outcome> host) {
+  private void renewed(SimulatedHost host) {
     var renewal = ask(host, true);
     world.run(100 * MILLISECOND);
     assertThat(renewal.state).isEqualTo(new LeaseState(TTL / SECOND, TTL));
@@ -81,7 +82,7 @@ class LessorTest {
     done(scenario.leader(), "etcdserverpb.Lease/LeaseGrant", request);
   }
 
-  private void done(SimulatedHost<Outcome> host, String method, MessageLite request) {
+  private void done(SimulatedHost host, String method, MessageLite request) {
     var failures = new StringBuilder("unanswered");
     scenario.call(
         host,

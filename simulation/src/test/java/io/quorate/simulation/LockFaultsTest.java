@@ -54,7 +54,7 @@ class LockFaultsTest {
     private long lease;
     private @Nullable PendingCall<?> call;
     private @Nullable Node<Outcome> calledNode;
-    private SimulatedHost<Outcome> called = scenario.world.hosts().getFirst();
+    private SimulatedHost called = scenario.world.hosts().getFirst();
     private long patientUntil;
     private boolean isLast;
 

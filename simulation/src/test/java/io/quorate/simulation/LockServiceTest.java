@@ -18,7 +18,6 @@ import io.quorate.api.lock.LockResponse;
 import io.quorate.api.lock.UnlockRequest;
 import io.quorate.api.lock.UnlockResponse;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.store.request.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +28,7 @@ class LockServiceTest {
   private static final String EXPIRED = "2 mutex: session is expired";
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
 
   @BeforeEach
   void begin() {
@@ -61,7 +60,7 @@ class LockServiceTest {
     return String.valueOf(call.error());
   }
 
-  private PendingCall<LockResponse> lock(SimulatedHost<Outcome> at, long lease) {
+  private PendingCall<LockResponse> lock(SimulatedHost at, long lease) {
     var request =
         LockRequest.newBuilder().setName(ByteString.copyFromUtf8("l")).setLease(lease).build();
     return PendingCall.of(scenario, at, "v3lockpb.Lock/Lock", request, LockResponse.parser());

@@ -27,7 +27,7 @@ class MemberRequestsTest extends GroupFixture {
   private static final String UNHEALTHY = Failure.UNHEALTHY.text();
 
   MemberRequestsTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), new Watch() {}));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
   }
 
   /// @return the error; empty if the call succeeds

@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("io.quorate.simulation.Scenario#protocols")
 class MoveLeaderTest {
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
   private final List<String> answers = new ArrayList<>();
 
   MoveLeaderTest(Protocol protocol) {
@@ -26,7 +27,7 @@ class MoveLeaderTest {
     world = scenario.world;
   }
 
-  private void move(SimulatedHost<Outcome> leader, SimulatedHost<Outcome> to) {
+  private void move(SimulatedHost leader, SimulatedHost to) {
     var request = MoveLeaderRequest.newBuilder().setTargetID(to.id()).build();
     scenario.call(
         leader,

@@ -26,7 +26,7 @@ class NewHistoryTest extends ClientScenario {
 
   /// The invariant checks would take the second history for a violation.
   NewHistoryTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), new Watch() {}));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
   }
 
   private void foundAgain() {

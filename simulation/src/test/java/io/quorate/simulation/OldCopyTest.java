@@ -9,7 +9,6 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.simulation.SimulatedDisk.Loss;
 import io.quorate.simulation.watch.Watch;
-import io.quorate.store.request.Outcome;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,13 +25,13 @@ class OldCopyTest {
     this.protocol = protocol;
   }
 
-  private static void restart(World<Outcome> world, SimulatedHost<Outcome> host) {
+  private static void restart(World world, SimulatedHost host) {
     host.crash(Loss.EVERYTHING);
     host.start();
     world.run(3 * SECOND);
   }
 
-  private static long decided(SimulatedHost<Outcome> host) {
+  private static long decided(SimulatedHost host) {
     return Scenario.nodeOf(host).group().replica().decided();
   }
 
@@ -41,7 +40,7 @@ class OldCopyTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
   void olderCopyIsRefusedAtAnyIncarnation(int starts) {
-    var scenario = new Scenario(1, World.Settings.of(3, protocol), new Watch() {});
+    var scenario = new Scenario(1, World.Settings.of(3, protocol), Watch.NONE);
     var world = scenario.world;
     scenario.begin();
     var copied = scenario.followers().getFirst();
@@ -98,7 +97,7 @@ class OldCopyTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void copyOfARunningNodeIsRefused(boolean restarted) {
-    var scenario = new Scenario(1, World.Settings.of(3, protocol), new Watch() {});
+    var scenario = new Scenario(1, World.Settings.of(3, protocol), Watch.NONE);
     var world = scenario.world;
     scenario.begin();
     var copied = scenario.followers().getFirst();

@@ -21,7 +21,7 @@ class OverviewTest extends GroupFixture {
   private static final String GROUP = "orders";
 
   OverviewTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), new Watch() {}));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
   }
 
   private OverviewResponse overview() {

@@ -7,7 +7,6 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.node.Protocols;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -67,7 +66,7 @@ class PartialConnectivityTest {
   /// Five connected nodes with a given leader.
   private static final class Cluster {
     final Scenario scenario;
-    final World<Outcome> world;
+    final World world;
 
     Cluster(String protocol, int leader, long seed, Era.Options options) {
       var agreeing = Protocols.named(protocol);
@@ -81,7 +80,7 @@ class PartialConnectivityTest {
       assertThat(world.leader()).isSameAs(node(leader));
     }
 
-    SimulatedHost<Outcome> node(int number) {
+    SimulatedHost node(int number) {
       return world.host(number - 1);
     }
 

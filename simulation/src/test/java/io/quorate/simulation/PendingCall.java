@@ -9,12 +9,13 @@ import com.google.protobuf.Parser;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
 import org.jspecify.annotations.Nullable;
 
 /// A unary call that requires a leader when it starts, like those of jetcd. It may wait for long,
 /// and its client can cancel it.
 final class PendingCall<T> implements Rpc.Reply {
-  private final SimulatedHost<Outcome> host;
+  private final SimulatedHost host;
   private final Parser<T> parser;
   private @Nullable Runnable whenCancelled;
   private Runnable whenAnswered = () -> {};
@@ -22,24 +23,20 @@ final class PendingCall<T> implements Rpc.Reply {
   private @Nullable T response;
   private @Nullable String error;
 
-  private PendingCall(SimulatedHost<Outcome> host, Parser<T> parser) {
+  private PendingCall(SimulatedHost host, Parser<T> parser) {
     this.host = host;
     this.parser = parser;
   }
 
   /// @param method the full name, such as `v3lockpb.Lock/Lock`
   static <T> PendingCall<T> of(
-      Scenario scenario,
-      SimulatedHost<Outcome> host,
-      String method,
-      MessageLite request,
-      Parser<T> parser) {
+      Scenario scenario, SimulatedHost host, String method, MessageLite request, Parser<T> parser) {
     return of(scenario, host, method, new Rpc.Metadata(true, null), request, parser);
   }
 
   static <T> PendingCall<T> of(
       Scenario scenario,
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       String method,
       Rpc.Metadata metadata,
       MessageLite request,

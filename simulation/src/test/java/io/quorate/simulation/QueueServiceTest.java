@@ -18,7 +18,6 @@ import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.QueueRange;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.store.request.Outcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +26,7 @@ class QueueServiceTest {
   private static final long LONG_WAIT = 60_000;
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
 
   @BeforeEach
   void begin() {
@@ -58,12 +57,12 @@ class QueueServiceTest {
         .build();
   }
 
-  private PlaceResponse enter(SimulatedHost<Outcome> at, String key, String rangeEnd) {
+  private PlaceResponse enter(SimulatedHost at, String key, String rangeEnd) {
     return done(enter(at, key, rangeEnd, 0));
   }
 
   private PendingCall<PlaceResponse> enter(
-      SimulatedHost<Outcome> at, String key, String rangeEnd, long millis) {
+      SimulatedHost at, String key, String rangeEnd, long millis) {
     var request =
         EnterRequest.newBuilder()
             .setKey(key(key))
@@ -75,7 +74,7 @@ class QueueServiceTest {
   }
 
   private PendingCall<PlaceResponse> await(
-      SimulatedHost<Outcome> at, String key, long created, long millis) {
+      SimulatedHost at, String key, long created, long millis) {
     var request =
         AwaitRequest.newBuilder()
             .setKey(key(key))

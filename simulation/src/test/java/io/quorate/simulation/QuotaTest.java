@@ -19,6 +19,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +28,9 @@ class QuotaTest {
   private static final String NO_SPACE = "8 etcdserver: mvcc: database space exceeded";
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
-  private SimulatedHost<Outcome> node;
-  private SimulatedHost<Outcome> other;
+  private final World world = scenario.world;
+  private SimulatedHost node;
+  private SimulatedHost other;
   private Bytes response = Bytes.EMPTY;
 
   QuotaTest() {
@@ -39,7 +40,7 @@ class QuotaTest {
     other = scenario.followers().get(1);
   }
 
-  private String call(SimulatedHost<Outcome> at, String method, MessageLite request) {
+  private String call(SimulatedHost at, String method, MessageLite request) {
     var answers = new ArrayList<String>();
     scenario.call(
         at,
@@ -81,7 +82,7 @@ class QuotaTest {
   }
 
   /// Puts until the node refuses.
-  private String fill(SimulatedHost<Outcome> at) {
+  private String fill(SimulatedHost at) {
     var answer = DONE;
     for (int i = 0; i < 100 && answer.equals(DONE); i++) {
       answer = call(at, "KV/Put", put("key " + i));

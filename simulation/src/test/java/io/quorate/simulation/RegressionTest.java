@@ -15,7 +15,6 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.SimulatedDisk.Loss;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ class RegressionTest {
       new SimulatedHost.Speed(300 * MILLISECOND, MILLISECOND, 0);
 
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
   private final List<String> answers = new ArrayList<>();
   private final List<Long> versions = new ArrayList<>();
 
@@ -39,7 +38,7 @@ class RegressionTest {
     world = scenario.world;
   }
 
-  private void call(SimulatedHost<Outcome> host, String method, MessageLite request) {
+  private void call(SimulatedHost host, String method, MessageLite request) {
     if (!host.isUp()) {
       answers.add("down");
       return;
@@ -74,7 +73,7 @@ class RegressionTest {
     }
   }
 
-  private void put(SimulatedHost<Outcome> host, String value) {
+  private void put(SimulatedHost host, String value) {
     call(
         host,
         "Put",
@@ -84,7 +83,7 @@ class RegressionTest {
             .build());
   }
 
-  private void get(SimulatedHost<Outcome> host) {
+  private void get(SimulatedHost host) {
     call(host, "Range", RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
   }
 

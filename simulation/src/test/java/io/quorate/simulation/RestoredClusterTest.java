@@ -22,7 +22,6 @@ import io.quorate.simulation.SimulatedDisk.Loss;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.engine.Engines;
-import io.quorate.store.request.Outcome;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.SnapshotReader;
 import io.quorate.store.snapshot.StoreSnapshot;
@@ -36,7 +35,7 @@ class RestoredClusterTest {
   private static final String ORDERS = "orders";
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
 
   @BeforeEach
   void restore() throws MalformedException {
@@ -52,10 +51,10 @@ class RestoredClusterTest {
     put(old, old.leader(), GroupEntry.DEFAULT, "a");
     put(old, old.leader(), ORDERS, "b");
     var ofDefault = snapshot(old, Node.DEFAULT_GROUP);
-    var ofOrders = snapshot(old, KvMachines.TESTED_GROUP);
+    var ofOrders = snapshot(old, Scenario.FIRST_GROUP);
     for (var host : world.hosts()) {
       var other =
-          restore(ofOrders, scenario.storage(host, KvMachines.TESTED_GROUP), GroupDirectory.EMPTY);
+          restore(ofOrders, scenario.storage(host, Scenario.FIRST_GROUP), GroupDirectory.EMPTY);
       var entry = old.store(old.leader()).groups().groups().getFirst();
       var era = entry.firstEra().withOrigin(other.origin());
       var groups =
@@ -97,7 +96,7 @@ class RestoredClusterTest {
     return reader.finish(trailer, 0, false, groups);
   }
 
-  static void put(Scenario at, SimulatedHost<Outcome> host, String group, String value) {
+  static void put(Scenario at, SimulatedHost host, String group, String value) {
     var request =
         PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
     var metadata = new Rpc.Metadata(false, null, null, group);
@@ -107,7 +106,7 @@ class RestoredClusterTest {
     assertThat(call.response().getHeader().getRevision()).isPositive();
   }
 
-  private String get(SimulatedHost<Outcome> host, String group) {
+  private String get(SimulatedHost host, String group) {
     var request = RangeRequest.newBuilder().setKey(KEY).build();
     var metadata = new Rpc.Metadata(false, null, null, group);
     var call =
@@ -134,7 +133,7 @@ class RestoredClusterTest {
 
   @Test
   void groupWithoutItsDataIsDamaged() {
-    var storage = scenario.storage(world.host(0), KvMachines.TESTED_GROUP);
+    var storage = scenario.storage(world.host(0), Scenario.FIRST_GROUP);
     var engine = storage.open("1");
     storage.delete("1");
     engine.sync();

@@ -10,7 +10,6 @@ import io.quorate.consensus.Protocol;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvRequest;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +64,7 @@ class SameAnswersTest {
       };
     }
 
-    private KvAnswer ask(SimulatedHost<Outcome> host, KvRequest request) {
+    private KvAnswer ask(SimulatedHost host, KvRequest request) {
       var answers = new ArrayList<KvAnswer>();
       scenario.call(
           host,

@@ -12,13 +12,15 @@ import io.quorate.node.Protocols;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcMethods;
 import io.quorate.node.rpc.StreamRpc;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.StreamRpc;
+import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.store.KvStore;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.request.Outcome;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /// A key-value cluster with all invariant checks, controlled by a test. The checks are disabled for
@@ -30,6 +32,9 @@ final class Scenario {
   static final long MILLISECOND = 1_000_000;
   static final long SECOND = 1_000 * MILLISECOND;
 
+  /// The number of the first group that is created.
+  static final int FIRST_GROUP = Node.DEFAULT_GROUP + 1;
+
   static final Callback<Outcome> NOBODY_WAITS =
       new Callback<>() {
         @Override
@@ -39,9 +44,8 @@ final class Scenario {
         public void onFailure(CallFailure why) {}
       };
 
-  final World<Outcome> world;
+  final World world;
   private final KvMachines machines;
-  private final Map<Node<Outcome>, RpcMethods> services = new HashMap<>();
 
   Scenario(long seed, World.Settings settings, Watch watch) {
     this(seed, settings, new KvMachines(), watch);
@@ -49,15 +53,12 @@ final class Scenario {
 
   Scenario(long seed, World.Settings settings, KvMachines machines, Watch watch) {
     this.machines = machines;
-    machines.setGroup(settings.group());
-    world = new World<>(seed, settings, machines, watch, Trace.NONE);
+    machines.serveOnDemand();
+    world = new World(seed, settings, machines, watch, Trace.NONE);
   }
 
   Scenario(long seed, World.Settings settings) {
-    this(
-        seed,
-        settings,
-        Boolean.getBoolean(UNWATCHED) ? new Watch() {} : Watches.of(settings.protocol()));
+    this(seed, settings, Boolean.getBoolean(UNWATCHED) ? Watch.NONE : new ClusterWatch());
   }
 
   static Scenario ofThree(Protocol protocol) {
@@ -79,16 +80,16 @@ final class Scenario {
     machines.checkCorruption(interval);
   }
 
-  KvStore store(SimulatedHost<Outcome> host) {
-    return machines.of(host);
+  KvStore store(SimulatedHost host) {
+    return machines.of(host, Node.DEFAULT_GROUP);
   }
 
-  KvStore store(SimulatedHost<Outcome> host, int group) {
+  KvStore store(SimulatedHost host, int group) {
     return requireNonNull(machines.all(host).get(group));
   }
 
   /// What a host has stored of a group.
-  Engines storage(SimulatedHost<Outcome> host, int group) {
+  Engines storage(SimulatedHost host, int group) {
     return machines.storage(host, group);
   }
 
@@ -98,21 +99,21 @@ final class Scenario {
     world.run(2 * SECOND);
   }
 
-  SimulatedHost<Outcome> leader() {
+  SimulatedHost leader() {
     return requireNonNull(world.leader());
   }
 
-  SimulatedHost<Outcome> follower() {
+  SimulatedHost follower() {
     return followers().getFirst();
   }
 
-  List<SimulatedHost<Outcome>> followers() {
+  List<SimulatedHost> followers() {
     var leader = leader();
     return world.hosts().stream().filter(host -> host != leader).toList();
   }
 
   /// Whether a node considers itself the leader. Several nodes may.
-  static boolean leads(SimulatedHost<Outcome> host) {
+  static boolean leads(SimulatedHost host) {
     var group = nodeOf(host).group();
     return group.leadership().isLedBy(group.replica().id());
   }
@@ -126,31 +127,31 @@ final class Scenario {
   }
 
   /// Isolates a node.
-  void cutOff(SimulatedHost<Outcome> host) {
+  void cutOff(SimulatedHost host) {
     for (var other : world.hosts()) {
       world.network().cut(host.id(), other.id());
       world.network().cut(other.id(), host.id());
     }
   }
 
-  void reconnect(SimulatedHost<Outcome> host) {
+  void reconnect(SimulatedHost host) {
     for (var other : world.hosts()) {
       world.network().mend(host.id(), other.id());
       world.network().mend(other.id(), host.id());
     }
   }
 
-  static Node<Outcome> nodeOf(SimulatedHost<Outcome> host) {
+  static Node<Outcome> nodeOf(SimulatedHost host) {
     return requireNonNull(host.node());
   }
 
   /// Proposes a command and ignores its result.
-  static void write(SimulatedHost<Outcome> host) {
+  static void write(SimulatedHost host) {
     host.onLoop(() -> nodeOf(host).group().propose(Bytes.of(new byte[8]), NOBODY_WAITS));
   }
 
-  KvStore storeOf(SimulatedHost<Outcome> host) {
-    return machines.of(host);
+  KvStore storeOf(SimulatedHost host) {
+    return machines.of(host, Node.DEFAULT_GROUP);
   }
 
   /// Starts the background tasks of a serving node on all running nodes.
@@ -163,22 +164,21 @@ final class Scenario {
   }
 
   /// A real Java client with these endpoints.
-  SimulatedClient client(List<SimulatedHost<Outcome>> endpoints) {
-    return new SimulatedClient(
-        world, new Caller((host, node) -> services(host)), new Draw(endpoints.size()), endpoints);
+  SimulatedClient client(List<SimulatedHost> endpoints) {
+    return new SimulatedClient(world, new Caller(machines), new Draw(endpoints.size()), endpoints);
   }
 
-  RpcMethods services(SimulatedHost<Outcome> host) {
-    return services.computeIfAbsent(nodeOf(host), node -> machines.services(host, node));
+  RpcMethods services(SimulatedHost host) {
+    return machines.services(host);
   }
 
   /// @param method the full name, such as `etcdserverpb.KV/Put`
-  void call(SimulatedHost<Outcome> host, String method, MessageLite request, Rpc.Reply reply) {
+  void call(SimulatedHost host, String method, MessageLite request, Rpc.Reply reply) {
     call(host, method, Rpc.Metadata.NONE, request, reply);
   }
 
   void call(
-      SimulatedHost<Outcome> host,
+      SimulatedHost host,
       String method,
       Rpc.Metadata metadata,
       MessageLite request,
@@ -189,10 +189,7 @@ final class Scenario {
 
   /// Opens a stream that requires a leader, and sends one request.
   void stream(
-      SimulatedHost<Outcome> host,
-      String method,
-      MessageLite request,
-      StreamRpc.Responses responses) {
+      SimulatedHost host, String method, MessageLite request, StreamRpc.Responses responses) {
     host.onLoop(() ->
         open(host, method, new Rpc.Metadata(true, null), responses)
             .onRequest(Bytes.of(request.toByteArray())));
@@ -200,10 +197,7 @@ final class Scenario {
 
   /// Opens a stream. Must be called on the host's loop.
   StreamRpc.Requests open(
-      SimulatedHost<Outcome> host,
-      String method,
-      Rpc.Metadata metadata,
-      StreamRpc.Responses responses) {
+      SimulatedHost host, String method, Rpc.Metadata metadata, StreamRpc.Responses responses) {
     return requireNonNull(services(host).streams().get(method)).open(metadata, responses);
   }
 }

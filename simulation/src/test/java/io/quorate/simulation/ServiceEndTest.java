@@ -43,7 +43,7 @@ class ServiceEndTest {
 
   private void assertRefusesReads(String reason) {
     var request = RangeRequest.newBuilder().setKey(KEY).setSerializable(true);
-    for (var group : ChangingCluster.GROUPS) {
+    for (var group : SimulatedCluster.GROUPS) {
       var read =
           scenario.calls.call(
               third, group, "etcdserverpb.KV/Range", request, RangeResponse.parser());
@@ -83,7 +83,7 @@ class ServiceEndTest {
     third.host.start();
     scenario.world.run(SECOND);
     scenario.world.hosts().forEach(host -> host.crash(Loss.NOTHING));
-    scenario.world.replaceWatch(new Watch() {}); // the copy takes part while it is alone
+    scenario.world.replaceWatch(Watch.NONE); // the copy takes part while it is alone
     scenario.world.onDataLost(third.host);
     third.host.disk().restore(copy);
     third.host.start();
@@ -99,7 +99,7 @@ class ServiceEndTest {
   @Test
   void memberOfAReplacedClusterRefusesReads() {
     scenario.world.hosts().forEach(host -> host.crash(Loss.NOTHING));
-    scenario.world.replaceWatch(new Watch() {}); // the checks know only one cluster
+    scenario.world.replaceWatch(Watch.NONE); // the checks know only one cluster
     var first = scenario.site(1);
     var alone = Members.of("another token", Map.of(first.name, List.of(first.url())));
     scenario.cluster.startEmpty(first, new World.Flags(alone.named(first.name).id(), alone, false));

@@ -19,6 +19,8 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.store.request.Outcome;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.StreamRpc;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,14 +32,14 @@ class ServicesTest {
   private static final String DONE = "done";
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  private final World<Outcome> world = scenario.world;
+  private final World world = scenario.world;
   private final List<String> answers = new ArrayList<>();
 
   ServicesTest() {
     scenario.begin();
   }
 
-  private void call(SimulatedHost<Outcome> at, String method, MessageLite request) {
+  private void call(SimulatedHost at, String method, MessageLite request) {
     scenario.call(
         at,
         "etcdserverpb." + method,
@@ -55,7 +57,7 @@ class ServicesTest {
         });
   }
 
-  private String answer(SimulatedHost<Outcome> at, String method, MessageLite request) {
+  private String answer(SimulatedHost at, String method, MessageLite request) {
     answers.clear();
     call(at, method, request);
     scenario.until(() -> !answers.isEmpty(), 10 * SECOND);
@@ -107,14 +109,14 @@ class ServicesTest {
   }
 
   /// Occupies the storage of a node, so that later tasks have to wait.
-  private static void occupyStorage(SimulatedHost<Outcome> host, int tasks) {
+  private static void occupyStorage(SimulatedHost host, int tasks) {
     for (int i = 0; i < tasks; i++) {
       host.storage().run(() -> {}, () -> {});
     }
   }
 
   /// Writes at other nodes until a node has this many unapplied entries.
-  private void decide(SimulatedHost<Outcome> behind, int entries) {
+  private void decide(SimulatedHost behind, int entries) {
     var replica = Scenario.nodeOf(behind).group().replica();
     for (int i = 0; i < 2 * entries && replica.decided() - replica.applied() < entries; i++) {
       Scenario.write(scenario.leader());

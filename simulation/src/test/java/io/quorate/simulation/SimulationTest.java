@@ -1,15 +1,16 @@
 package io.quorate.simulation;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
-import io.quorate.simulation.Simulation.Plan;
-import io.quorate.simulation.Simulation.Report;
+import io.quorate.simulation.Plan.Part;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SimulationTest {
   private static final long FIRST = 5;
   private static final long FURTHER = 25;
+
+  /// Seeds that require changes, transactions or users.
+  private static final int PER_PART = 10;
+
+  private static final long LEAST_CHANGES = 48;
 
   /// Minimum number of seeds of the sweep, unless their number is given.
   private static final long LEAST = 120;
@@ -33,6 +39,7 @@ class SimulationTest {
           "alarm raised by a full node",
           "answer to a second attempt",
           "answered write of a session repeated",
+          "automatic compaction",
           "batch decided twice",
           "catch-up",
           "physical compaction",
@@ -60,6 +67,36 @@ class SimulationTest {
           "watch of a slow client",
           "watch of a compacted revision",
           "write of a session cancelled");
+
+  /// Situations that runs with changes must reach.
+  private static final List<String> OF_CHANGES =
+      List.of(
+          "address changed",
+          "crash between two eras",
+          "disk damaged",
+          "disk lost",
+          "empty node started without a command",
+          "era entered beyond its base",
+          "era skipped by an image",
+          "group created",
+          "leader removed",
+          "learner promoted",
+          "member replaced",
+          "node hears that it is removed",
+          "node joined",
+          "options changed",
+          "read answered by a lease",
+          "replica deleted",
+          "switch from paxos to raft",
+          "switch from paxos to zab",
+          "switch from raft to paxos",
+          "switch from raft to zab",
+          "switch from zab to paxos",
+          "switch from zab to raft",
+          "voters from 1 to 2",
+          "voters from 2 to 1",
+          "voters from 3 to 2",
+          "voters from 3 to 4");
 
   private static List<String> momentsOf(Protocol protocol) {
     return switch (protocol.name()) {
@@ -118,15 +155,15 @@ class SimulationTest {
       report.faults().forEach((what, times) -> faults.merge(what, times, Integer::sum));
       seeds++;
       events += report.events();
-      answered += report.answered();
-      unknown += report.unknown();
-      searched += report.searched();
-      undecided += report.undecided();
+      answered += report.calls().answered();
+      unknown += report.calls().unknown();
+      searched += report.calls().searched();
+      undecided += report.calls().undecided();
     }
   }
 
   private static Report run(Protocol protocol, long seed) {
-    return Simulation.run(Plan.of(seed, protocol, Profile.SWARM), Trace.NONE);
+    return Simulation.run(Plan.of(seed, protocol), Trace.NONE);
   }
 
   private static void keepsPromises(Report report) {
@@ -134,10 +171,11 @@ class SimulationTest {
     if (violation != null) {
       long seed = report.plan().seed();
       throw new AssertionError(
-          "./quorate sim --protocol %s --seed %d breaks %s at %.3f s: %s%s"
+          "./quorate sim --protocol %s --seed %d %s breaks %s at %.3f s: %s%n%s"
               .formatted(
                   report.plan().protocol().name(),
                   seed,
+                  report.plan().required().stream().map(Part::option).collect(joining(" ")),
                   violation.invariant(),
                   violation.at() / 1e9,
                   violation.what(),
@@ -157,6 +195,60 @@ class SimulationTest {
   @MethodSource("protocols")
   void furtherSeeds(Protocol protocol) {
     Sweep.run(FIRST, FURTHER, seed -> keepsPromises(run(protocol, seed)));
+  }
+
+  private static Totals runWith(long seeds, Part... parts) {
+    var totals = new Totals();
+    Sweep.run(0, seeds, seed -> totals.add(checked(seed, parts)));
+    return totals;
+  }
+
+  private static Report checked(long seed, Part... parts) {
+    var report = Simulation.run(Plan.of(seed, Plan.protocolOf(seed), parts), Trace.NONE);
+    keepsPromises(report);
+    return report;
+  }
+
+  @Test
+  void usersAndTransactionsMeetChanges() {
+    assertThat(runWith(3, Part.values()).coverage)
+        .containsKeys("right lost", "transaction committed", "group switched");
+  }
+
+  @Tag("slow")
+  @Test
+  void lostRightsStayLost() {
+    assertThat(runWith(PER_PART, Part.USERS).coverage.get("right lost"))
+        .isGreaterThan(10 * PER_PART);
+  }
+
+  @Tag("slow")
+  @Test
+  void transactionsAreSerializable() {
+    assertThat(runWith(PER_PART, Part.TRANSACTIONS).coverage.get("transaction committed"))
+        .isGreaterThan(PER_PART);
+  }
+
+  @Tag("slow")
+  @Test
+  void changesFinish() {
+    assertThat(runWith(PER_PART, Part.CHANGES).answered).isGreaterThan(100L * PER_PART);
+  }
+
+  @Tag("full")
+  @Test
+  void changeSweep() {
+    var totals = new Totals();
+    Sweep.runUntil(
+        () -> totals.coverage.keySet().containsAll(OF_CHANGES),
+        0,
+        LEAST_CHANGES,
+        MOST,
+        seed -> totals.add(checked(seed, Part.CHANGES)));
+    assertThat(totals.coverage.keySet())
+        .as("situations that the runs reached")
+        .containsAll(OF_CHANGES);
+    assertThat(totals.answered).isGreaterThan(100 * LEAST_CHANGES);
   }
 
   @Tag("full")

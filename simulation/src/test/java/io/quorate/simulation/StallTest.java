@@ -5,7 +5,6 @@ import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.store.request.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @MethodSource("io.quorate.simulation.Scenario#protocols")
 class StallTest {
   private final Scenario scenario;
-  private final World<Outcome> world;
+  private final World world;
 
   StallTest(Protocol protocol) {
     scenario = Scenario.ofThree(protocol);
@@ -29,7 +28,7 @@ class StallTest {
     return Scenario.nodeOf(scenario.leader()).group().leadership().term();
   }
 
-  private void theLeaderStays(SimulatedHost<Outcome> before, long term) {
+  private void theLeaderStays(SimulatedHost before, long term) {
     assertThat(world.leader()).isSameAs(before);
     for (var host : world.hosts()) {
       assertThat(Scenario.nodeOf(host).group().leaderChanges())

@@ -58,7 +58,7 @@ abstract class TransactionScenario {
   static final int ZAB = 3;
 
   final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);
-  final World<Outcome> world = scenario.world;
+  final World world = scenario.world;
   SessionId session = new SessionId(0, 0, 0);
   long number;
   private long lastLease;

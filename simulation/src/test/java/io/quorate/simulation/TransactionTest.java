@@ -310,18 +310,4 @@ class TransactionTest extends TransactionScenario {
     assertThat(errorOf(commit(0, GroupPart.newBuilder().setGroup("a").addWrites(all))))
         .startsWith("3 quorate: a transaction across groups can only put and delete single keys");
   }
-
-  @Test
-  @Tag("slow")
-  void randomRunsAreSerializable() {
-    int runs = Integer.getInteger("transactions.runs", 20);
-    long first = Long.getLong("transactions.from", 0);
-    int committed = 0;
-    for (long seed = first; seed < first + runs; seed++) {
-      var report = TransactionSimulation.run(seed, Profile.SWARM, 8 * SECOND, Trace.NONE);
-      assertThat(report.violation()).as("seed %s", seed).isNull();
-      committed += report.committed();
-    }
-    assertThat(committed).isGreaterThan(runs);
-  }
 }

@@ -3,8 +3,7 @@ package io.quorate.cli.lab;
 import com.google.gson.JsonObject;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.LabCluster;
-import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Simulator;
+import io.quorate.simulation.Plan;
 import io.quorate.simulation.lab.Lab;
 import io.quorate.simulation.lab.Scene;
 import java.util.List;
@@ -53,8 +52,7 @@ public sealed interface Programme {
 
   /// @param options the options of `quorate sim` that give the plan
   /// @param from the time to show first, in microseconds
-  record Seed(Simulator simulator, Simulation.Plan plan, String options, long from)
-      implements Programme {
+  record Seed(Plan plan, String options, long from) implements Programme {
     @Override
     public JsonObject opening() {
       var request = new JsonObject();
@@ -64,8 +62,7 @@ public sealed interface Programme {
 
     @Override
     public Show show(JsonObject request) {
-      var recording =
-          Lab.replay(simulator, plan, Setups.number(request, "from", 0, Long.MAX_VALUE));
+      var recording = Lab.replay(plan, Setups.number(request, "from", 0, Long.MAX_VALUE));
       if (recording.from() > recording.end()) {
         throw new IllegalArgumentException(
             String.format(

@@ -16,28 +16,22 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
-import io.quorate.node.Node;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.JournalFrames;
-import io.quorate.simulation.watch.PeerFrames;
-import io.quorate.simulation.watch.Watch;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Checks the invariants that all protocols share, at every step and message; `docs/testing.md`
-/// lists them. Subclasses check those of one protocol.
+/// Checks the invariants that all protocols share, at every step and message of one era;
+/// `docs/testing.md` lists them. Subclasses check those of one protocol.
 ///
 /// @param <F> the state that follows from a member's records
-public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
+public abstract class ConsensusWatch<F extends Fold<F>> {
   protected final Coverage coverage = new Coverage();
   protected final Members<F> members;
   protected final Leaderships<F> leaderships;
   protected final Decisions<F> decisions;
-
-  /// The number of the group whose messages and journal items are checked.
-  private int group = Node.DEFAULT_GROUP;
 
   private final SendChecks<F> sends;
   private final Reads<F> reads;
@@ -49,11 +43,6 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
     this.sends = new SendChecks<>(protocol.messages());
     this.reads = new Reads<>(members, names, coverage);
     this.decisions = new Decisions<>(members, reads, coverage);
-  }
-
-  /// Checks another group than the default one.
-  public final void setGroup(int number) {
-    group = number;
   }
 
   /// Follows this era, before any of its machines has started.
@@ -136,7 +125,6 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
 
   // Steps
 
-  @Override
   public final void onStart(long node, Era era, Point decided, List<JournalRecord> records) {
     members.enter(era);
     var member = members.of(node);
@@ -157,12 +145,10 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
     onStart(member, decided);
   }
 
-  @Override
   public final void onStepTime(long node, long trueTime) {
     members.of(node).time = trueTime;
   }
 
-  @Override
   public final void onStep(long node, List<Input> inputs, List<Emission> emissions, Status after) {
     var member = members.of(node);
     boolean led = member.leads;
@@ -250,17 +236,6 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
 
   // Disks
 
-  @Override
-  public final void onDurable(long node, Bytes frame) {
-    JournalFrames.forEach(
-        frame,
-        (number, type, content) -> {
-          if (number == group) {
-            onDurableItem(node, type, content);
-          }
-        });
-  }
-
   /// A journal item of this group and era became durable.
   public final void onDurableItem(long node, int type, Bytes content) throws MalformedException {
     var member = members.of(node);
@@ -289,7 +264,6 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
     return members.of(node).durable.holds(index, entry);
   }
 
-  @Override
   public final void onCrash(long node) {
     var member = members.of(node);
     sends.onCrash(member);
@@ -300,7 +274,6 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
     member.leads = false;
   }
 
-  @Override
   public final void onDataLost(long node) {
     var member = members.of(node);
     member.isLost |= member.hasBegun;
@@ -308,27 +281,9 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
 
   // The network
 
-  @Override
-  public final void onSent(long from, long to, Bytes frame) {
-    PeerFrames.forEach(
-        to,
-        frame,
-        new PeerFrames.Visitor() {
-          @Override
-          public void onProtocolMessage(int number, long era, ReplicaId receiver, Bytes message)
-              throws MalformedException {
-            if (number == group) {
-              onMessageSent(from, receiver, message);
-            }
-          }
-
-          @Override
-          public void onBarrierRequest(int number, long barrier) {
-            if (number == group) {
-              reads.onBarrierRequest(members.of(from), barrier);
-            }
-          }
-        });
+  /// A node has asked the leader for a read index.
+  public final void onBarrierRequest(long from, long barrier) {
+    reads.onBarrierRequest(members.of(from), barrier);
   }
 
   /// A message of a machine of this group and era was put on the network.
@@ -340,7 +295,6 @@ public abstract class ConsensusWatch<F extends Fold<F>> implements Watch {
 
   // State
 
-  @Override
   public final void onApplied(long node, long index, long digest) {
     decisions.onApplied(members.of(node), index, digest);
   }

@@ -9,24 +9,31 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.paxos.PaxosWatch;
+import io.quorate.simulation.raft.RaftWatch;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.JournalFrames;
 import io.quorate.simulation.watch.PeerFrames;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.zab.ZabWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks all groups of a cluster through all their eras, and what holds between the groups when
 /// nodes join and leave.
 public final class ClusterWatch implements Watch {
-  private final Function<Era, ConsensusWatch<?>> watches;
+  /// A term and the era that it belongs to.
+  public record Term(long era, long number) {}
+
   private final Coverage coverage = new Coverage();
   private final Map<Integer, GroupWatch> groups = new TreeMap<>();
   private final Set<Long> lost = new TreeSet<>();
@@ -39,12 +46,7 @@ public final class ClusterWatch implements Watch {
   /// Groups from this number on may be deleted.
   private int firstDeletable = Integer.MAX_VALUE;
 
-  /// @param watches creates the checks of an era's protocol
-  public ClusterWatch(Function<Era, ConsensusWatch<?>> watches) {
-    this.watches = watches;
-  }
-
-  /// The watch for the protocol machines and the states of one group.
+  @Override
   public Watch ofGroup(int number) {
     return group(number);
   }
@@ -54,7 +56,13 @@ public final class ClusterWatch implements Watch {
   }
 
   ConsensusWatch<?> watchOf(Era era) {
-    var watch = watches.apply(era);
+    ConsensusWatch<?> watch =
+        switch (era.protocol()) {
+          case "raft" -> new RaftWatch();
+          case "paxos" -> new PaxosWatch();
+          case "zab" -> new ZabWatch();
+          default -> throw new IllegalArgumentException("no checks for " + era.protocol());
+        };
     watch.begin(era, lost);
     return watch;
   }
@@ -128,15 +136,15 @@ public final class ClusterWatch implements Watch {
           }
 
           @Override
-          public void onBarrierRequest(int number, long barrier) {}
+          public void onBarrierRequest(int number, long barrier) {
+            group(number).onBarrierRequest(from, barrier);
+          }
         });
   }
 
-  /// A node has ended a turn with this replica.
-  public void onTurn(long node, Group<?> group) {
-    var replica = group.replica();
-    group(group.number())
-        .onTurn(node, replica.era().number(), replica.applied(), group.leadership().term());
+  @Override
+  public void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {
+    group(group.number()).onTurn(node, group, digest);
   }
 
   // Events of the groups
@@ -266,6 +274,16 @@ public final class ClusterWatch implements Watch {
   /// The newest era of a group that has begun.
   public Era era(int group) {
     return group(group).eras().getLast().era;
+  }
+
+  /// The highest term of each group that must still exist, with the number of its era.
+  public Map<Integer, Term> highestTerms() {
+    var terms = new TreeMap<Integer, Term>();
+    for (var group : lasting()) {
+      var newest = group.eras().getLast();
+      terms.put(group.number(), new Term(newest.era.number(), newest.watch.highestTerm()));
+    }
+    return terms;
   }
 
   private Stream<WatchedEra> allEras() {

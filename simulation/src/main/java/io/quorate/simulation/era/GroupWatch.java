@@ -14,6 +14,7 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
+import io.quorate.node.Group;
 import io.quorate.simulation.consensus.Fold;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Emission;
@@ -23,7 +24,9 @@ import io.quorate.simulation.watch.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks one group through all its eras. It passes each event to the checks of the era that the
@@ -46,16 +49,22 @@ final class GroupWatch implements Watch {
     long durablePast;
 
     long applied;
+
+    /// The index at which its state was last compared with that of others.
+    long compared;
+
     long term;
     boolean isDeleted;
   }
+
+  /// Hashing reads the whole state, so all nodes do it only at multiples of this index.
+  private static final int COMPARE_EVERY = 16;
 
   private final int number;
   private final ClusterWatch cluster;
   private final Coverage coverage;
   private final List<WatchedEra> eras = new ArrayList<>();
   private final Map<Long, Holder> holders = new TreeMap<>();
-  private final Map<Long, Long> digests = new TreeMap<>();
 
   GroupWatch(int number, ClusterWatch cluster, Coverage coverage) {
     this.number = number;
@@ -178,7 +187,7 @@ final class GroupWatch implements Watch {
     try {
       era.watch.onStep(node, inputs, emissions, after);
     } catch (ViolationException e) {
-      throw e.within("era %s of group %s".formatted(era.era.number(), number));
+      throw within(era, e);
     }
     for (var emission : emissions) {
       switch (emission) {
@@ -301,6 +310,7 @@ final class GroupWatch implements Watch {
     holder.era = null;
     holder.ended = 0;
     holder.applied = 0;
+    holder.compared = 0;
     holder.term = 0;
     eras.forEach(era -> era.watch.onCrash(node));
   }
@@ -340,14 +350,20 @@ final class GroupWatch implements Watch {
     era.watch.onMessageSent(from, to, message);
   }
 
+  void onBarrierRequest(long from, long barrier) {
+    eras.getLast().watch.onBarrierRequest(from, barrier);
+  }
+
   // State
 
   /// E7: nothing behind a stop-sign is applied in its era. E8: the term that clients see never
   /// falls while a node runs.
-  ///
-  /// @param term 0 if the node shows none
-  void onTurn(long node, long era, long applied, long term) {
+  @Override
+  public void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {
     var holder = of(node);
+    long era = group.replica().era().number();
+    long applied = group.replica().applied();
+    long term = group.leadership().term(); // 0 if the node shows none
     check(
         applied == 0 || applied <= numbered(node, era).last(),
         "E7",
@@ -374,17 +390,26 @@ final class GroupWatch implements Watch {
         term);
     holder.applied = applied;
     holder.term = Math.max(holder.term, term);
+    if (group.replica().isAsleep()) {
+      coverage.record("turn of a node whose group sleeps");
+    }
+    boolean isDue = applied % COMPARE_EVERY == 0 || applied == group.replica().era().base();
+    if (isDue && applied > holder.compared) {
+      digest.get().ifPresent(hash -> compare(node, applied, hash));
+    }
   }
 
-  @Override
-  public void onApplied(long node, long index, long digest) {
-    var before = digests.putIfAbsent(index, digest);
-    check(
-        before == null || before == digest,
-        "C1",
-        "at entry %d of group %d, the state of node %x differs from that of other nodes",
-        index,
-        number,
-        node);
+  private void compare(long node, long index, long digest) {
+    of(node).compared = index;
+    var era = containing(node, index);
+    try {
+      era.watch.onApplied(node, index, digest);
+    } catch (ViolationException e) {
+      throw within(era, e);
+    }
+  }
+
+  private ViolationException within(WatchedEra era, ViolationException e) {
+    return e.within("era %s of group %s".formatted(era.era.number(), number));
   }
 }

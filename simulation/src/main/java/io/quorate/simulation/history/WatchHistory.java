@@ -129,6 +129,8 @@ public final class WatchHistory {
   /// Revisions of possible compactions, before which previous values may be missing.
   private final TreeSet<Long> compactions = new TreeSet<>();
 
+  private boolean isAnyCompactionPossible;
+
   public Watcher watch(Subject subject, long from) {
     var watcher = new Watcher(subject, from);
     watchers.add(watcher);
@@ -138,6 +140,15 @@ public final class WatchHistory {
   /// Records a compaction request.
   public void onCompaction(long revision) {
     compactions.add(revision);
+  }
+
+  /// The nodes compact by themselves, at revisions that no client knows.
+  public void allowAnyCompaction() {
+    isAnyCompactionPossible = true;
+  }
+
+  private boolean mayBeCompactedAt(long revision) {
+    return isAnyCompactionPossible || compactions.contains(revision);
   }
 
   /// The reference events by revision. Available after verification.
@@ -192,7 +203,7 @@ public final class WatchHistory {
 
   private boolean isSameEvent(KeyEvent one, KeyEvent other) {
     return one.equals(other)
-        || (compactions.contains(one.revision) && one.alone().equals(other.alone()));
+        || (mayBeCompactedAt(one.revision) && one.alone().equals(other.alone()));
   }
 
   /// A previous value must be the last value of the key, where that is known.
@@ -211,7 +222,7 @@ public final class WatchHistory {
         boolean isKnown = whole || before.containsKey(change.key);
         var had = before.get(change.key);
         check(
-            !isKnown || Objects.equals(had, change.previous) || compactions.contains(last),
+            !isKnown || Objects.equals(had, change.previous) || mayBeCompactedAt(last),
             "W6",
             "%s has a wrong previous value: %s",
             change,

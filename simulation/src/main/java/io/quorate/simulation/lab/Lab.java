@@ -1,7 +1,7 @@
 package io.quorate.simulation.lab;
 
+import io.quorate.simulation.Plan;
 import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Simulator;
 import io.quorate.simulation.Trace;
 import io.quorate.simulation.watch.ViolationException;
 import java.util.List;
@@ -40,14 +40,14 @@ public final class Lab {
   /// Runs a plan of the simulator to its end, and records a part of it.
   ///
   /// @param from the beginning of that part in microseconds
-  public static Recording replay(Simulator simulator, Simulation.Plan plan, long from) {
-    return replay(simulator, plan, from, MAX_STEPS);
+  public static Recording replay(Plan plan, long from) {
+    return replay(plan, from, MAX_STEPS);
   }
 
-  static Recording replay(Simulator simulator, Simulation.Plan plan, long from, int maxSteps) {
+  static Recording replay(Plan plan, long from, int maxSteps) {
     var recorder = new Recorder(0, from, maxSteps);
     recorder.tellLives();
-    var found = simulator.run(plan, Trace.seenBy(recorder)).violation();
+    var found = Simulation.run(plan, Trace.seenBy(recorder)).violation();
     var violation = found == null ? "" : found.invariant() + ": " + found.what();
     if (found != null) {
       recorder.onFault("The run violates the invariant " + violation);

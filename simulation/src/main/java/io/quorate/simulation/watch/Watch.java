@@ -6,11 +6,22 @@ import io.quorate.consensus.Input;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Status;
+import io.quorate.node.Group;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /// Observes all events of a world and throws a [ViolationException] if an invariant is violated.
 /// Unlike a node, it knows the whole world and the true order of events.
 public interface Watch {
+  /// Checks nothing.
+  Watch NONE = new Watch() {};
+
+  /// The watch for the starts and steps of a group's protocol machines.
+  default Watch ofGroup(int number) {
+    return NONE;
+  }
+
   /// A node's protocol machine starts or restarts.
   default void onStart(long node, Era era, Point decided, List<JournalRecord> records) {}
 
@@ -34,10 +45,8 @@ public interface Watch {
   /// A frame was put on the network.
   default void onSent(long from, long to, Bytes frame) {}
 
-  /// A node's state machine has applied everything up to this index. `digest` is the hash of its
-  /// state.
-  default void onApplied(long node, long index, long digest) {}
-
-  /// The run has ended.
-  default void onEnd() {}
+  /// A node has ended a turn with this replica.
+  ///
+  /// @param digest hashes the replica's state; empty if that holds a part of an entry
+  default void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {}
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Protocols;
 import io.quorate.node.rpc.Consistency;
+import io.quorate.simulation.Plan;
 import io.quorate.simulation.Profile;
-import io.quorate.simulation.Simulation.Plan;
-import io.quorate.simulation.Simulator;
+import io.quorate.simulation.Simulation;
 import io.quorate.simulation.Trace;
 import io.quorate.simulation.lab.Action.Timed;
 import io.quorate.simulation.lab.Recording.Call;
@@ -80,19 +80,25 @@ class LabTest {
     assertThat(recording.calls()).map(Call::answer).endsWith("connection refused", "“v”");
   }
 
-  private static Plan shortPlan(long seed, String protocol) {
-    return new Plan(seed, Protocols.named(protocol), 3, Profile.SWARM, 4_000_000_000L, any -> true);
+  private static Plan shortPlan(long seed, String protocol, Plan.Part... required) {
+    return new Plan(
+        seed,
+        Protocols.named(protocol),
+        3,
+        Profile.SWARM,
+        4_000_000_000L,
+        any -> true,
+        List.of(required));
   }
 
-  /// The first seed tests a group other than `default`.
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"FIXED, paxos, 4", "CHANGES, zab, 7"})
-  void recordingDoesNotChangeTheRunOfASeed(Simulator simulator, String protocol, long seed) {
-    var plan = shortPlan(seed, protocol);
+  @CsvSource({"paxos, 4, TRANSACTIONS", "zab, 7, CHANGES"})
+  void recordingDoesNotChangeTheRunOfASeed(String protocol, long seed, Plan.Part part) {
+    var plan = shortPlan(seed, protocol, part);
     var recorder = new Recorder(0, 3_000_000, 20_000);
-    assertThat(simulator.run(plan, Trace.seenBy(recorder)))
-        .isEqualTo(simulator.run(plan, Trace.NONE));
+    assertThat(Simulation.run(plan, Trace.seenBy(recorder)))
+        .isEqualTo(Simulation.run(plan, Trace.NONE));
     assertThat(recorder.finish(protocol, "", List.of()).steps()).isNotEmpty();
   }
 
@@ -100,11 +106,11 @@ class LabTest {
   @Test
   void partsOfASeedFitTogether() {
     var plan = shortPlan(7, "raft");
-    var first = Lab.replay(Simulator.FIXED, plan, 0, 500);
+    var first = Lab.replay(plan, 0, 500);
     assertThat(first.steps()).hasSize(500);
     assertThat(first.to()).isLessThan(first.end());
     long middle = first.steps().get(250).at();
-    var second = Lab.replay(Simulator.FIXED, plan, middle, 500);
+    var second = Lab.replay(plan, middle, 500);
     assertThat(second.to()).isGreaterThan(first.to());
     assertThat(between(second, middle + 1_000, first.to()))
         .map(Step::text)

@@ -1,15 +1,13 @@
 package io.quorate.simulation.mutants;
 
 import io.quorate.node.Protocols;
-import io.quorate.simulation.AuthSimulation;
-import io.quorate.simulation.ChangeSimulation;
-import io.quorate.simulation.Profile;
+import io.quorate.simulation.Plan;
+import io.quorate.simulation.Report;
 import io.quorate.simulation.Simulation;
 import io.quorate.simulation.Simulation.Checks;
-import io.quorate.simulation.Simulation.Plan;
 import io.quorate.simulation.Trace;
-import io.quorate.simulation.TransactionSimulation;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -19,28 +17,19 @@ import org.jspecify.annotations.Nullable;
 /// roles, and `changes` for runs with changes of members and protocols. It returns the violated
 /// invariant and its description, or nothing.
 public final class OneRun implements BiFunction<Long, List<String>, List<String>> {
-  /// The fault phase of runs with transactions across groups, in nanoseconds.
-  private static final long FAULTS = 8_000_000_000L;
-
   @Override
   public List<String> apply(Long seed, List<String> how) {
-    if (how.getFirst().equals("transactions")) {
-      return found(TransactionSimulation.run(seed, Profile.SWARM, FAULTS, Trace.NONE).violation());
+    var subject = how.getFirst();
+    if (Protocols.names().contains(subject)) {
+      var plan = Plan.of(seed, Protocols.named(subject));
+      return found(Simulation.run(plan, Trace.NONE, Checks.valueOf(how.getLast())).violation());
     }
-    if (how.getFirst().equals("users")) {
-      return found(AuthSimulation.run(seed, Profile.SWARM, FAULTS, Trace.NONE).violation());
-    }
-    if (how.getFirst().equals("changes")) {
-      var names = Protocols.names();
-      var first = Protocols.named(names.get(Math.floorMod(seed, names.size())));
-      return found(
-          ChangeSimulation.run(Plan.of(seed, first, Profile.SWARM), Trace.NONE).violation());
-    }
-    var plan = Plan.of(seed, Protocols.named(how.getFirst()), Profile.SWARM);
-    return found(Simulation.run(plan, Trace.NONE, Checks.valueOf(how.getLast())).violation());
+    var part = Plan.Part.valueOf(subject.toUpperCase(Locale.ROOT));
+    return found(
+        Simulation.run(Plan.of(seed, Plan.protocolOf(seed), part), Trace.NONE).violation());
   }
 
-  private static List<String> found(Simulation.@Nullable Violation violation) {
+  private static List<String> found(Report.@Nullable Violation violation) {
     return violation == null ? List.of() : List.of(violation.invariant(), violation.what());
   }
 }

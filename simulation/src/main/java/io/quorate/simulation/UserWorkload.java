@@ -2,7 +2,8 @@ package io.quorate.simulation;
 
 import static io.quorate.simulation.watch.ViolationException.check;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import io.quorate.api.AuthEnableRequest;
 import io.quorate.api.AuthRoleAddRequest;
 import io.quorate.api.AuthRoleDeleteRequest;
@@ -19,14 +20,12 @@ import io.quorate.store.auth.Permission;
 import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A run in which root turns authentication on, and then gives users rights in three groups and
-/// takes them away, under the faults of its seed. Each user is an [AuthSubject].
-public final class AuthSimulation {
+/// Root turns authentication on, and then gives users rights in three groups and takes them away.
+/// Each user is an [AuthSubject].
+final class UserWorkload implements Workload {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
 
@@ -36,75 +35,77 @@ public final class AuthSimulation {
   /// After this time without faults, all changes must be answered.
   private static final long REPAIR = 20 * SECOND;
 
-  /// Users that root handles at the same time.
-  private static final int LANES = 3;
-
-  /// @param violation null if no invariant was violated
-  public record Report(
-      long seed, Simulation.@Nullable Violation violation, Map<String, Integer> coverage) {}
+  /// Time for the last writes of the users to take effect or to fail.
+  private static final long LATE_WRITES = 10 * SECOND;
 
   /// A call of etcd's `Auth`.
   ///
   /// @param forbids the groups in which the user has no right afterwards
   private record Change(
-      String method, String group, MessageLite.Builder request, List<String> forbids) {
-    Change(String method, MessageLite.Builder request, List<String> forbids) {
+      String method, String group, Message.Builder request, List<String> forbids) {
+    Change(String method, Message.Builder request, List<String> forbids) {
       this(method, GroupEntry.DEFAULT, request, forbids);
     }
   }
 
-  private final long faults;
   private final Draw draw;
-  private final ThreeGroups cluster;
+  private final SimulatedCluster cluster;
   private final AuthCalls calls;
   private final List<AuthSubject> subjects = new ArrayList<>();
+  private long until;
   private int users;
-  private int finishedLanes;
+  private int lanes;
 
-  private AuthSimulation(long seed, Profile profile, long faults, Trace trace) {
-    this.faults = faults;
-    draw = new Draw(seed);
-    cluster = new ThreeGroups(draw, trace);
-    cluster.drawFaults(draw, profile, faults);
+  /// @param lanes the number of users that root handles at the same time
+  UserWorkload(SimulatedCluster cluster, Draw draw, int lanes) {
+    this.cluster = cluster;
+    this.draw = draw;
+    this.lanes = lanes;
     calls = new AuthCalls(cluster, draw.split());
   }
 
-  /// @param faults duration of the fault phase in nanoseconds
-  public static Report run(long seed, Profile profile, long faults, Trace trace) {
-    var run = new AuthSimulation(seed, profile, faults, trace);
-    var violation = run.cluster.violationOf(run::runPhases);
-    return new Report(seed, violation, new TreeMap<>(run.cluster.world.coverage().counts()));
+  @Override
+  public void prepare() {
+    for (var change : List.of(addUser("root"), grantRole("root"))) {
+      cluster.calls.await(
+          cluster.calls.call(
+              cluster.serving(),
+              change.group,
+              "etcdserverpb.Auth/" + change.method,
+              change.request,
+              Empty.parser()));
+    }
   }
 
-  private void runPhases() {
-    cluster.begin();
-    for (var change : List.of(addUser("root"), grantRole("root"))) {
-      cluster.await(
-          "etcdserverpb.Auth/" + change.method, Rpc.Metadata.NONE, change.request.build());
-    }
-    cluster.beginFaults(faults);
-    var enable = new Change("AuthEnable", AuthEnableRequest.newBuilder(), ThreeGroups.NAMES);
+  @Override
+  public void begin(long end) {
+    until = end;
+    var enable = new Change("AuthEnable", AuthEnableRequest.newBuilder(), SimulatedCluster.GROUPS);
     threaten(
         "anybody",
         null,
         List.of(enable),
         () -> {
-          for (int i = 0; i < LANES; i++) {
+          for (int i = lanes; i > 0; i--) {
             nextUser();
           }
         });
-    cluster.world.run(faults);
-    cluster.world.runUntil(() -> finishedLanes == LANES, SECOND, REPAIR);
-    check(finishedLanes == LANES, "U4", "a change of users is not answered on a healthy cluster");
-    cluster.world.run(REPAIR);
-    var content = cluster.content(calls.ofRoot(GroupEntry.DEFAULT));
+  }
+
+  @Override
+  public void finish() {
+    check(
+        cluster.world.runUntil(() -> lanes == 0, SECOND, REPAIR),
+        "U4",
+        "a change of users is not answered on a healthy cluster");
+    cluster.world.run(LATE_WRITES);
+    var content = cluster.content(SimulatedCluster.GROUPS);
     subjects.forEach(subject -> subject.verify(content));
-    cluster.checkEqual();
   }
 
   private void nextUser() {
-    if (users > 0 && cluster.world.timeline().now() > ThreeGroups.CALM + faults) {
-      finishedLanes++;
+    if (users > 0 && cluster.world.timeline().now() > until) {
+      lanes--;
       return;
     }
     var name = "user" + ++users;
@@ -114,7 +115,7 @@ public final class AuthSimulation {
                 addUser(name),
                 new Change("RoleAdd", AuthRoleAddRequest.newBuilder().setName(name), List.of()),
                 grantRole(name)));
-    for (var group : ThreeGroups.NAMES) {
+    for (var group : SimulatedCluster.GROUPS) {
       var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(name);
       grant
           .getPermBuilder()
@@ -161,7 +162,7 @@ public final class AuthSimulation {
 
   /// One of the ways to take all rights away.
   private List<Change> revocation(String name) {
-    var all = ThreeGroups.NAMES;
+    var all = SimulatedCluster.GROUPS;
     return switch (draw.below(5)) {
       case 0 ->
           List.of(new Change("UserDelete", AuthUserDeleteRequest.newBuilder().setName(name), all));

@@ -6,49 +6,57 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.NodeState;
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
 import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.watch.ViolationException;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster whose members can change: its founders, spare hosts, and what an operator can do to
+/// A cluster of whole nodes: its founders, spare hosts and groups, and what an operator can do to
 /// the machines. All groups are checked in all eras.
-final class ChangingCluster {
-  /// The groups that every such cluster has, in the order of their numbers.
+final class SimulatedCluster {
+  /// The first groups of a cluster with transactions, users or changes.
   static final List<String> GROUPS = List.of(GroupEntry.DEFAULT, "a", "b");
 
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
 
-  final KvMachines machines = new KvMachines();
-  final ClusterWatch watch = new ClusterWatch(era -> Watches.of(Protocols.named(era.protocol())));
-  final World<Outcome> world;
+  final KvMachines machines;
+  final ClusterWatch watch = new ClusterWatch();
+  final World world;
 
-  /// Calls any group.
-  final Caller caller = new Caller((host, node) -> machines.started(host));
+  /// Calls without credentials.
+  final Caller caller;
+
+  /// May also call when authentication is on.
+  final Caller root;
 
   final AdminCalls calls;
   private final List<Site> sites = new ArrayList<>();
+  private final List<String> groups = new ArrayList<>(List.of(GroupEntry.DEFAULT));
 
   /// @param spares the number of hosts beside the founders
-  /// @param autoJoin the value of `--auto-join` on all nodes
-  ChangingCluster(long seed, World.Settings settings, int spares, boolean autoJoin, Trace trace) {
-    machines.serveFromStart(autoJoin);
-    world = new World<>(seed, settings, machines, watch, trace);
-    calls = new AdminCalls(world, caller);
+  SimulatedCluster(
+      long seed, World.Settings settings, KvMachines machines, int spares, Trace trace) {
+    this.machines = machines;
+    world = new World(seed, settings, machines, watch, trace);
+    caller = new Caller(machines);
+    root = caller.asRoot();
+    calls = new AdminCalls(world, root);
     for (int number = 1; number <= settings.nodes(); number++) {
       long id = world.founders().named("n" + number).id();
       var host = world.hosts().stream().filter(each -> each.id() == id).findFirst().orElseThrow();
@@ -64,18 +72,48 @@ final class ChangingCluster {
 
   /// Starts the founders, and creates the groups beside `default`.
   ///
-  /// @param protocols those of the other groups
-  void found(List<String> protocols) {
+  /// @param protocols by the name of their group
+  void found(SequencedMap<String, String> protocols) {
     world.startAll();
-    world.run(3 * SECOND / 2);
-    createGroups(protocols);
+    if (protocols.size() > 1) {
+      check(
+          world.runUntil(this::supportsGroups, SECOND / 10, 10 * SECOND),
+          "C16",
+          "a new cluster does not raise its feature level");
+      createGroups(protocols);
+    }
   }
 
-  void createGroups(List<String> protocols) {
-    for (int i = 1; i < GROUPS.size(); i++) {
-      calls.await(calls.create(sites.getFirst(), GROUPS.get(i), protocols.get(i - 1)));
-    }
+  private boolean supportsGroups() {
+    return stores(GroupEntry.DEFAULT).stream()
+        .allMatch(store -> store.featureLevel() == FeatureLevel.UNDERSTOOD);
+  }
+
+  void createGroups(SequencedMap<String, String> protocols) {
+    protocols.forEach((name, protocol) -> {
+      if (!groups.contains(name)) {
+        calls.await(calls.create(sites.getFirst(), name, protocol));
+        groups.add(name);
+      }
+    });
     world.run(SECOND);
+  }
+
+  /// The groups that last, in the order of their numbers.
+  List<String> groups() {
+    return List.copyOf(groups);
+  }
+
+  int numberOf(String group) {
+    return Node.DEFAULT_GROUP + groups.indexOf(group);
+  }
+
+  /// The hosts of the members, without those whose data are lost.
+  List<SimulatedHost> members() {
+    return sites(Site.Use.MEMBER).stream()
+        .map(site -> site.host)
+        .filter(host -> !host.isLost())
+        .toList();
   }
 
   /// The founders, then the spare hosts.
@@ -242,8 +280,8 @@ final class ChangingCluster {
     }
     return changes.getGroupsCount() == 0
         && listed.equals(members)
-        && IntStream.rangeClosed(Node.DEFAULT_GROUP, GROUPS.size())
-            .mapToObj(watch::era)
+        && groups.stream()
+            .map(group -> watch.era(numberOf(group)))
             .allMatch(era ->
                 nodesOf(era.voters()).equals(voters) && nodesOf(era.members()).equals(listed));
   }
@@ -252,62 +290,71 @@ final class ChangingCluster {
     return ids.stream().map(ReplicaId::node).collect(Collectors.toCollection(TreeSet::new));
   }
 
+  boolean hasBegunEverywhere() {
+    return members().stream()
+        .allMatch(host -> groups.stream().allMatch(group -> World.hasBegun(host, numberOf(group))));
+  }
+
   /// Whether all members have the same groups, and have applied the same entries of each.
   boolean isCaughtUp() {
-    var members = sites(Site.Use.MEMBER);
-    return members.stream().map(ChangingCluster::progressOf).distinct().count() == 1
-        && members.stream().noneMatch(site -> machines.hasPendingDeletes(site.host));
+    return world.areCaughtUp(members());
   }
 
-  private static Map<Integer, Long> progressOf(Site site) {
-    var applied = new TreeMap<Integer, Long>();
-    var node = site.host.node();
-    if (node != null) {
-      node.groups().forEach(group -> applied.put(group.number(), group.replica().applied()));
-    }
-    return applied;
+  /// Whether each group has a quorum without any one member.
+  boolean hasSpareNode() {
+    var intact = members().stream().map(SimulatedHost::nodeId).toList();
+    return requireNonNull(serving().host.node()).groups().stream()
+        .map(group -> group.replica().era())
+        .allMatch(era -> {
+          int majority = era.voters().size() / 2 + 1;
+          int chosen = Math.max(era.options().electing(), era.options().deciding());
+          return nodesOf(era.voters()).stream().filter(intact::contains).count()
+              > Math.max(majority, chosen);
+        });
   }
 
-  /// C16: all members reach the same state in each group.
+  /// C16: all members run, and reach the same state in each group.
   void checkEqual() {
+    for (var host : members()) {
+      check(host.isUp(), "C16", "node %s is down at the end: %s", host, host.failure());
+    }
     check(
         world.runUntil(this::isCaughtUp, 10 * MILLISECOND, 10 * SECOND),
         "C16",
         "the members do not reach the same entries");
-    for (var site : sites(Site.Use.MEMBER)) {
-      for (var group : progressOf(site).entrySet()) {
-        var store = requireNonNull(machines.all(site.host).get(group.getKey()));
-        watch
-            .ofGroup(group.getKey())
-            .onApplied(site.host.nodeId(), group.getValue(), store.digest());
-      }
+    for (var group : requireNonNull(members().getFirst().node()).groups()) {
+      var digests = members().stream().map(host -> machines.of(host, group.number()).digest());
+      check(
+          digests.distinct().count() == 1,
+          "C16",
+          "the final states of group %d differ",
+          group.number());
     }
   }
 
-  /// The stores of the groups that last, on all members.
-  List<KvStore> stores() {
-    var stores = new ArrayList<KvStore>();
-    for (var site : sites(Site.Use.MEMBER)) {
-      machines
-          .all(site.host)
-          .forEach((number, store) -> {
-            if (number <= GROUPS.size()) {
-              stores.add(store);
-            }
-          });
-    }
-    return stores;
+  /// The stores of a group on all members that have opened it.
+  List<KvStore> stores(String group) {
+    return members().stream()
+        .flatMap(host -> Stream.ofNullable(machines.all(host).get(numberOf(group))))
+        .toList();
   }
 
-  /// All keys of a group. A node that has just joined does not serve yet, so another one is asked.
-  RangeResponse content(String group) {
-    var serving = sites(Site.Use.MEMBER).stream().filter(ChangingCluster::isServing).toList();
-    check(!serving.isEmpty(), "C16", "no member serves clients");
-    return calls.await(calls.readAll(serving.getFirst(), group));
+  /// All keys of these groups, by their names.
+  Map<String, RangeResponse> content(List<String> names) {
+    var content = new TreeMap<String, RangeResponse>();
+    names.forEach(group -> content.put(group, calls.await(calls.readAll(serving(), group))));
+    return content;
   }
 
-  private static boolean isServing(Site site) {
-    var node = site.host.node();
+  /// A member that serves clients. One that has just joined does not yet.
+  Site serving() {
+    return sites(Site.Use.MEMBER).stream()
+        .filter(site -> !site.host.isLost() && isServing(site.host.node()))
+        .findFirst()
+        .orElseThrow(() -> new ViolationException("C16", "no member serves clients"));
+  }
+
+  private static boolean isServing(@Nullable Node<?> node) {
     return node != null && node.outOfService() == null;
   }
 }
