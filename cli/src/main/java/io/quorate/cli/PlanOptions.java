@@ -1,9 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.node.Protocols;
-import io.quorate.simulation.Plan;
-import io.quorate.simulation.Plan.Part;
-import io.quorate.simulation.Profile;
+import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Plan.Part;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package io.quorate.cli;
 
-import io.quorate.simulation.Plan;
-import io.quorate.simulation.Report;
-import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Trace;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Report;
+import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.world.Trace;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.quorate.cli;
 
-import io.quorate.simulation.Plan;
-import io.quorate.simulation.Report;
-import io.quorate.simulation.Shrinking;
-import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Trace;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Report;
+import io.quorate.simulation.runs.Shrinking;
+import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.world.Trace;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.simulation.Report;
+import io.quorate.simulation.runs.Report;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;

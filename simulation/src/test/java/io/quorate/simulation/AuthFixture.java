@@ -32,6 +32,8 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.rpc.Credentials;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.SessionId;
+import io.quorate.simulation.workloads.AuthCalls;
+import io.quorate.simulation.workloads.ServedCall;
 import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,8 @@ import io.quorate.node.upkeep.AutoCompactor;
 import io.quorate.node.upkeep.AutoCompactor.Retention;
 import io.quorate.node.upkeep.GroupTasks;
 import io.quorate.store.request.Outcome;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.Test;
 
 /// etcd-F13.

@@ -8,6 +8,8 @@ import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.StreamRpc;
+import io.quorate.simulation.workloads.BackupCall;
+import io.quorate.simulation.world.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

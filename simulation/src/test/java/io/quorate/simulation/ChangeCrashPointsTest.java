@@ -6,6 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Node;
+import io.quorate.simulation.world.AdminCall;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

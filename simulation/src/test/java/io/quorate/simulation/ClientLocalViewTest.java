@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
-import static io.quorate.simulation.ClientProgram.bytes;
 import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
+import static io.quorate.simulation.workloads.ClientProgram.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -21,6 +21,7 @@ import io.quorate.client.core.KeyValueCalls;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.RangeFollower;
 import io.quorate.client.core.View;
+import io.quorate.simulation.workloads.ClientNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,9 +1,9 @@
 package io.quorate.simulation;
 
 import static io.quorate.client.core.Loop.FOREVER;
-import static io.quorate.simulation.ClientProgram.bytes;
 import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
+import static io.quorate.simulation.workloads.ClientProgram.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.DeleteRangeRequest;
@@ -19,6 +19,9 @@ import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
 import io.quorate.client.core.recipes.Permits;
 import io.quorate.client.core.recipes.RegisteredKey;
+import io.quorate.simulation.faults.Fault;
+import io.quorate.simulation.workloads.SimulatedClient;
+import io.quorate.simulation.world.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

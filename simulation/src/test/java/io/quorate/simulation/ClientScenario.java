@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
-import static io.quorate.simulation.ClientProgram.bytes;
 import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
+import static io.quorate.simulation.workloads.ClientProgram.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.LeaseGrpc;
@@ -17,6 +17,8 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.simulation.workloads.SimulatedClient;
+import io.quorate.simulation.world.SimulatedHost;
 import java.util.ArrayList;
 import java.util.List;
 

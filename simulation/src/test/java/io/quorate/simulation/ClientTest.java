@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
-import static io.quorate.simulation.ClientProgram.bytes;
 import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
+import static io.quorate.simulation.workloads.ClientProgram.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -27,7 +27,11 @@ import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.ResumingWatch;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.Acquirable;
+import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
+import io.quorate.simulation.faults.Fault;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,6 +136,14 @@ class ClientTest extends ClientScenario {
     first.pause(60 * SECOND);
     assertThat(result(put(client, ONCE.within(SECOND), "a", "1")).getHeader().getRevision())
         .isEqualTo(2);
+  }
+
+  @Test
+  void endlessReadOutlastsATimeoutBelowTheLatency() {
+    result(put(client, View.DEFAULT, "a", "1"));
+    var task = client.core().begin(View.DEFAULT.within(MILLISECOND / 20)).endless();
+    var read = KeyValueCalls.range(task, Keys.single(bytes("a")).range().build());
+    assertThat(result(read).getCount()).isOne();
   }
 
   @Test

@@ -13,6 +13,8 @@ import io.quorate.node.etcd.EtcdServices;
 import io.quorate.node.groups.ClientApi;
 import io.quorate.node.rpc.Credentials;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.World;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;

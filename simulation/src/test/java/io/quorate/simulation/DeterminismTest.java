@@ -3,6 +3,9 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Protocols;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.world.Trace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -9,6 +9,8 @@ import io.quorate.journal.DiskException;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -4,7 +4,7 @@ import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.SimulatedDisk.Loss;
+import io.quorate.simulation.world.SimulatedDisk.Loss;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

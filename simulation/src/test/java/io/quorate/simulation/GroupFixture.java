@@ -18,6 +18,8 @@ import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.World;
 import io.quorate.store.command.Command;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

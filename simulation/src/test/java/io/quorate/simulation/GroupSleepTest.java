@@ -7,6 +7,8 @@ import io.quorate.consensus.Leadership;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Group;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.World;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;

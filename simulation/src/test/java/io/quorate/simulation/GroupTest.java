@@ -24,6 +24,8 @@ import io.quorate.node.Group;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.StreamRpc;
 import io.quorate.replica.Replica;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.request.Outcome;

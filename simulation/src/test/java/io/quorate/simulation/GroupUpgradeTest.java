@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Publication;
 import java.util.List;

@@ -20,6 +20,8 @@ import io.quorate.consensus.zab.Zab;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.World;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;

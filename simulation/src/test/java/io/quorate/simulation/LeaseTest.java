@@ -11,6 +11,8 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

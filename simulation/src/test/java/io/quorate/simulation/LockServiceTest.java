@@ -18,6 +18,8 @@ import io.quorate.api.lock.LockResponse;
 import io.quorate.api.lock.UnlockRequest;
 import io.quorate.api.lock.UnlockResponse;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -14,6 +14,8 @@ import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.World;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.request.Failure;

@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
-import static io.quorate.simulation.ClientProgram.bytes;
 import static io.quorate.simulation.Scenario.SECOND;
+import static io.quorate.simulation.workloads.ClientProgram.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RangeRequest;
@@ -14,6 +14,8 @@ import io.quorate.client.core.RangeFollower;
 import io.quorate.client.core.View;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.SimulatedDisk.Loss;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.world.SimulatedDisk.Loss;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;

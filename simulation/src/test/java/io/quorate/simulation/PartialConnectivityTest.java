@@ -7,6 +7,8 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.node.Protocols;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -8,8 +8,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.store.request.Outcome;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.world.SimulatedHost;
 import org.jspecify.annotations.Nullable;
 
 /// A unary call that requires a leader when it starts, like those of jetcd. It may wait for long,

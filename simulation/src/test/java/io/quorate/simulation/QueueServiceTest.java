@@ -18,6 +18,8 @@ import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.QueueRange;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

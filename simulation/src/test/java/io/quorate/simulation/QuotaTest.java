@@ -18,8 +18,8 @@ import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.store.request.Outcome;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 

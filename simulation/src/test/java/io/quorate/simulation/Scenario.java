@@ -12,11 +12,15 @@ import io.quorate.node.Protocols;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.RpcMethods;
 import io.quorate.node.rpc.StreamRpc;
-import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.RpcMethods;
-import io.quorate.node.rpc.StreamRpc;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.workloads.SimulatedClient;
+import io.quorate.simulation.world.Caller;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
 import io.quorate.store.KvStore;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.request.Outcome;
@@ -58,7 +62,13 @@ final class Scenario {
   }
 
   Scenario(long seed, World.Settings settings) {
-    this(seed, settings, Boolean.getBoolean(UNWATCHED) ? Watch.NONE : new ClusterWatch());
+    this(seed, settings, Boolean.getBoolean(UNWATCHED) ? Watch.NONE : allowingDeletions());
+  }
+
+  private static Watch allowingDeletions() {
+    var watch = new ClusterWatch();
+    watch.allowDeletions(FIRST_GROUP);
+    return watch;
   }
 
   static Scenario ofThree(Protocol protocol) {

@@ -14,8 +14,15 @@ import io.quorate.api.quorate.SaveBackupRequest;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
-import io.quorate.simulation.SimulatedDisk.Loss;
+import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.workloads.BackupCall;
+import io.quorate.simulation.workloads.WatchCall;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedDisk.Loss;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +40,7 @@ class ServiceEndTest {
     var call =
         new WatchCall(scenario.cluster.caller, Trace.NONE, third.host, node) {
           @Override
-          void take(WatchResponse response) {}
+          protected void take(WatchResponse response) {}
         };
     call.open(WatchCreateRequest.newBuilder().setKey(KEY));
     scenario.world.run(SECOND / 10);

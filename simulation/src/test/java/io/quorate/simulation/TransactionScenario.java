@@ -35,6 +35,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.SessionId;
+import io.quorate.simulation.world.World;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;

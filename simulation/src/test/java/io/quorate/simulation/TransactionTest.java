@@ -18,6 +18,8 @@ import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.node.rpc.Consistency;
 import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;

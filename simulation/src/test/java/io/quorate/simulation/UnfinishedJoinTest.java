@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
-import io.quorate.simulation.SimulatedDisk.Loss;
+import io.quorate.simulation.world.SimulatedDisk.Loss;
+import io.quorate.simulation.world.Site;
 import io.quorate.store.directory.PlanChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.quorate.cli.lab;
 
 import com.google.gson.JsonObject;
 import io.quorate.node.Protocols;
-import io.quorate.simulation.LabCluster;
-import io.quorate.simulation.Plan;
 import io.quorate.simulation.lab.Lab;
+import io.quorate.simulation.lab.LabCluster;
 import io.quorate.simulation.lab.Scene;
+import io.quorate.simulation.runs.Plan;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

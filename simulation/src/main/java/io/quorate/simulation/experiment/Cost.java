@@ -1,7 +1,6 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.Testbed;
 import java.util.Arrays;
 
 /// Measures the cost of a write in a healthy cluster: messages, bytes, forced writes, and latency

@@ -1,7 +1,6 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.Testbed;
 
 /// Measures the availability of a cluster with partial connectivity during ten election timeouts.
 public final class Partitions {

@@ -1,6 +1,5 @@
 package io.quorate.simulation.experiment;
 
-import io.quorate.simulation.Testbed;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 

@@ -1,7 +1,6 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.Testbed;
 
 /// The common start of all experiments.
 final class Start {

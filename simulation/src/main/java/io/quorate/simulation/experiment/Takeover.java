@@ -1,7 +1,6 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.Testbed;
 
 /// Measures the time without writes after the loss of the leader.
 public final class Takeover {

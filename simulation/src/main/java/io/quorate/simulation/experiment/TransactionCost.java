@@ -16,7 +16,6 @@ import io.quorate.consensus.Protocol;
 import io.quorate.node.rpc.Consistency;
 import io.quorate.node.rpc.Rpc;
 import io.quorate.node.rpc.SessionId;
-import io.quorate.simulation.Testbed;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

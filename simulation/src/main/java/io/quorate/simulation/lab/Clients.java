@@ -13,7 +13,6 @@ import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.rpc.Consistency;
 import io.quorate.node.rpc.Rpc;
-import io.quorate.simulation.LabCluster;
 import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Kind;
 import io.quorate.store.command.GroupEntry;

@@ -1,9 +1,9 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.simulation.Plan;
-import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Trace;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Simulation;
 import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.world.Trace;
 import java.util.List;
 
 /// Executes and records the runs of the lab.

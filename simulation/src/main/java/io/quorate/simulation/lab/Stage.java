@@ -2,7 +2,6 @@ package io.quorate.simulation.lab;
 
 import io.quorate.node.Protocols;
 import io.quorate.node.rpc.Consistency;
-import io.quorate.simulation.LabCluster;
 import io.quorate.simulation.lab.Recording.Kind;
 import java.util.List;
 import java.util.function.BiPredicate;

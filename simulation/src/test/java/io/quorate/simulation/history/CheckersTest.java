@@ -2,7 +2,6 @@ package io.quorate.simulation.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.simulation.Draw;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvAnswer.OfRange;
@@ -11,6 +10,7 @@ import io.quorate.simulation.history.KvHistory.Call;
 import io.quorate.simulation.history.KvRequest.Found;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.world.Draw;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,6 @@
 package io.quorate.simulation.history;
 
 import io.quorate.node.rpc.Consistency;
-import io.quorate.simulation.Draw;
 import io.quorate.simulation.history.KvHistory.Call;
 import io.quorate.simulation.history.KvRequest.Condition;
 import io.quorate.simulation.history.KvRequest.Delete;
@@ -11,6 +10,7 @@ import io.quorate.simulation.history.KvRequest.Put;
 import io.quorate.simulation.history.KvRequest.Range;
 import io.quorate.simulation.history.KvRequest.Step;
 import io.quorate.simulation.history.KvRequest.Target;
+import io.quorate.simulation.world.Draw;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

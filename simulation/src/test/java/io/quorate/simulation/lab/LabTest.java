@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Protocols;
 import io.quorate.node.rpc.Consistency;
-import io.quorate.simulation.Plan;
-import io.quorate.simulation.Profile;
-import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Trace;
+import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.lab.Action.Timed;
 import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Step;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.world.Trace;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

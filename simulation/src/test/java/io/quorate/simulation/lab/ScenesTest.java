@@ -3,7 +3,6 @@ package io.quorate.simulation.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.Protocols;
-import io.quorate.simulation.LabCluster;
 import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Kind;
 import io.quorate.simulation.lab.Recording.State;

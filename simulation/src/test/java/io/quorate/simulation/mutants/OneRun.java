@@ -1,11 +1,11 @@
 package io.quorate.simulation.mutants;
 
 import io.quorate.node.Protocols;
-import io.quorate.simulation.Plan;
-import io.quorate.simulation.Report;
-import io.quorate.simulation.Simulation;
-import io.quorate.simulation.Simulation.Checks;
-import io.quorate.simulation.Trace;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Report;
+import io.quorate.simulation.runs.Simulation;
+import io.quorate.simulation.runs.Simulation.Checks;
+import io.quorate.simulation.world.Trace;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;

@@ -29,7 +29,7 @@ import io.quorate.api.auth.Permission;
 import io.quorate.base.Bytes;
 import io.quorate.server.gateway.Routes;
 import io.quorate.server.rpc.BytesMarshaller;
-import io.quorate.simulation.HeavyRequest;
+import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import java.io.BufferedReader;

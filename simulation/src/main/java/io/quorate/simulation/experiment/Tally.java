@@ -1,0 +1,151 @@
+package io.quorate.simulation.experiment;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.consensus.Input;
+import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Message;
+import io.quorate.consensus.Protocol;
+import io.quorate.consensus.Status;
+import io.quorate.node.Node;
+import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.watch.Watch;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+
+/// Counts messages, forced writes and changes of leadership in a cluster. Checks no invariants.
+final class Tally implements Watch {
+  // Layers and kinds of messages in the wire format.
+  private static final int REPLICA_LAYER = 1;
+  private static final int OF_MACHINE = 1;
+
+  static final long NEVER = Long.MAX_VALUE;
+
+  private final Codec<Message> codec;
+  private final LongSupplier now;
+
+  private long messages;
+  private long bytes;
+  private long flushes;
+
+  /// The kinds of messages sent between [#learnUsualKinds()] and [#expectNewKinds()].
+  private final TreeSet<String> usual = new TreeSet<>();
+
+  private boolean expectsNewKinds;
+  private long newKindAt = NEVER;
+  private long ledDecisionAt = NEVER;
+
+  private record Leader(long term, long node) implements Comparable<Leader> {
+    @Override
+    public int compareTo(Leader other) {
+      int byTerm = Long.compareUnsigned(term, other.term);
+      return byTerm != 0 ? byTerm : Long.compareUnsigned(node, other.node);
+    }
+  }
+
+  private final TreeSet<Leader> leaderships = new TreeSet<>();
+  private final TreeSet<Long> terms = new TreeSet<>();
+
+  /// @param now virtual nanoseconds
+  Tally(Protocol protocol, LongSupplier now) {
+    this.codec = protocol.messages();
+    this.now = now;
+  }
+
+  Testbed.Traffic traffic() {
+    return new Testbed.Traffic(messages, bytes, flushes);
+  }
+
+  /// The number of leaderships.
+  int leaderships() {
+    return leaderships.size();
+  }
+
+  /// The number of terms that any node entered.
+  int terms() {
+    return terms.size();
+  }
+
+  /// Starts to record the kinds of messages that are sent under a stable leader.
+  void learnUsualKinds() {
+    usual.clear();
+  }
+
+  /// Starts to record the first message of a new kind and the first decision of a leader after it.
+  void expectNewKinds() {
+    expectsNewKinds = true;
+  }
+
+  /// The time of the first message of a new kind, or [#NEVER].
+  long newKindAt() {
+    return newKindAt;
+  }
+
+  /// The time of a leader's first decision after that, or [#NEVER].
+  long ledDecisionAt() {
+    return ledDecisionAt;
+  }
+
+  @Override
+  public Watch ofGroup(int number) {
+    return number == Node.DEFAULT_GROUP ? this : NONE;
+  }
+
+  @Override
+  public void onStep(long node, List<Input> inputs, List<Emission> emissions, Status after) {
+    terms.add(after.leadership().term());
+    boolean leads = isLedBy(node, after.leadership());
+    if (leads) {
+      leaderships.add(new Leader(after.leadership().term(), node));
+    }
+    if (leads
+        && newKindAt != NEVER
+        && ledDecisionAt == NEVER
+        && emissions.stream().anyMatch(each -> each instanceof Emission.Decided)) {
+      ledDecisionAt = now.getAsLong();
+    }
+  }
+
+  private static boolean isLedBy(long node, Leadership now) {
+    var leader = now.leader();
+    return leader != null && leader.node() == node;
+  }
+
+  @Override
+  public void onDurable(long node, Bytes frame) {
+    flushes++;
+  }
+
+  @Override
+  public void onSent(long from, long to, Bytes frame) {
+    bytes += frame.length();
+    try {
+      var in = new WireReader(frame.from(4));
+      while (in.remaining() > 0) {
+        messages++;
+        message(new WireReader(in.raw(in.u32())));
+      }
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a node sent an unreadable message", e);
+    }
+  }
+
+  private void message(WireReader in) throws MalformedException {
+    long group = in.count();
+    in.count();
+    in.count();
+    if (group != Node.DEFAULT_GROUP || in.u8() != REPLICA_LAYER || in.u8() != OF_MACHINE) {
+      return;
+    }
+    in.count();
+    var kind = codec.decode(in.raw(in.remaining())).getClass().getName();
+    if (!expectsNewKinds) {
+      usual.add(kind);
+    } else if (newKindAt == NEVER && !usual.contains(kind)) {
+      newKindAt = now.getAsLong();
+    }
+  }
+}

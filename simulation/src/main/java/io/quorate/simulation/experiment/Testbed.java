@@ -1,0 +1,256 @@
+package io.quorate.simulation.experiment;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.quorate.api.PutRequest;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Protocol;
+import io.quorate.consensus.Self;
+import io.quorate.node.rpc.Consistency;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.world.Caller;
+import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedNetwork;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A key-value cluster in virtual time for experiments. It runs the real code of nodes with
+/// production limits and has no faults except those of the experiment. The same seed and experiment
+/// always give the same result.
+///
+/// Nodes are numbered from 0; times are nanoseconds since the cluster began.
+public final class Testbed {
+  /// The election timeout of all testbeds.
+  public static final long ELECTION_TIMEOUT = Self.Timing.DEFAULT.electionNanos();
+
+  private static final long MILLISECOND = 1_000_000;
+  private static final long STEP = MILLISECOND / 10;
+
+  /// The totals of all nodes.
+  ///
+  /// @param messages number of messages to other nodes
+  /// @param bytes size of their frames
+  /// @param flushes number of forced writes
+  public record Traffic(long messages, long bytes, long flushes) {
+    public Traffic since(Traffic earlier) {
+      return new Traffic(
+          messages - earlier.messages, bytes - earlier.bytes, flushes - earlier.flushes);
+    }
+  }
+
+  /// Receives the result of a put.
+  public interface Answer {
+    /// @param done whether it succeeded; otherwise the outcome is unknown
+    /// @param at time of the response
+    void onAnswer(boolean done, long at);
+  }
+
+  /// Receives the result of a successful read.
+  public interface Found {
+    /// @param revision of the state that the read saw
+    /// @param at time of the response
+    void onFound(long revision, long at);
+  }
+
+  private final World world;
+  private final Caller caller;
+  private final Tally tally;
+
+  /// Creates a cluster without starting its nodes.
+  public Testbed(long seed, int nodes, Protocol protocol) {
+    var settings = World.Settings.ofProduction(nodes, protocol);
+    var cluster = new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.NONE);
+    world = cluster.world;
+    caller = cluster.caller;
+    tally = new Tally(protocol, this::now);
+    world.replaceWatch(tally);
+  }
+
+  /// Sets the exact one-way delay between nodes and the typical duration of forced writes. Storage
+  /// takes no time.
+  public void steady(long oneWay, long flush) {
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    for (var from : world.hosts()) {
+      for (var to : world.hosts()) {
+        world.network().slow(from.id(), to.id(), oneWay);
+      }
+      // Only fast disks force writes within a turn.
+      from.begin(new SimulatedHost.Speed(flush, 0, flush > MILLISECOND ? 0 : 1));
+    }
+  }
+
+  /// Starts all nodes.
+  public void start() {
+    world.startAll();
+  }
+
+  public int nodes() {
+    return world.hosts().size();
+  }
+
+  public long now() {
+    return world.timeline().now();
+  }
+
+  public void run(long nanos) {
+    world.run(nanos);
+  }
+
+  /// Runs the cluster until a condition holds.
+  ///
+  /// @return whether the condition held in time
+  public boolean runUntil(BooleanSupplier condition, long atMost) {
+    return world.runUntil(condition, STEP, atMost);
+  }
+
+  /// Schedules an action.
+  public void at(long time, Runnable action) {
+    world.timeline().at(time, action);
+  }
+
+  /// The number of the leader, or -1 if there is none or more than one.
+  public int leader() {
+    var leader = world.leader();
+    return leader == null ? -1 : world.hosts().indexOf(leader);
+  }
+
+  /// Kills a node: its forced data remain, and its links break.
+  public void kill(int node) {
+    world.host(node).crash(SimulatedDisk.Loss.NOTHING);
+  }
+
+  /// Opens or cuts the link from one node to another. The reverse direction is not affected.
+  public void way(int from, int to, boolean open) {
+    if (open) {
+      world.network().mend(world.host(from).id(), world.host(to).id());
+    } else {
+      world.network().cut(world.host(from).id(), world.host(to).id());
+    }
+  }
+
+  /// Puts a value through a client on the node's host, without network delay. A stopped node never
+  /// answers.
+  ///
+  /// @param bytes size of the value
+  public void put(int node, String key, int bytes, Answer answer) {
+    var host = world.host(node);
+    var request =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFrom(new byte[bytes]))
+            .build();
+    caller.call(
+        host,
+        "etcdserverpb.KV/Put",
+        Rpc.Metadata.NONE,
+        request,
+        new Rpc.Reply() {
+          @Override
+          public void complete(Bytes response) {
+            answer.onAnswer(true, host.trueTime());
+          }
+
+          @Override
+          public void fail(int code, String text) {
+            answer.onAnswer(false, host.trueTime());
+          }
+        });
+  }
+
+  /// Reads a key as [#put] writes one. A read that fails has no result.
+  public void get(int node, String key, Consistency consistency, Found found) {
+    var host = world.host(node);
+    var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    var metadata = new Rpc.Metadata(false, consistency);
+    caller.call(
+        host,
+        "etcdserverpb.KV/Range",
+        metadata,
+        request,
+        new Rpc.Reply() {
+          @Override
+          public void complete(Bytes response) {
+            try {
+              var read = RangeResponse.parseFrom(response.asByteBuffer());
+              found.onFound(read.getHeader().getRevision(), host.trueTime());
+            } catch (InvalidProtocolBufferException e) {
+              throw new IllegalStateException("the response to a read is malformed", e);
+            }
+          }
+
+          @Override
+          public void fail(int code, String text) {
+            // The read has no result.
+          }
+        });
+  }
+
+  /// Calls any method through a client on the node's host, without network delay.
+  ///
+  /// @param then takes the response; null if the call fails
+  public void call(
+      int node,
+      String method,
+      Rpc.Metadata metadata,
+      MessageLite request,
+      Consumer<@Nullable Bytes> then) {
+    var host = world.host(node);
+    caller.call(
+        host,
+        method,
+        metadata,
+        request,
+        new Rpc.Reply() {
+          @Override
+          public void complete(Bytes response) {
+            at(host.trueTime(), () -> then.accept(response));
+          }
+
+          @Override
+          public void fail(int code, String text) {
+            at(host.trueTime(), () -> then.accept(null));
+          }
+        });
+  }
+
+  // Measurements
+
+  public Traffic traffic() {
+    return tally.traffic();
+  }
+
+  /// The number of leaderships so far.
+  public int leaderships() {
+    return tally.leaderships();
+  }
+
+  /// The number of terms that any node has entered so far.
+  public int terms() {
+    return tally.terms();
+  }
+
+  /// Records the messages under a stable leader until [#expectElection()].
+  public void learnUsualMessages() {
+    tally.learnUsualKinds();
+  }
+
+  /// Starts to measure the duration of the next election.
+  public void expectElection() {
+    tally.expectNewKinds();
+  }
+
+  /// The time in nanoseconds from the first message of the election to the new leader's first
+  /// decision, or -1.
+  public long electionTook() {
+    return tally.ledDecisionAt() == Tally.NEVER ? -1 : tally.ledDecisionAt() - tally.newKindAt();
+  }
+}

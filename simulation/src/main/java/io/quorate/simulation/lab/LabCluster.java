@@ -1,0 +1,116 @@
+package io.quorate.simulation.lab;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.consensus.Protocol;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.simulation.experiment.Testbed;
+import io.quorate.simulation.faults.Fault;
+import io.quorate.simulation.faults.Faults;
+import io.quorate.simulation.watch.Onlooker;
+import io.quorate.simulation.world.Caller;
+import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.SimulatedNetwork;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
+
+/// The cluster of the lab: whole nodes with production limits, on a network with one exact delay.
+/// Unlike a [Testbed], it may have several groups and protocols, and all invariants are checked.
+///
+/// Nodes are numbered from 0; times are nanoseconds since the cluster began.
+public final class LabCluster {
+  /// The one-way delay between any two nodes.
+  public static final long DELAY = 10_000_000;
+
+  /// Short enough that latencies are whole numbers of delays.
+  private static final long FLUSH = 50_000;
+
+  private final World world;
+  private final Caller caller;
+
+  /// Creates a cluster and starts its nodes.
+  public LabCluster(long seed, int nodes, Protocol protocol, Onlooker onlooker) {
+    var settings = World.Settings.ofProduction(nodes, protocol);
+    var cluster =
+        new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.seenBy(onlooker));
+    world = cluster.world;
+    caller = cluster.caller;
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().apart(DELAY);
+    world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));
+    world.startAll();
+  }
+
+  public int nodes() {
+    return world.hosts().size();
+  }
+
+  public long now() {
+    return world.timeline().now();
+  }
+
+  public void runUntil(long time) {
+    world.run(time - now());
+  }
+
+  /// Schedules an action.
+  public void at(long time, Runnable action) {
+    world.timeline().at(time, action);
+  }
+
+  /// The leader of the group `default`, or -1 if there is none or more than one.
+  public int leader() {
+    var leader = world.leader();
+    return leader == null ? -1 : world.hosts().indexOf(leader);
+  }
+
+  /// Hands the leadership of the group `default` to the first node, and keeps nodes from spreading
+  /// the leaders afterwards.
+  public void leadFromFirstNode() {
+    new Faults(world).strike(new Fault.Transfer(0));
+    world.keepLeaders();
+  }
+
+  public boolean isUp(int node) {
+    return world.host(node).isUp();
+  }
+
+  /// Kills a node: its forced data remain, and its links break.
+  public void crash(int node) {
+    world.host(node).crash(SimulatedDisk.Loss.EVERYTHING);
+  }
+
+  public void restart(int node) {
+    world.host(node).start();
+  }
+
+  /// Opens or cuts the link between two nodes in both directions.
+  public void link(int one, int other, boolean isOpen) {
+    way(world.host(one).id(), world.host(other).id(), isOpen);
+    way(world.host(other).id(), world.host(one).id(), isOpen);
+  }
+
+  private void way(long from, long to, boolean isOpen) {
+    if (isOpen) {
+      world.network().mend(from, to);
+    } else {
+      world.network().cut(from, to);
+    }
+  }
+
+  /// Calls a method through a client on the node's host, without network delay.
+  ///
+  /// @param onCrash runs at the next crash of the node, also if the call has ended before
+  public void call(
+      int node,
+      String method,
+      Rpc.Metadata metadata,
+      MessageLite request,
+      Rpc.Reply reply,
+      Runnable onCrash) {
+    world.host(node).whenCrashed(onCrash);
+    caller.call(world.host(node), method, metadata, request, reply);
+  }
+}

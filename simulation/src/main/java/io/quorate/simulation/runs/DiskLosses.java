@@ -1,0 +1,61 @@
+package io.quorate.simulation.runs;
+
+import io.quorate.consensus.ReplicaId;
+import io.quorate.simulation.era.ClusterWatch;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// Allows the loss of a disk only if every era keeps a quorum without it.
+///
+/// A leader may propose an era just after the last answer of a node that is lost. So the losses
+/// must also spare the eras that leaders may still propose. In the worst of these, all lost members
+/// vote, and all members that a command may remove are gone.
+final class DiskLosses {
+  private final ClusterWatch watch;
+  private final Set<Long> lost = new TreeSet<>();
+  private final Set<Long> leaving = new TreeSet<>();
+
+  DiskLosses(ClusterWatch watch) {
+    this.watch = watch;
+  }
+
+  void onLost(long node) {
+    lost.add(node);
+  }
+
+  void onRemovalAsked(long node) {
+    leaving.add(node);
+  }
+
+  boolean mayLose(long node) {
+    return keepsQuorums(with(lost, node), leaving, 1);
+  }
+
+  boolean mayRemove(long node) {
+    return keepsQuorums(lost, with(leaving, node), 0);
+  }
+
+  private static Set<Long> with(Set<Long> nodes, long node) {
+    var more = new TreeSet<>(nodes);
+    more.add(node);
+    return more;
+  }
+
+  /// @param least the number of lost members to assume in an era that names none yet
+  private boolean keepsQuorums(Set<Long> gone, Set<Long> going, int least) {
+    for (var era : watch.neededEras()) {
+      long dead = Math.max(least, count(era.members(), gone::contains));
+      long staying = count(era.voters(), node -> !gone.contains(node) && !going.contains(node));
+      if (dead > 0 && staying <= dead) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static long count(List<ReplicaId> ids, Predicate<Long> counts) {
+    return ids.stream().map(ReplicaId::node).filter(counts).count();
+  }
+}

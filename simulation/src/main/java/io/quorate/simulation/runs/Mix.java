@@ -1,0 +1,147 @@
+package io.quorate.simulation.runs;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Protocol;
+import io.quorate.consensus.paxos.MultiPaxos;
+import io.quorate.consensus.raft.Raft;
+import io.quorate.consensus.zab.Zab;
+import io.quorate.node.Protocols;
+import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.runs.Plan.Part;
+import io.quorate.simulation.workloads.KeyWorkload;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.World;
+import io.quorate.store.command.GroupEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster and the workloads that a seed draws. Many runs have only keys in one group, because
+/// these are the fastest, and find most bugs of a protocol.
+final class Mix {
+  private static final long MILLISECOND = 1_000_000;
+
+  /// The group of the [KeyWorkload] if that does not use `default`.
+  private static final String KEYS = "keys";
+
+  /// Message size in bytes if nodes are far apart. All undecided entries must then fit, because
+  /// phase 1 of Multi-Paxos needs a round trip per message.
+  private static final long FAR_MESSAGE = 200_000;
+
+  final List<Part> parts = new ArrayList<>();
+
+  /// Null without a [KeyWorkload].
+  final @Nullable String groupOfKeys;
+
+  /// The first protocol of each group, in the order of their numbers.
+  final SequencedMap<String, String> protocols = new LinkedHashMap<>();
+
+  /// The group at whose leader faults aim.
+  final String focus;
+
+  final World.Settings settings;
+
+  /// The number of hosts beside the founders.
+  final int spares;
+
+  /// The number of founders that faults may lose for good. With changes, only the operator loses
+  /// disks, because only it knows which ones the cluster can spare.
+  final int mayLose;
+
+  final Operator.Habits habits;
+
+  /// The permanent one-way delay between nodes in nanoseconds.
+  final long distance;
+
+  /// The typical duration of forced writes in nanoseconds; 0: fast disks.
+  final long flush;
+
+  /// @param mayChange false for a run without the checks that an [Operator] needs
+  Mix(Plan plan, Draw draw, boolean mayChange) {
+    offer(plan, Part.CHANGES, draw.chance(0.25) && mayChange);
+    offer(plan, Part.TRANSACTIONS, draw.chance(0.2));
+    offer(plan, Part.USERS, draw.chance(0.15));
+    boolean changes = parts.contains(Part.CHANGES);
+    boolean sharesGroups = parts.contains(Part.TRANSACTIONS) || parts.contains(Part.USERS);
+    if (sharesGroups) {
+      groupOfKeys = draw.chance(0.4) ? KEYS : null;
+    } else {
+      groupOfKeys = draw.chance(changes ? 0.5 : 0.15) ? KEYS : GroupEntry.DEFAULT;
+    }
+    var groups =
+        new ArrayList<>(SimulatedCluster.GROUPS.subList(0, sharesGroups || changes ? 3 : 1));
+    if (KEYS.equals(groupOfKeys)) {
+      groups.add(KEYS);
+    }
+    focus = groupOfKeys == null ? draw.pick(groups) : groupOfKeys;
+    groups.forEach(group -> protocols.put(group, draw.pick(Protocols.names())));
+    protocols.put(focus, plan.protocol().name());
+
+    int drawn = draw.chance(0.6) ? 3 : draw.chance(0.6) ? 5 : draw.chance(0.6) ? 1 : 4;
+    int nodes = plan.nodes() == 0 ? drawn : plan.nodes();
+    spares = !changes ? 0 : nodes == 1 ? 3 : nodes < 5 ? 2 : 1;
+    int learners = nodes >= 4 && draw.chance(0.4) ? 1 : 0;
+    int voters = nodes - learners;
+    var ofDefault = Protocols.named(protocols.firstEntry().getValue());
+    var options = options(draw, ofDefault, voters, groups.size() == 1);
+    int needed = Math.max(options.electing(), options.deciding());
+    mayLose = changes ? 0 : Math.min((voters - 1) / 2, needed == 0 ? voters : voters - needed);
+    habits =
+        new Operator.Habits(
+            changes && draw.chance(0.25),
+            options.leaseMillis() > 0 || (changes && draw.chance(0.2)),
+            needed > 0);
+
+    distance = sometimes(draw, parts.isEmpty() ? 100 : 30);
+    flush = sometimes(draw, parts.isEmpty() ? 50 : 15);
+    long message = distance > 0 ? FAR_MESSAGE : (long) draw.magnitude(200, 8_000);
+    settings =
+        World.Settings.of(nodes, learners, ofDefault, options)
+            .keeping((long) draw.magnitude(100, 30_000), message);
+  }
+
+  private void offer(Plan plan, Part part, boolean isDrawn) {
+    if (isDrawn || plan.required().contains(part)) {
+      parts.add(part);
+    }
+  }
+
+  /// Draws overlapping quorum sizes, leases for Raft, and leaderless reads for Multi-Paxos.
+  ///
+  /// @param mayBeOld whether Raft may get sizes that only earlier versions allowed. No new group
+  ///   can inherit these
+  private static Era.Options options(Draw draw, Protocol protocol, int voters, boolean mayBeOld) {
+    int deciding = draw.chance(0.3) ? 1 + draw.below(voters) : 0;
+    int electing = deciding == 0 ? 0 : voters - deciding + 1;
+    if (electing != 0
+        && (protocol.equals(Zab.PROTOCOL) || (protocol.equals(Raft.PROTOCOL) && !mayBeOld))) {
+      electing = Math.max(electing, voters / 2 + 1);
+    }
+    boolean leaderless = protocol.equals(MultiPaxos.PROTOCOL) && draw.chance(0.3);
+    var options = new Era.Options(electing, deciding, 0, 0, leaderless);
+    return protocol.equals(Raft.PROTOCOL) && draw.chance(0.3)
+        ? options.withLeases((int) draw.between(200, 1_000), Profile.MAX_DRIFT_PPM)
+        : options;
+  }
+
+  /// Draws a duration: 0 in most runs, otherwise log-uniform up to this number of milliseconds.
+  private static long sometimes(Draw draw, int most) {
+    return draw.chance(0.15) ? (long) (draw.magnitude(1, most) * MILLISECOND) : 0;
+  }
+
+  /// Time before the first fault, in which the cluster starts and gets its groups and root.
+  long calm() {
+    return protocols.size() == 1
+        ? 2_000 * MILLISECOND
+        : 4_000 * MILLISECOND + 40 * (distance + flush);
+  }
+
+  @Override
+  public String toString() {
+    return "%s founders, groups %s, keys in %s, with %s"
+        .formatted(settings.nodes(), protocols, groupOfKeys == null ? "none" : groupOfKeys, parts);
+  }
+}

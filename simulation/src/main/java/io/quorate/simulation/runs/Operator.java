@@ -1,0 +1,385 @@
+package io.quorate.simulation.runs;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.NodeState;
+import io.quorate.api.quorate.SwitchGroupRequest;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.world.AdminCall;
+import io.quorate.simulation.world.AdminCalls;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.Site.Use;
+import io.quorate.simulation.world.World;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the members, protocols and options of a cluster at random, without waiting for earlier
+/// changes. It loses and replaces disks, and starts the nodes that the cluster waits for.
+///
+/// It repeats no command but `Replace` and `MemberUpdate`, so every other change must finish by
+/// itself.
+final class Operator {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1_000 * MILLISECOND;
+  private static final String TEMPORARY = "temporary";
+
+  /// After this time without faults, no change may be left.
+  private static final long REPAIR = 60 * SECOND;
+
+  /// What the operator of one run may do.
+  ///
+  /// @param autoJoin whether empty nodes join without a command
+  /// @param leases whether it sets leader leases; then no clock may jump
+  /// @param quorums whether it sets quorum sizes; then it loses no disk
+  record Habits(boolean autoJoin, boolean leases, boolean quorums) {}
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final AdminCalls calls;
+  private final Draw draw;
+  private final Habits habits;
+  private final DiskLosses losses;
+
+  /// The commands of this run. Each occurs as often as its weight.
+  private final List<Runnable> commands = new ArrayList<>();
+
+  /// The lost nodes that the cluster has not agreed to replace yet.
+  private final Set<Long> unreplaced = new TreeSet<>();
+
+  /// The host whose new address the cluster has not confirmed yet.
+  private @Nullable Site moving;
+
+  private boolean hasMoved;
+
+  /// The latest list that any node gave. It may be stale.
+  private ChangesResponse seen = ChangesResponse.getDefaultInstance();
+
+  /// A node that was started with the flags of a founder, and so knows only the founders.
+  private @Nullable Site asFounder;
+
+  private boolean areFoundersUntouched = true;
+  private int openCalls;
+
+  /// Whether the changes have finished once. From then on, removed nodes stay off.
+  private boolean isOver;
+
+  Operator(SimulatedCluster cluster, Draw draw, Habits habits) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.calls = cluster.calls;
+    this.draw = draw;
+    this.habits = habits;
+    this.losses = new DiskLosses(cluster.watch);
+    if (habits.autoJoin) {
+      cluster.machines.allowAutoJoin();
+    }
+    offer(0.9, this::add);
+    offer(0.8, this::remove);
+    offer(0.8, this::switchGroup);
+    offer(0.6, this::promote);
+    offer(0.3, this::move);
+    offer(0.3, this::createGroup);
+    offer(0.2, this::deleteGroup);
+    offer(habits.quorums ? 0 : 0.7, this::loseDisk);
+    commands.add(this::switchGroup);
+  }
+
+  private void offer(double probability, Runnable command) {
+    if (draw.chance(probability)) {
+      commands.addAll(Collections.nCopies(1 + draw.below(4), command));
+    }
+  }
+
+  /// Gives commands until a time, and attends to the machines until the run ends.
+  void begin(long until) {
+    long gap = (long) (draw.magnitude(100, 1_000) * MILLISECOND);
+    var timeline = world.timeline();
+    timeline.repeat(timeline.now(), until, () -> draw.delay(gap), () -> draw.pick(commands).run());
+    timeline.repeat(timeline.now(), Long.MAX_VALUE, () -> draw.delay(SECOND / 3), this::attend);
+  }
+
+  /// N5: all changes finish, and every member reports that.
+  void awaitChanges() {
+    long end = world.timeline().now() + REPAIR;
+    var unfinished = "";
+    do {
+      check(
+          world.timeline().now() < end, "N5", "a change does not finish: %s; %s", unfinished, this);
+      world.run(SECOND / 2);
+      unfinished = isIdle() ? cluster.unfinished() : "the operator is busy";
+    } while (!unfinished.isEmpty());
+    isOver = true;
+    cluster.sites(Use.RETIRED).forEach(site -> site.host.switchOff());
+  }
+
+  /// Whether no call and no work on a machine is left.
+  private boolean isIdle() {
+    return openCalls == 0
+        && unreplaced.isEmpty()
+        && moving == null
+        && cluster.sites(Use.BROKEN).isEmpty();
+  }
+
+  @Override
+  public String toString() {
+    return "%s open calls, unreplaced %s, moving %s, %s"
+        .formatted(
+            openCalls,
+            unreplaced.stream().map(Long::toHexString).toList(),
+            moving,
+            cluster.sites());
+  }
+
+  private Site anyMember() {
+    return draw.pick(cluster.sites(Use.MEMBER));
+  }
+
+  /// Counts a successful call, and runs an action after the event of the node that answered.
+  private void whenOver(String what, AdminCall<?> call, Runnable action) {
+    openCalls++;
+    call.whenOver(() ->
+        later(
+            0,
+            () -> {
+              openCalls--;
+              if (call.isDone()) {
+                world.coverage().record(what);
+              }
+              action.run();
+            }));
+  }
+
+  private void later(long typical, Runnable action) {
+    world.timeline().in(draw.delay(typical), action);
+  }
+
+  // Members
+
+  private void add() {
+    var spares = cluster.sites(Use.SPARE);
+    if (spares.isEmpty()) {
+      return;
+    }
+    var site = draw.pick(spares);
+    boolean isLearner = draw.chance(0.3);
+    if (habits.autoJoin && !isLearner && draw.chance(0.7)) {
+      world.coverage().record("empty node started without a command");
+      cluster.startEmpty(site);
+      return;
+    }
+    var call = calls.add(anyMember(), site, isLearner);
+    whenOver(
+        isLearner ? "learner added" : "voter added",
+        call,
+        () -> {
+          if (call.isDone() && draw.chance(0.8)) {
+            later(20 * MILLISECOND, () -> startIfSpare(site));
+          }
+        });
+  }
+
+  private void startIfSpare(Site site) {
+    if (site.use == Use.SPARE) {
+      cluster.startEmpty(site);
+    }
+  }
+
+  private void promote() {
+    for (var node : seen.getNodesList()) {
+      if (node.getIsLearner()) {
+        whenOver("learner promoted", calls.promote(anyMember(), node.getId()), () -> {});
+      }
+    }
+  }
+
+  private void remove() {
+    var leader = world.leader();
+    boolean isLeader = leader != null && draw.chance(0.3);
+    long node =
+        leader != null && isLeader
+            ? leader.nodeId()
+            : seen.getNodesCount() > 0 && draw.chance(0.3)
+                ? draw.pick(seen.getNodesList()).getId()
+                : anyMember().host.nodeId();
+    if (isFounderWaiting() || !losses.mayRemove(node)) {
+      return;
+    }
+    areFoundersUntouched = false;
+    losses.onRemovalAsked(node);
+    cluster.watch.allowRemoval(node);
+    var call = calls.remove(anyMember(), node);
+    whenOver(
+        isLeader ? "leader removed" : "member removed",
+        call,
+        () -> {
+          if (call.isDone()) {
+            cluster.onRemoved(node);
+          }
+        });
+  }
+
+  private boolean isFounderWaiting() {
+    return asFounder != null && cluster.sites(Use.JOINING).contains(asFounder);
+  }
+
+  /// Only one host moves. Two that move may both know only the other's former address.
+  private void move() {
+    var site = anyMember();
+    if (!hasMoved && !isFounderWaiting()) {
+      hasMoved = true;
+      moving = site;
+      areFoundersUntouched = false;
+      cluster.beginMove(site);
+      update(site, site.host.nodeId());
+    }
+  }
+
+  private void update(Site site, long node) {
+    var call = calls.update(anyMember(), node, site.nextUrl());
+    whenOver(
+        "address changed",
+        call,
+        () -> {
+          if (call.isUnavailable()) {
+            later(SECOND / 5, () -> update(site, node));
+            return;
+          }
+          moving = null;
+          if (call.isDone() && site.equals(cluster.siteOf(node))) {
+            cluster.advertiseNextUrl(site);
+            cluster.endMove(site);
+          }
+        });
+  }
+
+  // Disks
+
+  private void loseDisk() {
+    var site = anyMember();
+    long node = site.host.nodeId();
+    // A joined node has the id of its flags until its start has read the disk.
+    if (node == site.idByFlags || site.equals(moving) || !losses.mayLose(node)) {
+      return;
+    }
+    if (draw.chance(0.3) && cluster.damageDisk(site)) {
+      world.coverage().record("disk damaged");
+    } else {
+      world.coverage().record("disk lost");
+      cluster.loseDisk(site);
+    }
+    losses.onLost(node);
+    later(SECOND / 2, () -> replaceDisk(site));
+    if (!habits.autoJoin || draw.chance(0.3)) {
+      unreplaced.add(node);
+      later(SECOND / 2, () -> replace(node));
+    }
+  }
+
+  /// Founders with empty disks would found a second cluster, so only one keeps its flags.
+  private void replaceDisk(Site site) {
+    var founders = world.founders();
+    if (areFoundersUntouched
+        && founders.nodes().size() > 1
+        && founders.contains(site.host.nodeId())
+        && draw.chance(0.7)) {
+      world.coverage().record("empty node with the flags of a founder");
+      asFounder = site;
+      cluster.startEmptyAsFounder(site);
+    } else {
+      cluster.startEmpty(site);
+    }
+    areFoundersUntouched = false;
+  }
+
+  private void replace(long node) {
+    var call = calls.replace(anyMember(), node);
+    whenOver(
+        "member replaced",
+        call,
+        () -> {
+          if (call.isDone() || !isStaying(node)) {
+            unreplaced.remove(node);
+          } else {
+            later(SECOND / 3, () -> replace(node));
+          }
+        });
+  }
+
+  /// Whether a node is a member of `default`, and the latest list does not show it as leaving.
+  private boolean isStaying(long id) {
+    return cluster.watch.era(Node.DEFAULT_GROUP).members().stream()
+            .anyMatch(each -> each.node() == id)
+        && seen.getNodesList().stream()
+            .noneMatch(node -> node.getId() == id && node.getStage() == NodeState.Stage.LEAVING);
+  }
+
+  // Groups
+
+  private void switchGroup() {
+    var group = draw.pick(cluster.groups());
+    var protocol = draw.pick(Protocols.names());
+    boolean hasLeases = habits.leases && protocol.equals("raft") && draw.chance(0.6);
+    int voters = cluster.watch.era(cluster.numberOf(group)).voters().size();
+    int deciding = habits.quorums && draw.chance(0.6) ? 1 + draw.below(voters) : 0;
+    int least = protocol.equals("paxos") ? 1 : voters / 2 + 1;
+    var request =
+        SwitchGroupRequest.newBuilder()
+            .setName(group)
+            .setProtocol(protocol)
+            .setLeaderLeaseMillis(hasLeases ? (int) draw.between(200, 1_000) : 0)
+            .setClockDriftPpm(hasLeases ? Profile.MAX_DRIFT_PPM : 0)
+            .setLeaderlessReads(protocol.equals("paxos") && draw.chance(0.3))
+            .setDecidingQuorum(deciding)
+            .setElectingQuorum(deciding == 0 ? 0 : Math.max(least, voters - deciding + 1));
+    whenOver("group switched", calls.switchGroup(anyMember(), request), () -> {});
+  }
+
+  private void createGroup() {
+    var protocol = draw.pick(Protocols.names());
+    whenOver("group created", calls.create(anyMember(), TEMPORARY, protocol), () -> {});
+  }
+
+  private void deleteGroup() {
+    cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+    whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
+  }
+
+  // Machines
+
+  /// Asks any node for its list, and starts the nodes that it waits for.
+  private void attend() {
+    for (var site : cluster.sites(Use.RETIRED)) {
+      if (!isOver && draw.chance(0.1)) {
+        world.coverage().record("removed node started again");
+        site.host.switchOn();
+      } else if (draw.chance(0.4)) {
+        site.host.switchOff();
+        site.use = Use.SPARE;
+      }
+    }
+    var call = calls.changes(anyMember());
+    call.whenOver(() -> {
+      if (call.isDone()) {
+        later(0, () -> onList(call.response()));
+      }
+    });
+  }
+
+  private void onList(ChangesResponse list) {
+    seen = list;
+    for (var node : list.getNodesList()) {
+      if (node.getStage() == NodeState.Stage.ADDED) {
+        startIfSpare(cluster.siteAt(node.getPeerUrls(0)));
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.quorate.simulation.runs;
+
+import io.quorate.consensus.Protocol;
+import io.quorate.node.Protocols;
+import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.world.Draw;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntPredicate;
+
+/// The parameters of a run. The seed draws all the rest.
+///
+/// @param protocol the protocol with which the group in focus begins
+/// @param nodes number of founders; 0: drawn by the seed, usually 3
+/// @param faults duration of the fault phase in nanoseconds
+/// @param kept numbers of the drawn faults that are applied
+/// @param required what the run contains even if the seed does not draw it
+public record Plan(
+    long seed,
+    Protocol protocol,
+    int nodes,
+    Profile profile,
+    long faults,
+    IntPredicate kept,
+    List<Part> required) {
+  /// The usual duration of the fault phase in nanoseconds.
+  public static final long USUAL_FAULTS = 13_000_000_000L;
+
+  /// What only some runs contain.
+  public enum Part {
+    /// Changes of members, protocols and options.
+    CHANGES,
+    /// Transactions across groups.
+    TRANSACTIONS,
+    /// Users who get rights and lose them.
+    USERS;
+
+    /// The option of `quorate sim` that requires it.
+    public String option() {
+      return "--" + name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public static Plan of(long seed, Protocol protocol, Part... required) {
+    return new Plan(seed, protocol, 0, Profile.SWARM, USUAL_FAULTS, any -> true, List.of(required));
+  }
+
+  /// The protocol that a seed draws.
+  public static Protocol protocolOf(long seed) {
+    return Protocols.named(new Draw(~seed).pick(Protocols.names()));
+  }
+
+  public Plan keeping(IntPredicate some) {
+    return new Plan(seed, protocol, nodes, profile, faults, some, required);
+  }
+}

@@ -1,0 +1,261 @@
+package io.quorate.simulation.runs;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.faults.BorderFaults;
+import io.quorate.simulation.faults.Fault;
+import io.quorate.simulation.faults.Faults;
+import io.quorate.simulation.faults.Planned;
+import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.runs.Plan.Part;
+import io.quorate.simulation.runs.Report.Violation;
+import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.workloads.KeyWorkload;
+import io.quorate.simulation.workloads.TransactionWorkload;
+import io.quorate.simulation.workloads.UserWorkload;
+import io.quorate.simulation.workloads.Workload;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// One run: a cluster and its clients in virtual time, first with the faults of its seed, then
+/// healed. The same plan always gives the same run.
+///
+/// Safety is checked at every step. After the faults, all changes must finish (N5). Each group must
+/// have a leader within four election timeouts, answer every call, and reach equal states (C16).
+public final class Simulation {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1_000 * MILLISECOND;
+
+  /// Interval at which the run checks whether a phase after the faults can end.
+  private static final long STEP = SECOND / 20;
+
+  /// Maximum time after the faults for long repairs, such as snapshots.
+  private static final long REPAIR = 12 * SECOND;
+
+  /// The checks of a run.
+  public enum Checks {
+    /// All invariants at every step, the client history, and the final state.
+    ALL,
+    /// Only the client history and the final state, independent of the protocol. The seed draws no
+    /// changes.
+    HISTORY
+  }
+
+  private final Plan plan;
+  private final Mix mix;
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final List<Planned> faults;
+  private final Faults striking;
+  private final BorderFaults borders;
+  private final List<Workload> workloads = new ArrayList<>();
+
+  /// Null without changes.
+  private final @Nullable Operator operator;
+
+  private Simulation(Plan plan, Trace trace, Checks checks) {
+    this.plan = plan;
+    var draw = new Draw(plan.seed());
+    mix = new Mix(plan, draw.split(), checks == Checks.ALL);
+    cluster =
+        new SimulatedCluster(
+            draw.below(Long.MAX_VALUE), mix.settings, new KvMachines(), mix.spares, trace);
+    world = cluster.world;
+    if (checks == Checks.HISTORY) {
+      world.replaceWatch(Watch.NONE);
+    }
+    faults =
+        plan.profile()
+            .draw(
+                draw.split(),
+                world.hosts().size(),
+                mix.mayLose,
+                mix.habits.leases(),
+                mix.calm(),
+                mix.calm() + plan.faults());
+    striking = new Faults(world);
+    borders = new BorderFaults(world, striking, draw.split());
+    operator =
+        mix.parts.contains(Part.CHANGES) ? new Operator(cluster, draw.split(), mix.habits) : null;
+    addWorkloads(draw);
+  }
+
+  /// A workload that has the cluster to itself is heavier.
+  private void addWorkloads(Draw draw) {
+    boolean isAlone = mix.parts.size() + (mix.groupOfKeys == null ? 0 : 1) == 1;
+    if (mix.groupOfKeys != null) {
+      long gap = (long) (draw.magnitude(isAlone ? 0.5 : 5, 50) * MILLISECOND);
+      boolean hasSoundClocks =
+          kept().stream().noneMatch(each -> each.fault() instanceof Fault.ClockJump);
+      workloads.add(
+          new KeyWorkload(
+              cluster, mix.groupOfKeys, draw.split(), gap, plan.faults(), hasSoundClocks));
+    }
+    if (mix.parts.contains(Part.TRANSACTIONS)) {
+      int clients = !isAlone ? 3 : draw.chance(0.25) ? 24 : 8;
+      workloads.add(new TransactionWorkload(cluster, draw.split(), clients));
+    }
+    if (mix.parts.contains(Part.USERS)) {
+      workloads.add(new UserWorkload(cluster, draw.split(), isAlone ? 3 : 1));
+    }
+  }
+
+  /// All faults that a plan draws, including omitted ones. Those of [BorderFaults] are not drawn in
+  /// advance, so they cannot be omitted.
+  public static List<String> faults(Plan plan) {
+    return new Simulation(plan, Trace.NONE, Checks.ALL)
+        .faults.stream().map(Planned::toString).toList();
+  }
+
+  private List<Planned> kept() {
+    return IntStream.range(0, faults.size()).filter(plan.kept()).mapToObj(faults::get).toList();
+  }
+
+  public static Report run(Plan plan, Trace trace) {
+    return run(plan, trace, Checks.ALL);
+  }
+
+  public static Report run(Plan plan, Trace trace, Checks checks) {
+    return new Simulation(plan, trace, checks).run();
+  }
+
+  private Report run() {
+    try {
+      found();
+      runWithFaults();
+      recover();
+      finish();
+      return report(null);
+    } catch (ViolationException e) {
+      return report(violation(e.invariant(), e));
+    } catch (RuntimeException | AssertionError | StackOverflowError e) {
+      // A node stopped with an error although no fault justifies it.
+      return report(violation("stop", e));
+    }
+  }
+
+  private void found() {
+    world.trace().line(() -> "the seed draws " + mix);
+    world.network().apart(mix.distance);
+    slowDisks();
+    cluster.found(mix.protocols);
+    world.focusOn(cluster.numberOf(mix.focus));
+    workloads.forEach(Workload::prepare);
+    check(world.timeline().now() <= mix.calm(), "C16", "a new cluster is too slow");
+    world.run(mix.calm() - world.timeline().now());
+  }
+
+  /// Makes disks slow for the whole run, also after the healing.
+  private void slowDisks() {
+    if (mix.flush > 0) {
+      var speed = new SimulatedHost.Speed(mix.flush, SimulatedHost.Speed.USUAL.work(), 0);
+      world.hosts().forEach(host -> host.begin(speed));
+    }
+  }
+
+  private void runWithFaults() {
+    long healed = mix.calm() + plan.faults();
+    striking.plan(kept());
+    striking.healAt(healed);
+    world.timeline().at(healed, this::slowDisks);
+    workloads.forEach(workload -> workload.begin(healed));
+    if (operator != null) {
+      operator.begin(healed);
+      if (plan.profile() != Profile.CALM) {
+        borders.begin(healed);
+      }
+    }
+    world.run(plan.faults());
+  }
+
+  private void recover() {
+    awaitChanges();
+    world.keepLeaders();
+    if (cluster.groups().size() > 1) {
+      // A node may only be able to open the other groups when `default` has a leader.
+      world.runUntil(cluster::hasBegunEverywhere, STEP, Profile.LEADER_WITHIN + SECOND);
+    }
+    world.run(Profile.LEADER_WITHIN);
+    checkLeaders("four election timeouts after the faults");
+    world.keepLeaders(); // also on nodes that had not started before
+    world.runUntil(cluster::isCaughtUp, STEP, REPAIR);
+  }
+
+  private void finish() {
+    var terms = cluster.watch.highestTerms();
+    workloads.forEach(Workload::finish);
+    awaitChanges(); // a late command may have taken effect
+    checkTermsStay(terms);
+    checkLeaders("at the end");
+    cluster.checkEqual();
+    workloads.forEach(Workload::runTrial);
+  }
+
+  private void awaitChanges() {
+    if (operator != null) {
+      operator.awaitChanges();
+    }
+  }
+
+  private void checkLeaders(String when) {
+    for (var group : cluster.groups()) {
+      var leader = world.leaderOf(cluster.numberOf(group));
+      check(leader != null, "C16", "group %s has no leader %s", group, when);
+    }
+  }
+
+  private void checkTermsStay(Map<Integer, ClusterWatch.Term> before) {
+    cluster
+        .watch
+        .highestTerms()
+        .forEach((group, now) -> {
+          var then = before.get(group);
+          check(
+              then == null || then.era() != now.era() || then.equals(now),
+              "C16",
+              "the terms of group %s grow from %s to %s without faults",
+              group,
+              then,
+              now);
+        });
+  }
+
+  private Violation violation(String invariant, Throwable e) {
+    return new Violation(
+        invariant,
+        String.valueOf(e.getMessage()),
+        world.timeline().now(),
+        mix + world.describe(),
+        e);
+  }
+
+  private Report report(@Nullable Violation violation) {
+    var coverage = new TreeMap<>(world.coverage().counts());
+    cluster.watch.coverage().forEach((what, times) -> coverage.merge(what, times, Integer::sum));
+    return new Report(
+        plan,
+        violation,
+        world.timeline().happened(),
+        world.timeline().now(),
+        new TreeMap<>(striking.struck()),
+        coverage,
+        cluster.watch.leaderships(),
+        world.starts(),
+        cluster.watch.decided(),
+        workloads.stream()
+            .map(Workload::counts)
+            .reduce(Workload.Counts.NONE, Workload.Counts::plus));
+  }
+}

@@ -1,0 +1,102 @@
+package io.quorate.simulation.workloads;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.quorate.SaveBackupResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.node.rpc.StreamRpc;
+import io.quorate.replica.Worker;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+import io.quorate.store.snapshot.SnapshotFormat;
+import io.quorate.store.snapshot.SnapshotReader;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Receives a backup of all groups, and restores it in memory.
+public final class BackupCall implements StreamRpc.Responses {
+  public static final String METHOD = "quorate.v1.Backups/Save";
+
+  private static final Worker AT_ONCE =
+      (task, then) -> {
+        task.run();
+        then.run();
+      };
+
+  private final Map<String, ByteString> files = new TreeMap<>();
+  private final Consumer<Map<String, RangeResponse>> then;
+  private final Consumer<String> failed;
+
+  /// @param then takes all keys of each restored group
+  public BackupCall(Consumer<Map<String, RangeResponse>> then, Consumer<String> failed) {
+    this.then = then;
+    this.failed = failed;
+  }
+
+  @Override
+  public void requestNext() {}
+
+  @Override
+  public boolean isReady() {
+    return true;
+  }
+
+  @Override
+  public void send(Bytes encoded) {
+    try {
+      var response = SaveBackupResponse.parseFrom(encoded.asByteBuffer());
+      files.merge(response.getGroup(), response.getPiece().getBlob(), ByteString::concat);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void complete() {
+    var content = new TreeMap<String, RangeResponse>();
+    files.forEach((group, file) -> {
+      try {
+        content.put(group, keysOf(restore(Bytes.of(file.toByteArray()))));
+      } catch (MalformedException | InvalidProtocolBufferException e) {
+        throw new IllegalStateException("the snapshot of group %s is damaged".formatted(group), e);
+      }
+    });
+    then.accept(content);
+  }
+
+  @Override
+  public void fail(int code, String text) {
+    failed.accept(text);
+  }
+
+  private static KvStore restore(Bytes file) throws MalformedException {
+    var engines = new HeapEngines();
+    var reader = new SnapshotReader(engines, "1");
+    var in = new WireReader(file);
+    SnapshotReader.checkBeginning(in.u32(), in.u32());
+    for (int length = in.u32(); length > 0; length = in.u32()) {
+      reader.add(in.raw(length));
+    }
+    reader.finish(
+        file.from(file.length() - SnapshotFormat.TRAILER), 0, false, GroupDirectory.EMPTY);
+    return KvStore.open(new KvStore.Ports(engines, AT_ONCE, AT_ONCE), KvStore.Limits.DEFAULT, "1");
+  }
+
+  private static RangeResponse keysOf(KvStore store)
+      throws MalformedException, InvalidProtocolBufferException {
+    var zero = ByteString.copyFrom(new byte[1]);
+    var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+    var outcomes = new ArrayList<Outcome>();
+    store.range(Request.Range.read(Bytes.of(all.toByteArray())), outcomes::add);
+    return RangeResponse.parseFrom(((Outcome.Done) outcomes.getFirst()).body().asByteBuffer());
+  }
+}

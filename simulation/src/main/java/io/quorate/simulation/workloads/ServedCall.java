@@ -1,0 +1,121 @@
+package io.quorate.simulation.workloads;
+
+import io.grpc.Status;
+import io.quorate.base.Bytes;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.rpc.StreamRpc;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The node's end of a call on a [ClientNetwork]. It stands in for the gRPC server.
+public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
+  private final String method;
+  private final Rpc.Metadata metadata;
+  private final Consumer<Bytes> onResponse;
+  private final Consumer<Status> onClose;
+  private final Set<String> responseMetadata = new TreeSet<>();
+  private StreamRpc.@Nullable Requests requests;
+  private Runnable whenCancelled = () -> {};
+  private boolean isOver;
+  private boolean isCancelled;
+
+  public ServedCall(
+      String method, Rpc.Metadata metadata, Consumer<Bytes> onResponse, Consumer<Status> onClose) {
+    this.method = method;
+    this.metadata = metadata;
+    this.onResponse = onResponse;
+    this.onClose = onClose;
+  }
+
+  boolean hasMetadata(String key) {
+    return responseMetadata.contains(key);
+  }
+
+  public void onRequest(RpcMethods services, Bytes request) {
+    var unary = services.unary().get(method);
+    var stream = services.streams().get(method);
+    if (unary != null) {
+      unary.call(metadata, request, this);
+    } else if (stream == null) {
+      close(Status.UNIMPLEMENTED);
+    } else {
+      if (requests == null) {
+        requests = stream.open(metadata, this);
+        whenCancelled = requests::onCancel;
+      }
+      if (!isOver) {
+        requests.onRequest(request);
+      }
+    }
+  }
+
+  void onHalfClose() {
+    if (!isOver && requests != null) {
+      requests.onEnd();
+    }
+  }
+
+  public void onCancel() {
+    if (!isOver) {
+      isOver = true;
+      isCancelled = true;
+      whenCancelled.run();
+    }
+  }
+
+  @Override
+  public void whenCancelled(Runnable action) {
+    whenCancelled = action;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return isCancelled;
+  }
+
+  @Override
+  public void metadata(String key, String value) {
+    responseMetadata.add(key);
+  }
+
+  @Override
+  public void requestNext() {}
+
+  @Override
+  public boolean isReady() {
+    return true;
+  }
+
+  @Override
+  public void send(Bytes response) {
+    if (!isOver) {
+      onResponse.accept(response);
+    }
+  }
+
+  @Override
+  public void complete(Bytes response) {
+    send(response);
+    complete();
+  }
+
+  @Override
+  public void complete() {
+    close(Status.OK);
+  }
+
+  @Override
+  public void fail(int code, String text) {
+    close(Status.fromCodeValue(code).withDescription(text));
+  }
+
+  private void close(Status status) {
+    if (!isOver) {
+      isOver = true;
+      onClose.accept(status);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.quorate.simulation.workloads;
+
+/// Clients of a simulated cluster, and the checks of what they observe. A run calls the methods in
+/// this order.
+public interface Workload {
+  /// What the clients have achieved.
+  ///
+  /// @param answered number of calls with a known result
+  /// @param unknown number of writes with unknown outcome
+  /// @param searched number of linearizable keys
+  /// @param undecided number of keys for which the search was given up
+  record Counts(int answered, int unknown, int searched, int undecided) {
+    public static final Counts NONE = new Counts(0, 0, 0, 0);
+
+    public Counts plus(Counts more) {
+      return new Counts(
+          answered + more.answered,
+          unknown + more.unknown,
+          searched + more.searched,
+          undecided + more.undecided);
+    }
+  }
+
+  /// Writes what the clients expect to find. No fault has struck yet.
+  default void prepare() {}
+
+  /// Makes calls from now until the faults end.
+  void begin(long until);
+
+  /// Lets the calls end on the healed cluster, and checks the history.
+  void finish();
+
+  /// Strikes faults of its own. All other checks of the run are over.
+  default void runTrial() {}
+
+  default Counts counts() {
+    return Counts.NONE;
+  }
+}

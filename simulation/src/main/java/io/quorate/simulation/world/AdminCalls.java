@@ -1,0 +1,141 @@
+package io.quorate.simulation.world;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.quorate.api.MemberAddRequest;
+import io.quorate.api.MemberAddResponse;
+import io.quorate.api.MemberPromoteRequest;
+import io.quorate.api.MemberPromoteResponse;
+import io.quorate.api.MemberRemoveRequest;
+import io.quorate.api.MemberRemoveResponse;
+import io.quorate.api.MemberUpdateRequest;
+import io.quorate.api.MemberUpdateResponse;
+import io.quorate.api.PutRequest;
+import io.quorate.api.PutResponse;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.quorate.ChangesRequest;
+import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.CreateGroupResponse;
+import io.quorate.api.quorate.DeleteGroupRequest;
+import io.quorate.api.quorate.DeleteGroupResponse;
+import io.quorate.api.quorate.ReplaceMemberRequest;
+import io.quorate.api.quorate.ReplaceMemberResponse;
+import io.quorate.api.quorate.SwitchGroupRequest;
+import io.quorate.api.quorate.SwitchGroupResponse;
+import io.quorate.node.rpc.Rpc;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Code;
+import java.util.function.Supplier;
+
+/// The calls with which an operator changes a cluster. Each goes to the node at one site.
+public final class AdminCalls {
+  private static final long MILLISECOND = 1_000_000;
+
+  /// Longer than a node waits for a change.
+  private static final long TIMEOUT = 35_000 * MILLISECOND;
+
+  private final World world;
+  private final Caller caller;
+
+  AdminCalls(World world, Caller caller) {
+    this.world = world;
+    this.caller = caller;
+  }
+
+  public AdminCall<MemberAddResponse> add(Site at, Site added, boolean isLearner) {
+    var request = MemberAddRequest.newBuilder().addPeerURLs(added.url()).setIsLearner(isLearner);
+    return call(at, "etcdserverpb.Cluster/MemberAdd", request, MemberAddResponse.parser());
+  }
+
+  public AdminCall<MemberPromoteResponse> promote(Site at, long node) {
+    var request = MemberPromoteRequest.newBuilder().setID(node);
+    return call(at, "etcdserverpb.Cluster/MemberPromote", request, MemberPromoteResponse.parser());
+  }
+
+  public AdminCall<MemberRemoveResponse> remove(Site at, long node) {
+    var request = MemberRemoveRequest.newBuilder().setID(node);
+    return call(at, "etcdserverpb.Cluster/MemberRemove", request, MemberRemoveResponse.parser());
+  }
+
+  public AdminCall<MemberUpdateResponse> update(Site at, long node, String url) {
+    var request = MemberUpdateRequest.newBuilder().setID(node).addPeerURLs(url);
+    return call(at, "etcdserverpb.Cluster/MemberUpdate", request, MemberUpdateResponse.parser());
+  }
+
+  public AdminCall<ReplaceMemberResponse> replace(Site at, long node) {
+    return replace(at, Long.toHexString(node));
+  }
+
+  public AdminCall<ReplaceMemberResponse> replace(Site at, String member) {
+    var request = ReplaceMemberRequest.newBuilder().setMember(member);
+    return call(at, "quorate.v1.Members/Replace", request, ReplaceMemberResponse.parser());
+  }
+
+  public AdminCall<ChangesResponse> changes(Site at) {
+    var request = ChangesRequest.newBuilder();
+    return call(at, "quorate.v1.Members/Changes", request, ChangesResponse.parser());
+  }
+
+  public AdminCall<SwitchGroupResponse> switchGroup(Site at, SwitchGroupRequest.Builder request) {
+    return call(at, "quorate.v1.Groups/Switch", request, SwitchGroupResponse.parser());
+  }
+
+  public AdminCall<CreateGroupResponse> create(Site at, String name, String protocol) {
+    var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol);
+    return call(at, "quorate.v1.Groups/Create", request, CreateGroupResponse.parser());
+  }
+
+  public AdminCall<DeleteGroupResponse> delete(Site at, String name, boolean force) {
+    var request = DeleteGroupRequest.newBuilder().setName(name).setForce(force);
+    return call(at, "quorate.v1.Groups/Delete", request, DeleteGroupResponse.parser());
+  }
+
+  public AdminCall<PutResponse> put(Site at, String group, String key, String value) {
+    var request =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFromUtf8(value));
+    return call(at, group, "etcdserverpb.KV/Put", request, PutResponse.parser());
+  }
+
+  public AdminCall<RangeResponse> readAll(Site at, String group) {
+    var zero = ByteString.copyFrom(new byte[1]);
+    var request = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero);
+    return call(at, group, "etcdserverpb.KV/Range", request, RangeResponse.parser());
+  }
+
+  private <T> AdminCall<T> call(Site at, String method, Message.Builder request, Parser<T> parser) {
+    return call(at, GroupEntry.DEFAULT, method, request, parser);
+  }
+
+  /// The call fails at once if the node does not serve, or when it crashes.
+  public <T> AdminCall<T> call(
+      Site at, String group, String method, Message.Builder request, Parser<T> parser) {
+    var call = new AdminCall<>(parser);
+    var message = request.build();
+    Supplier<String> what =
+        () -> "%s {%s} at %s".formatted(method, message.toString().strip().replace('\n', ' '), at);
+    world.trace().line(() -> "the operator calls " + what.get());
+    call.whenOver(() -> world.trace().line(() -> "%s ends: %s".formatted(what.get(), call)));
+    Runnable broken = () -> call.fail(Code.UNAVAILABLE.number(), "no connection");
+    if (!at.host.takesCalls()) {
+      broken.run();
+    } else {
+      at.host.whenCrashed(broken);
+      world.timeline().in(TIMEOUT, broken);
+      caller.call(at.host, method, new Rpc.Metadata(false, null, null, group), message, call);
+    }
+    return call;
+  }
+
+  /// Runs the world until a call has ended.
+  ///
+  /// @throws ViolationException if it fails
+  public <T> T await(AdminCall<T> call) {
+    world.runUntil(call::isOver, MILLISECOND, TIMEOUT);
+    return call.response();
+  }
+}

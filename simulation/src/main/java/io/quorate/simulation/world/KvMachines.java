@@ -1,0 +1,203 @@
+package io.quorate.simulation.world;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.journal.DamageException;
+import io.quorate.journal.DiskException;
+import io.quorate.node.Node;
+import io.quorate.node.commit.TransactionLatencies;
+import io.quorate.node.etcd.EtcdServices;
+import io.quorate.node.etcd.ReadLatencies;
+import io.quorate.node.groups.KvStores;
+import io.quorate.node.groups.ServedGroups;
+import io.quorate.node.rpc.RpcMethods;
+import io.quorate.node.upkeep.AutoCompactor;
+import io.quorate.store.KvStore;
+import io.quorate.store.engine.Engines;
+import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.request.Outcome;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The real key-value stores and services of each host. The storage survives restarts.
+public final class KvMachines {
+  private static final KvStore.Limits SMALL =
+      new KvStore.Limits(4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2);
+
+  private static final int MAX_LEARNERS = 2;
+
+  private final KvStore.Limits limits;
+
+  /// Negative: none.
+  private long quotaBytes = -1;
+
+  /// Nanoseconds; 0: never.
+  private long corruptionChecks;
+
+  private final Map<Long, HeapEngines> engines = new TreeMap<>();
+  private final Map<Long, HeapEngines> groupEngines = new TreeMap<>();
+  private final Map<Long, KvStores> openers = new TreeMap<>();
+
+  /// The stores of each host by the number of their group.
+  private final Map<Long, Map<Integer, KvStore>> stores = new TreeMap<>();
+
+  /// The services of each running node.
+  private final Map<Long, RpcMethods> services = new TreeMap<>();
+
+  private AutoCompactor.@Nullable Retention retention;
+  private boolean servesOnDemand;
+  private boolean autoJoin;
+
+  /// Stores with little memory, so that all of their storage code is used.
+  public KvMachines() {
+    this(SMALL);
+  }
+
+  private KvMachines(KvStore.Limits limits) {
+    this.limits = limits;
+  }
+
+  public static KvMachines ofProduction() {
+    return new KvMachines(KvStore.Limits.DEFAULT);
+  }
+
+  /// Unlike in a server, the services of a node then start with its first call. So a scripted
+  /// scenario can control each entry of the log.
+  public void serveOnDemand() {
+    servesOnDemand = true;
+  }
+
+  /// Sets `--auto-join` for nodes that start from now on.
+  public void allowAutoJoin() {
+    autoJoin = true;
+  }
+
+  /// Sets `--auto-compaction-retention` for nodes that start from now on.
+  public void compactAfter(long nanos) {
+    retention = new AutoCompactor.Retention.Time(nanos);
+  }
+
+  /// Sets a storage quota from the next restarts on.
+  public void quota(long bytes) {
+    quotaBytes = bytes;
+  }
+
+  /// Sets the interval of the corruption check for nodes that start from now on.
+  public void checkCorruption(long interval) {
+    corruptionChecks = interval;
+  }
+
+  /// Opens the stores with their durable state, at each start of a node.
+  Node.StateMachines<Outcome> onHost(SimulatedHost host) {
+    services.remove(host.id());
+    var opened = new TreeMap<Integer, KvStore>();
+    stores.put(host.id(), opened);
+    var ports =
+        new KvStore.Ports(storage(host, Node.DEFAULT_GROUP), host.storage(), host.readers(), null);
+    var opener = new KvStores(ports, storageOfOthers(host), limits, opened::put);
+    openers.put(host.id(), opener);
+    return opener;
+  }
+
+  /// What a host has stored of a group.
+  public Engines storage(SimulatedHost host, int number) {
+    return number == Node.DEFAULT_GROUP
+        ? engines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host)))
+        : storageOfOthers(host).of(number);
+  }
+
+  private GroupEngines storageOfOthers(SimulatedHost host) {
+    return new GroupEngines(
+        groupEngines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host))));
+  }
+
+  /// The storage is on the host's disk and sometimes flushes by itself.
+  private static HeapEngines.Medium mediumOf(SimulatedHost host) {
+    return new HeapEngines.Medium() {
+      @Override
+      public void onWrite(String what) {
+        host.onWrite(what);
+      }
+
+      @Override
+      public void onRead() {
+        host.onRead();
+      }
+
+      @Override
+      public int batchesFound(int written) {
+        return host.draw().chance(0.5) ? 0 : host.draw().below(written + 1);
+      }
+    };
+  }
+
+  public KvStore of(SimulatedHost host, int group) {
+    return requireNonNull(all(host).get(group), () -> host + " has not opened group " + group);
+  }
+
+  /// The stores of a host by the number of their group.
+  public Map<Integer, KvStore> all(SimulatedHost host) {
+    return Collections.unmodifiableMap(stores.getOrDefault(host.id(), Collections.emptyMap()));
+  }
+
+  /// Deletes the durable state.
+  void onWipe(SimulatedHost host) {
+    engines.remove(host.id());
+    groupEngines.remove(host.id());
+  }
+
+  /// A hash of a group's state; empty unless that is exactly the state of the last applied entry.
+  OptionalLong digest(SimulatedHost host, int group) {
+    var store = of(host, group);
+    return store.isWithinEntry() || store.hasPendingDeletes()
+        ? OptionalLong.empty()
+        : OptionalLong.of(store.digest());
+  }
+
+  /// Whether a host still writes the slices of a large delete.
+  boolean hasPendingDeletes(SimulatedHost host) {
+    return all(host).values().stream().anyMatch(KvStore::hasPendingDeletes);
+  }
+
+  /// The node has started, and has not taken a turn yet.
+  void onStarted(SimulatedHost host) {
+    if (!servesOnDemand) {
+      services(host);
+    }
+  }
+
+  /// The services of a running node.
+  public RpcMethods services(SimulatedHost host) {
+    return services.computeIfAbsent(host.id(), id -> serve(host, requireNonNull(host.node())));
+  }
+
+  private RpcMethods serve(SimulatedHost host, Node<Outcome> node) {
+    var self = node.members().nodes().get(node.id());
+    var settings =
+        new ServedGroups.Settings(
+            self == null ? "" : self.name(),
+            List.of("http://client"),
+            new EtcdServices.Settings(
+                "simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes, MAX_LEARNERS, autoJoin),
+            retention,
+            corruptionChecks);
+    var reports =
+        new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
+    try {
+      return new ServedGroups(
+              node,
+              requireNonNull(openers.get(host.id())),
+              settings,
+              reports,
+              SimulatedAuth.on(host))
+          .rpcs();
+    } catch (DamageException e) {
+      throw new DiskException("the data of a group are damaged: " + e.getMessage());
+    }
+  }
+}

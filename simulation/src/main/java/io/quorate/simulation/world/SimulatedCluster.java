@@ -1,0 +1,360 @@
+package io.quorate.simulation.world;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.RangeResponse;
+import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.NodeState;
+import io.quorate.base.FeatureLevel;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.node.peers.Members;
+import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.watch.ViolationException;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster of whole nodes: its founders, spare hosts and groups, and what an operator can do to
+/// the machines. All groups are checked in all eras.
+public final class SimulatedCluster {
+  /// The first groups of a cluster with transactions, users or changes.
+  public static final List<String> GROUPS = List.of(GroupEntry.DEFAULT, "a", "b");
+
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1_000 * MILLISECOND;
+
+  public final KvMachines machines;
+  public final ClusterWatch watch = new ClusterWatch();
+  public final World world;
+
+  /// Calls without credentials.
+  public final Caller caller;
+
+  /// May also call when authentication is on.
+  public final Caller root;
+
+  public final AdminCalls calls;
+  private final List<Site> sites = new ArrayList<>();
+  private final List<String> groups = new ArrayList<>(List.of(GroupEntry.DEFAULT));
+
+  /// @param spares the number of hosts beside the founders
+  public SimulatedCluster(
+      long seed, World.Settings settings, KvMachines machines, int spares, Trace trace) {
+    this.machines = machines;
+    world = new World(seed, settings, machines, watch, trace);
+    caller = new Caller(machines);
+    root = caller.asRoot();
+    calls = new AdminCalls(world, root);
+    for (int number = 1; number <= settings.nodes(); number++) {
+      long id = world.founders().named("n" + number).id();
+      var host = world.hosts().stream().filter(each -> each.id() == id).findFirst().orElseThrow();
+      sites.add(new Site(host, number, Site.Use.MEMBER));
+    }
+    for (int number = settings.nodes() + 1; number <= settings.nodes() + spares; number++) {
+      var site = new Site(world.addHost(number), number, Site.Use.SPARE);
+      world.network().listen(site.url(), site.host);
+      sites.add(site);
+    }
+    world.whenRemoved(host -> onRemoved(host.nodeId()));
+  }
+
+  /// Starts the founders, and creates the groups beside `default`.
+  ///
+  /// @param protocols by the name of their group
+  public void found(SequencedMap<String, String> protocols) {
+    world.startAll();
+    if (protocols.size() > 1) {
+      check(
+          world.runUntil(this::supportsGroups, SECOND / 10, 10 * SECOND),
+          "C16",
+          "a new cluster does not raise its feature level");
+      createGroups(protocols);
+    }
+  }
+
+  private boolean supportsGroups() {
+    return stores(GroupEntry.DEFAULT).stream()
+        .allMatch(store -> store.featureLevel() == FeatureLevel.UNDERSTOOD);
+  }
+
+  public void createGroups(SequencedMap<String, String> protocols) {
+    protocols.forEach((name, protocol) -> {
+      if (!groups.contains(name)) {
+        calls.await(calls.create(sites.getFirst(), name, protocol));
+        groups.add(name);
+      }
+    });
+    world.run(SECOND);
+  }
+
+  /// The groups that last, in the order of their numbers.
+  public List<String> groups() {
+    return List.copyOf(groups);
+  }
+
+  public int numberOf(String group) {
+    return Node.DEFAULT_GROUP + groups.indexOf(group);
+  }
+
+  /// The hosts of the members, without those whose data are lost.
+  public List<SimulatedHost> members() {
+    return sites(Site.Use.MEMBER).stream()
+        .map(site -> site.host)
+        .filter(host -> !host.isLost())
+        .toList();
+  }
+
+  /// The founders, then the spare hosts.
+  public List<Site> sites() {
+    for (var site : sites) {
+      // A node that has joined may have crashed before it could report it.
+      var node = site.host.node();
+      if (site.use == Site.Use.JOINING && node != null && node.id() != site.idByFlags) {
+        site.use = Site.Use.MEMBER;
+      }
+    }
+    return sites;
+  }
+
+  public List<Site> sites(Site.Use use) {
+    return sites().stream().filter(site -> site.use == use).toList();
+  }
+
+  /// The site of a member; null if no node runs with this id.
+  public @Nullable Site siteOf(long node) {
+    return sites(Site.Use.MEMBER).stream()
+        .filter(site -> site.host.nodeId() == node)
+        .findFirst()
+        .orElse(null);
+  }
+
+  public Site siteAt(String url) {
+    return sites().stream().filter(site -> site.owns(url)).findFirst().orElseThrow();
+  }
+
+  // The machines
+
+  /// Starts an empty node with `--initial-cluster-state existing`. Its flags name all hosts.
+  public void startEmpty(Site site) {
+    var urls = new TreeMap<String, List<String>>();
+    for (var each : sites) {
+      urls.put(each.name, each == site ? List.of(site.url()) : List.of(each.url(), each.nextUrl()));
+    }
+    var members = Members.of(World.TOKEN, urls);
+    startEmpty(site, new World.Flags(members.named(site.name).id(), members, true));
+  }
+
+  /// Starts an empty node with the flags of its founder.
+  public void startEmptyAsFounder(Site site) {
+    startEmpty(site, new World.Flags(site.host.id(), world.founders(), false));
+  }
+
+  public void startEmpty(Site site, World.Flags flags) {
+    world.trace().line(() -> "the operator starts an empty node on " + site);
+    site.host.switchOff();
+    site.host.renew();
+    site.use = Site.Use.JOINING;
+    site.idByFlags = flags.self();
+    world.setFlags(site.host, flags);
+    site.host.switchOn();
+  }
+
+  /// The disk of a member is lost, and its host stays off.
+  public void loseDisk(Site site) {
+    world.trace().line(() -> "the disk of %s is lost".formatted(site));
+    site.host.switchOff();
+    site.host.wipe();
+    site.use = Site.Use.BROKEN;
+  }
+
+  /// The journal of a member is damaged, and its node starts again.
+  ///
+  /// @return false if it has no frame that can be damaged
+  public boolean damageDisk(Site site) {
+    if (!site.host.rot()) {
+      return false;
+    }
+    world.trace().line(() -> "the disk of %s is damaged".formatted(site));
+    site.use = Site.Use.BROKEN;
+    site.host.crash(SimulatedDisk.Loss.NOTHING);
+    site.host.start();
+    return true;
+  }
+
+  /// The cluster says that a node is removed. Its host is switched off at once.
+  public void onRemoved(long node) {
+    watch.onRemoved(node);
+    for (var site : sites()) {
+      if (site.host.nodeId() == node && node != site.idByFlags && isInUse(site)) {
+        site.host.switchOff();
+        site.use = Site.Use.RETIRED;
+      }
+    }
+  }
+
+  private static boolean isInUse(Site site) {
+    return site.use == Site.Use.MEMBER || site.use == Site.Use.JOINING;
+  }
+
+  /// A host also listens at its next address.
+  public void beginMove(Site site) {
+    world.network().listen(site.nextUrl(), site.host);
+  }
+
+  /// The flags of a host name its next address from its next start on. The ids stay, as the data
+  /// directory of a server keeps them.
+  public void advertiseNextUrl(Site site) {
+    var flags = world.flagsOf(site.host);
+    var nodes = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
+    nodes.putAll(flags.members().nodes());
+    nodes.put(flags.self(), new Members.Member(flags.self(), site.name, List.of(site.nextUrl())));
+    var members = new Members(flags.members().cluster(), nodes);
+    world.setFlags(site.host, new World.Flags(flags.self(), members, flags.start()));
+  }
+
+  /// A host releases its address, and restarts its node.
+  public void endMove(Site site) {
+    world.trace().line(() -> "%s moves to %s".formatted(site, site.nextUrl()));
+    world.network().stopListening(site.url());
+    site.move();
+    site.host.crash(SimulatedDisk.Loss.NOTHING);
+    site.host.start();
+  }
+
+  // The end
+
+  /// Asks each member for the changes under way, and compares the answers with the eras. If there
+  /// is none, it switches off the nodes that are removed and have not heard of it.
+  ///
+  /// @return what is unfinished; empty if nothing is
+  public String unfinished() {
+    var members = nodesOf(watch.era(Node.DEFAULT_GROUP).members());
+    for (long member : members) {
+      var site = siteOf(member);
+      if (site == null) {
+        return "no node runs as %x".formatted(member);
+      }
+      var call = calls.changes(site);
+      world.runUntil(call::isOver, MILLISECOND, 2 * SECOND);
+      if (!call.isDone() || !isSettled(call.response(), members)) {
+        return "%s answers %s".formatted(site, call.isDone() ? call.response() : call);
+      }
+    }
+    for (var site : sites()) {
+      long node = site.host.nodeId();
+      if (site.use == Site.Use.MEMBER && !members.contains(node)) {
+        if (!watch.isReleased(node)) {
+          return "%s has joined as %x, which is no member".formatted(site, node);
+        }
+        world.coverage().record("removed node has not heard of it");
+        onRemoved(node);
+      }
+    }
+    return "";
+  }
+
+  /// Whether a list shows no change, and each group has given each node its listed role.
+  private boolean isSettled(ChangesResponse changes, Set<Long> members) {
+    var listed = new TreeSet<Long>();
+    var voters = new TreeSet<Long>();
+    for (var node : changes.getNodesList()) {
+      if (node.getStage() != NodeState.Stage.MEMBER) {
+        return false;
+      }
+      listed.add(node.getId());
+      if (!node.getIsLearner()) {
+        voters.add(node.getId());
+      }
+    }
+    return changes.getGroupsCount() == 0
+        && listed.equals(members)
+        && groups.stream()
+            .map(group -> watch.era(numberOf(group)))
+            .allMatch(era ->
+                nodesOf(era.voters()).equals(voters) && nodesOf(era.members()).equals(listed));
+  }
+
+  private static Set<Long> nodesOf(List<ReplicaId> ids) {
+    return ids.stream().map(ReplicaId::node).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  public boolean hasBegunEverywhere() {
+    return members().stream()
+        .allMatch(host -> groups.stream().allMatch(group -> World.hasBegun(host, numberOf(group))));
+  }
+
+  /// Whether all members have the same groups, and have applied the same entries of each.
+  public boolean isCaughtUp() {
+    return world.areCaughtUp(members());
+  }
+
+  /// Whether each group has a quorum without any one member.
+  public boolean hasSpareNode() {
+    var intact = members().stream().map(SimulatedHost::nodeId).toList();
+    return requireNonNull(serving().host.node()).groups().stream()
+        .map(group -> group.replica().era())
+        .allMatch(era -> {
+          int majority = era.voters().size() / 2 + 1;
+          int chosen = Math.max(era.options().electing(), era.options().deciding());
+          return nodesOf(era.voters()).stream().filter(intact::contains).count()
+              > Math.max(majority, chosen);
+        });
+  }
+
+  /// C16: all members run, and reach the same state in each group.
+  public void checkEqual() {
+    for (var host : members()) {
+      check(host.isUp(), "C16", "node %s is down at the end: %s", host, host.failure());
+    }
+    check(
+        world.runUntil(this::isCaughtUp, 10 * MILLISECOND, 10 * SECOND),
+        "C16",
+        "the members do not reach the same entries");
+    for (var group : requireNonNull(members().getFirst().node()).groups()) {
+      var digests = members().stream().map(host -> machines.of(host, group.number()).digest());
+      check(
+          digests.distinct().count() == 1,
+          "C16",
+          "the final states of group %d differ",
+          group.number());
+    }
+  }
+
+  /// The stores of a group on all members that have opened it.
+  public List<KvStore> stores(String group) {
+    return members().stream()
+        .flatMap(host -> Stream.ofNullable(machines.all(host).get(numberOf(group))))
+        .toList();
+  }
+
+  /// All keys of these groups, by their names.
+  public Map<String, RangeResponse> content(List<String> names) {
+    var content = new TreeMap<String, RangeResponse>();
+    names.forEach(group -> content.put(group, calls.await(calls.readAll(serving(), group))));
+    return content;
+  }
+
+  /// A member that serves clients. One that has just joined does not yet.
+  public Site serving() {
+    return sites(Site.Use.MEMBER).stream()
+        .filter(site -> !site.host.isLost() && isServing(site.host.node()))
+        .findFirst()
+        .orElseThrow(() -> new ViolationException("C16", "no member serves clients"));
+  }
+
+  private static boolean isServing(@Nullable Node<?> node) {
+    return node != null && node.outOfService() == null;
+  }
+}

@@ -1,0 +1,621 @@
+package io.quorate.simulation.world;
+
+import io.quorate.base.Bytes;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Input;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Point;
+import io.quorate.consensus.Status;
+import io.quorate.journal.DamageException;
+import io.quorate.journal.DiskException;
+import io.quorate.node.Node;
+import io.quorate.node.peers.Network;
+import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.watch.JournalFrames;
+import io.quorate.simulation.watch.Watch;
+import io.quorate.store.engine.Readers;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The machine of one node, which survives crashes of the node. It has the clock, the disk and the
+/// storage of the state machine.
+public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk.Environment {
+  private static final long MICROSECOND = 1_000;
+  private static final int NEVER = Integer.MAX_VALUE;
+
+  /// The speed of a host.
+  ///
+  /// @param flush typical duration of a flush in nanoseconds
+  /// @param work typical duration of a background task in nanoseconds
+  /// @param within probability that a flush blocks the caller, if it may
+  public record Speed(long flush, long work, double within) {
+    public static final Speed USUAL = new Speed(200 * MICROSECOND, 100 * MICROSECOND, 0.5);
+  }
+
+  /// Creates the nodes of this host.
+  interface Maker {
+    Node<Outcome> make(SimulatedHost host);
+  }
+
+  private final long id;
+  private final World world;
+  private final Draw draw;
+  private final Maker maker;
+  private final SimulatedDisk disk;
+  private final SimulatedClock clock;
+
+  private SimulatedWorker storage;
+  private SimulatedWorker reader;
+
+  /// Two workers for lookups, one for scans, and one that prepares commands.
+  private List<SimulatedWorker> storeReaders;
+
+  private final List<Runnable> crashListeners = new ArrayList<>();
+  private @Nullable Node<Outcome> node;
+  private int life;
+  private int run;
+  private boolean turnPlanned;
+  private long wakeAt = Long.MAX_VALUE;
+  private long busyUntil;
+  private long stallUntil;
+  private long diskHangsUntil;
+  private int effectsLeft = NEVER;
+  private SimulatedDisk.Loss loss = SimulatedDisk.Loss.EVERYTHING;
+  private final Overridable<Speed> speed = new Overridable<>(Speed.USUAL);
+  private double endsAfterCatchUp;
+  private int endsWithin;
+  private long endsFor;
+  private int failsAfter = NEVER;
+  private int failsReadingAfter = NEVER;
+  private boolean lost;
+  private boolean isOff;
+
+  /// The id of the node that ran here last.
+  private long lastNodeId;
+
+  private @Nullable String failure;
+  private @Nullable Bytes frameUnderWay;
+  private @Nullable String frameFile;
+  private long framePosition;
+  private boolean tornTail;
+
+  SimulatedHost(long id, World world, Draw draw, Maker maker) {
+    this.id = id;
+    this.lastNodeId = id;
+    this.world = world;
+    this.draw = draw;
+    this.maker = maker;
+    this.disk = new SimulatedDisk(draw.split(), this);
+    this.clock = new SimulatedClock(this::trueTime);
+    this.storage = newWorker();
+    this.reader = newWorker();
+    this.storeReaders = newStoreReaders();
+  }
+
+  /// The true time on this host, which is ahead of the world's while the host is busy.
+  @Override
+  public long trueTime() {
+    return Math.max(world.timeline().now(), busyUntil);
+  }
+
+  @Override
+  public long id() {
+    return id;
+  }
+
+  @Override
+  public long nodeId() {
+    return node == null ? lastNodeId : node.id();
+  }
+
+  @Override
+  public boolean isUp() {
+    return node != null;
+  }
+
+  public @Nullable Node<Outcome> node() {
+    return node;
+  }
+
+  /// The number of the node's latest start among the starts of all nodes. An incarnation does not
+  /// identify a run, because it is reused if it was not durable before a crash.
+  public int run() {
+    return run;
+  }
+
+  /// Whether clients can connect to its node.
+  public boolean takesCalls() {
+    return node != null && !node.isAwaitingAdmission();
+  }
+
+  public SimulatedDisk disk() {
+    return disk;
+  }
+
+  public SimulatedClock clock() {
+    return clock;
+  }
+
+  Draw draw() {
+    return draw;
+  }
+
+  /// @return ends the override
+  public Runnable begin(Speed now) {
+    return speed.begin(now);
+  }
+
+  /// The probability, latest operation and downtime of crashes after a catch-up.
+  public void endsAfterCatchUp(double probability, int operations, long away) {
+    endsAfterCatchUp = probability;
+    endsWithin = operations;
+    endsFor = away;
+  }
+
+  /// The disk fails once, at this number of operations from now.
+  public void failAfter(int operations) {
+    failsAfter = operations;
+  }
+
+  /// Reading fails once, at this number of reads from now, in journal or storage.
+  public void failReadingAfter(int reads) {
+    failsReadingAfter = reads;
+  }
+
+  /// Flips a bit of the journal in a frame that a later one proves.
+  ///
+  /// @return whether there was such a frame
+  public boolean rot() {
+    var proven = ProvenFrames.on(disk);
+    if (proven.isEmpty() || lost) {
+      return false;
+    }
+    var place = draw.pick(proven);
+    disk.flipBit(place.file(), place.offset() + draw.below(place.length()), draw.below(8));
+    markLost();
+    return true;
+  }
+
+  /// Replaces the disk by an empty one. The node must be down.
+  public void wipe() {
+    disk.wipe();
+    markLost();
+  }
+
+  /// From now on the node may have to stay out of service.
+  private void markLost() {
+    lost = true;
+    world.onDataLost(this);
+  }
+
+  /// Whether the node's data are lost, or the host is switched off.
+  boolean isLost() {
+    return lost || isOff;
+  }
+
+  /// Ends the node. No start has an effect until [#switchOn].
+  public void switchOff() {
+    crash(SimulatedDisk.Loss.NOTHING);
+    isOff = true;
+  }
+
+  public void switchOn() {
+    isOff = false;
+    start();
+  }
+
+  /// Replaces the disk by an empty one for a node with a new id. The node must be down.
+  public void renew() {
+    disk.wipe();
+    world.onWipe(this);
+    lost = false;
+  }
+
+  /// Cancels all planned faults of this host.
+  public void heal() {
+    effectsLeft = NEVER;
+    failsAfter = NEVER;
+    failsReadingAfter = NEVER;
+    endsAfterCatchUp = 0;
+    speed.endAll();
+    stallUntil = 0;
+    diskHangsUntil = 0;
+    disk.capacity(Long.MAX_VALUE);
+  }
+
+  /// The failure that last ended the node by itself, if any.
+  public @Nullable String failure() {
+    return failure;
+  }
+
+  // Starts and crashes
+
+  /// Starts the node unless it is running.
+  public void start() {
+    if (node != null || isOff) {
+      return;
+    }
+    life++;
+    failure = null;
+    world.onStart(this);
+    run = world.starts();
+    world.trace().line(() -> "node %s starts".formatted(this));
+    if (tornTail) {
+      world.coverage().record("restart with a torn tail");
+      tornTail = false;
+    }
+    turnPlanned = false;
+    wakeAt = Long.MAX_VALUE;
+    storage = newWorker();
+    reader = newWorker();
+    storeReaders = newStoreReaders();
+    var made = maker.make(this);
+    node = made;
+    guarded(() -> {
+      made.start();
+      disk.onJournalOpen();
+      world.onStarted(this);
+      world.network().onStart(this);
+      planTurn();
+    });
+  }
+
+  /// Crashes the node at this number of disk operations from now.
+  public void crashAfter(int effects, SimulatedDisk.Loss how) {
+    effectsLeft = effects;
+    loss = how;
+  }
+
+  /// Crashes the node.
+  public void crash(SimulatedDisk.Loss how) {
+    if (node == null) {
+      return;
+    }
+    if (world.hasPendingDeletes(this)) {
+      world.coverage().record("crash between the slices of a delete");
+    }
+    lastNodeId = node.id();
+    node = null;
+    life++;
+    effectsLeft = NEVER;
+    world.trace().line(() -> "node %s crashes and loses unforced data: %s".formatted(this, how));
+    world.trace().onlooker().onCrash(id);
+    disk.crash(how);
+    var underWay = frameUnderWay;
+    frameUnderWay = null;
+    if (underWay != null) {
+      world.coverage().record("crash in the middle of a journal write");
+      if (survived(underWay)) {
+        world.watch().onDurable(lastNodeId, underWay);
+      } else {
+        tornTail |= isTorn(underWay);
+      }
+    }
+    world.watch().onCrash(lastNodeId);
+    world.network().onCrash(this);
+    crashListeners.forEach(Runnable::run);
+    crashListeners.clear();
+  }
+
+  /// Runs an action after the present event of the node, unless it crashes before.
+  void afterEvent(Runnable action) {
+    plan(trueTime(), action);
+  }
+
+  /// Runs an action at the next crash of the node.
+  public void whenCrashed(Runnable action) {
+    crashListeners.add(action);
+  }
+
+  /// Whether a frame is partially on disk.
+  private boolean isTorn(Bytes frame) {
+    if (frameFile == null) {
+      return false;
+    }
+    var durable = disk.durable(frameFile);
+    long end = Math.min(durable.length(), framePosition + JournalFrames.length(frame));
+    for (long at = framePosition; at < end; at++) {
+      if (durable.at((int) at) != 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean survived(Bytes frame) {
+    if (frameFile == null) {
+      return false;
+    }
+    // The padding after the body does not count.
+    int length = JournalFrames.length(frame);
+    var left = disk.written(frameFile);
+    return left.length() >= framePosition + length
+        && left.slice((int) framePosition, length).equals(frame.slice(0, length));
+  }
+
+  /// Pauses the node without its noticing.
+  public void pause(long nanos) {
+    busyUntil = Math.max(busyUntil, world.timeline().now() + nanos);
+  }
+
+  /// A flush that begins within this time blocks its turn until the end. The limit is in the
+  /// world's time, because the stall of a busy host could otherwise outlast the fault phase.
+  public void stallNextFlush(long nanos) {
+    stallUntil = world.timeline().now() + nanos;
+  }
+
+  /// Background flushes that begin from now on do not end before this time.
+  public void hangDisk(long nanos) {
+    diskHangsUntil = world.timeline().now() + nanos;
+  }
+
+  /// Tasks of storage and readers do not end before this time.
+  public void hangStorage(long nanos) {
+    storage.hangUntil(world.timeline().now() + nanos);
+    reader.hangUntil(world.timeline().now() + nanos);
+    storeReaders.forEach(each -> each.hangUntil(world.timeline().now() + nanos));
+  }
+
+  private interface Work {
+    void run() throws DamageException;
+  }
+
+  private void guarded(Work work) {
+    try {
+      work.run();
+    } catch (SimulatedCrash e) {
+      crash(loss);
+    } catch (DamageException | DiskException e) {
+      failure = e.getMessage();
+      world.trace().line(() -> "node %s ends: %s".formatted(this, e.getMessage()));
+      // The process ends and the machine continues, so data of a failed fsync remain readable.
+      crash(draw.chance(0.5) ? SimulatedDisk.Loss.NOTHING : SimulatedDisk.Loss.EVERYTHING);
+    }
+  }
+
+  // Events
+
+  @Override
+  public void deliver(long delayNanos, Consumer<Network.Owner> event) {
+    int then = life;
+    world
+        .timeline()
+        .in(
+            delayNanos,
+            () -> {
+              var running = node;
+              if (life == then && running != null) {
+                onLoop(() -> event.accept(running.networkOwner()));
+              }
+            });
+  }
+
+  /// Runs a task on the node's loop when it is free, and schedules a turn.
+  public void onLoop(Runnable action) {
+    int then = life;
+    if (busyUntil > world.timeline().now()) {
+      world
+          .timeline()
+          .at(
+              busyUntil,
+              () -> {
+                if (life == then && node != null) {
+                  onLoop(action);
+                }
+              });
+      return;
+    }
+    guarded(action::run);
+    if (life == then) {
+      planTurn();
+    }
+  }
+
+  private void planTurn() {
+    if (!turnPlanned) {
+      turnPlanned = true;
+      plan(trueTime() + 1 + draw.below(20 * MICROSECOND), this::turn);
+    }
+  }
+
+  private void plan(long time, Runnable action) {
+    int then = life;
+    world
+        .timeline()
+        .at(
+            time,
+            () -> {
+              if (life == then && node != null) {
+                if (busyUntil > world.timeline().now()) {
+                  plan(busyUntil, action);
+                } else {
+                  action.run();
+                }
+              }
+            });
+  }
+
+  private void turn() {
+    turnPlanned = false;
+    var running = node;
+    if (running == null) {
+      return;
+    }
+    guarded(() -> {
+      boolean more = running.turn();
+      if (running.equals(node)) {
+        world.onTurn(this, running);
+      }
+      if (more) {
+        planTurn();
+      } else {
+        planWake(running);
+      }
+    });
+  }
+
+  private void planWake(Node<Outcome> running) {
+    long deadline = running.nextDeadline();
+    if (deadline == Long.MAX_VALUE) {
+      return;
+    }
+    long due = clock.trueTimeOf(deadline);
+    if (due < wakeAt || wakeAt <= world.timeline().now()) {
+      wakeAt = due;
+      plan(
+          due,
+          () -> {
+            if (wakeAt == due) {
+              wakeAt = Long.MAX_VALUE;
+            }
+            planTurn();
+          });
+    }
+  }
+
+  private SimulatedWorker newWorker() {
+    return new SimulatedWorker(
+        this::trueTime,
+        () -> draw.delay(speed.now().work),
+        (time, action) -> plan(time, () -> guarded(action::run)),
+        (time, action) -> plan(time, () -> onLoop(action)));
+  }
+
+  /// The worker for storage writes and deletions. It runs one task at a time.
+  public SimulatedWorker storage() {
+    return storage;
+  }
+
+  SimulatedWorker reader() {
+    return reader;
+  }
+
+  Readers readers() {
+    return new Readers(
+        List.of(storeReaders.get(0), storeReaders.get(1)),
+        List.of(storeReaders.get(2)),
+        storeReaders.get(3),
+        reader);
+  }
+
+  private List<SimulatedWorker> newStoreReaders() {
+    return List.of(newWorker(), newWorker(), newWorker(), newWorker());
+  }
+
+  // Callbacks of the disk
+
+  @Override
+  public void onWrite(String what) {
+    world.onDiskOperation(this);
+    if (effectsLeft != NEVER && effectsLeft-- <= 0) {
+      throw new SimulatedCrash();
+    }
+    if (failsAfter != NEVER && failsAfter-- <= 0) {
+      failsAfter = NEVER;
+      throw new DiskException("cannot %s: input/output error".formatted(what));
+    }
+  }
+
+  @Override
+  public void onRead() {
+    if (failsReadingAfter != NEVER && failsReadingAfter-- <= 0) {
+      failsReadingAfter = NEVER;
+      throw new DiskException("cannot read: input/output error");
+    }
+  }
+
+  @Override
+  public boolean flushesWithinCall() {
+    if (trueTime() < stallUntil) {
+      busyUntil = stallUntil;
+      return true;
+    }
+    if (trueTime() < diskHangsUntil || !draw.chance(speed.now().within)) {
+      return false;
+    }
+    busyUntil = trueTime() + draw.delay(speed.now().flush);
+    return true;
+  }
+
+  @Override
+  public void later(Runnable action) {
+    long usual = trueTime() + draw.delay(speed.now().flush);
+    plan(Math.max(usual, diskHangsUntil), () -> onLoop(action));
+  }
+
+  @Override
+  public void onAppend(String file, long position, Bytes bytes) {
+    frameFile = file;
+    framePosition = position;
+    frameUnderWay = bytes;
+  }
+
+  @Override
+  public void onAppendDurable() {
+    var frame = frameUnderWay;
+    frameUnderWay = null;
+    if (frame != null) {
+      world.watch().onDurable(nodeId(), frame);
+    }
+  }
+
+  // Callbacks of the protocol machines
+
+  /// Passes the events of a group's protocol machines to a watch.
+  ObservedProtocol.Observer observerFor(Watch watch) {
+    return new ObservedProtocol.Observer() {
+      @Override
+      public void onStart(Era era, Point decided, List<JournalRecord> records) {
+        watch.onStart(nodeId(), era, decided, records);
+      }
+
+      @Override
+      public void onStep(List<Input> inputs, List<Emission> emissions, Status after) {
+        watch.onStepTime(nodeId(), trueTime());
+        watch.onStep(nodeId(), inputs, emissions, after);
+        afterStep(inputs, emissions);
+      }
+    };
+  }
+
+  private void afterStep(List<Input> inputs, List<Emission> emissions) {
+    if (world.trace().isOn()) {
+      TraceWords.step(this, inputs, emissions).forEach(line -> world.trace().line(() -> line));
+    }
+    if (inputs.stream().anyMatch(input -> input instanceof Input.CaughtUp)
+        && draw.chance(endsAfterCatchUp)) {
+      crashAfter(draw.below(endsWithin), SimulatedDisk.Loss.EVERYTHING);
+      world.timeline().in(endsFor, this::start);
+    }
+    for (var emission : emissions) {
+      if (entriesOf(emission).stream()
+          .anyMatch(each -> each.payload() instanceof Payload.StopSign)) {
+        world.onStopSign(this);
+      }
+    }
+  }
+
+  private static List<Entry> entriesOf(Emission emission) {
+    return switch (emission) {
+      case Emission.Journaled(var record) -> record.entries();
+      case Emission.Decided(var entries) -> entries;
+      default -> List.of();
+    };
+  }
+
+  @Override
+  public String toString() {
+    return Long.toHexString(id);
+  }
+
+  /// Describes the state of the host for messages.
+  String describe() {
+    return "busy until %s, turn planned %s, wake at %s, disk busy %s"
+        .formatted(busyUntil, turnPlanned, wakeAt, frameUnderWay != null);
+  }
+}

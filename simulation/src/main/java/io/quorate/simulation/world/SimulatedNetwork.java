@@ -1,0 +1,518 @@
+package io.quorate.simulation.world;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.peers.Network;
+import io.quorate.simulation.watch.Onlooker;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Simulated links between nodes. Frames are encoded bytes and may be delayed, lost, repeated,
+/// reordered and damaged. Links can be cut in either direction.
+public final class SimulatedNetwork {
+  private static final long MICROSECOND = 1_000;
+  private static final long MILLISECOND = 1_000_000;
+  private static final long REDIAL = 20 * MILLISECOND;
+
+  /// The conditions of the network, as probabilities and times.
+  ///
+  /// @param delayNanos typical one-way delay
+  /// @param lateBy maximum additional delay of a repeated frame
+  public record Conditions(
+      long delayNanos, double loss, double duplication, long lateBy, double corruption) {
+    static final Conditions CALM = new Conditions(100 * MICROSECOND, 0, 0, 0, 0);
+  }
+
+  /// A node as the network sees it.
+  interface Host {
+    /// Identifies the machine. It is the id of the node that was there first.
+    long id();
+
+    /// The id of the node that runs there now.
+    default long nodeId() {
+      return id();
+    }
+
+    boolean isUp();
+
+    /// The true time on the node, which is ahead of the world's during a blocking flush.
+    long trueTime();
+
+    /// Runs an event at the node and schedules a turn, unless the node crashes before.
+    void deliver(long delayNanos, Consumer<Network.Owner> event);
+  }
+
+  /// Observes every sent frame.
+  interface Tap {
+    void onSent(long from, long to, Bytes frame);
+  }
+
+  private static final class Link {
+    final Host from;
+    final Host to;
+    boolean up;
+    long dialed;
+
+    /// The id of the node that the connecting node expects; 0 if it does not connect.
+    long expected;
+
+    /// The addresses at which that node is tried.
+    List<String> urls = List.of();
+
+    Link(Host from, Host to) {
+      this.from = from;
+      this.to = to;
+    }
+  }
+
+  /// The link from one node to another.
+  private static final class LinkState {
+    final Overridable<Boolean> cut = new Overridable<>(false);
+
+    /// Additional delay in nanoseconds.
+    final Overridable<Long> slow = new Overridable<>(0L);
+  }
+
+  private final Timeline timeline;
+  private final Draw draw;
+  private final Onlooker onlooker;
+  private final Tap tap;
+  private final Map<Long, Host> hosts = new TreeMap<>();
+  private final Map<String, Host> byUrl = new TreeMap<>();
+  private final Map<Long, Map<Long, List<Link>>> links = new TreeMap<>();
+  private final Map<Long, Map<Long, LinkState>> linkStates = new TreeMap<>();
+  private final Overridable<Conditions> conditions = new Overridable<>(Conditions.CALM);
+  private final Counts counts = new Counts();
+
+  /// The machines whose node has finished its start.
+  private final Set<Long> started = new TreeSet<>();
+
+  /// The addresses that their machines have given up.
+  private final Set<String> closed = new TreeSet<>();
+
+  /// The number of crashes of each machine.
+  private final Map<Long, Integer> crashes = new TreeMap<>();
+
+  /// The permanent one-way delay between nodes, which healing does not change.
+  private long distance;
+
+  /// The number of healings.
+  private int healings;
+
+  /// The faults of frames so far.
+  static final class Counts {
+    long sent;
+    long delivered;
+    long lost;
+    long repeated;
+    long damaged;
+  }
+
+  SimulatedNetwork(Timeline timeline, Draw draw, Onlooker onlooker, Tap tap) {
+    this.timeline = timeline;
+    this.draw = draw;
+    this.onlooker = onlooker;
+    this.tap = tap;
+  }
+
+  Counts counts() {
+    return counts;
+  }
+
+  /// @return ends the override
+  public Runnable begin(Conditions now) {
+    return conditions.begin(now);
+  }
+
+  /// A machine listens at a peer URL.
+  void listen(String url, Host host) {
+    byUrl.put(url, host);
+  }
+
+  /// New connections to a peer URL are refused from now on.
+  void stopListening(String url) {
+    closed.add(url);
+  }
+
+  /// A node has started: it connects to its peers, and they reconnect at their next attempt.
+  void onStart(Host host) {
+    hosts.put(host.id(), host);
+    started.add(host.id());
+    for (var other : hosts.values()) {
+      if (other.id() != host.id()) {
+        between(host, other).forEach(link -> redial(link, 0));
+        between(other, host).forEach(link -> redial(link, REDIAL));
+      }
+    }
+  }
+
+  /// A node has crashed: its links break in both directions.
+  void onCrash(Host host) {
+    started.remove(host.id());
+    crashes.merge(host.id(), 1, Integer::sum);
+    for (var other : hosts.values()) {
+      if (other.id() != host.id()) {
+        breakLinks(other, host);
+      }
+    }
+    for (var toOne : links.getOrDefault(host.id(), Collections.emptyMap()).values()) {
+      for (var link : toOne) {
+        link.expected = 0;
+        link.up = false;
+      }
+    }
+  }
+
+  private int crashesOf(Host host) {
+    return crashes.getOrDefault(host.id(), 0);
+  }
+
+  /// The link that a machine keeps to a node; null if there is none.
+  private @Nullable Link linkTo(Host from, long node) {
+    for (var toOne : links.getOrDefault(from.id(), Collections.emptyMap()).values()) {
+      for (var link : toOne) {
+        if (link.expected == node) {
+          return link;
+        }
+      }
+    }
+    return null;
+  }
+
+  /// The links from one machine to another. A node and its replacement have the same address, so
+  /// there may be several.
+  private List<Link> between(Host from, Host to) {
+    return links
+        .computeIfAbsent(from.id(), id -> new TreeMap<>())
+        .computeIfAbsent(to.id(), id -> new ArrayList<>(List.of(new Link(from, to))));
+  }
+
+  private Link unusedLink(Host from, Host to) {
+    var all = between(from, to);
+    if (all.stream().allMatch(link -> link.expected != 0)) {
+      all.add(new Link(from, to));
+    }
+    return all.stream().filter(link -> link.expected == 0).findFirst().orElseThrow();
+  }
+
+  private void breakLinks(Host who, Host gone) {
+    for (var link : between(who, gone)) {
+      if (link.up) {
+        link.up = false;
+        long node = link.expected;
+        if (!isCut(gone.id(), who.id())) {
+          who.deliver(latency(gone, who), owner -> owner.onLinkBroken(node));
+        }
+        redial(link, REDIAL);
+      }
+    }
+  }
+
+  private LinkState linkState(long from, long to) {
+    return linkStates
+        .computeIfAbsent(from, id -> new TreeMap<>())
+        .computeIfAbsent(to, id -> new LinkState());
+  }
+
+  /// Cuts the link from one node to another. The reverse direction is not affected.
+  ///
+  /// @return ends this cut
+  public Runnable cut(long from, long to) {
+    var end = linkState(from, to).cut.begin(true);
+    onlooker.onLink(from, to, true);
+    return () -> {
+      end.run();
+      onlooker.onLink(from, to, isCut(from, to));
+    };
+  }
+
+  /// Ends all cuts of the link from one node to another.
+  public void mend(long from, long to) {
+    linkState(from, to).cut.endAll();
+    onlooker.onLink(from, to, false);
+  }
+
+  /// Adds a delay to the link from one node to another.
+  ///
+  /// @return ends the delay
+  public Runnable slow(long from, long to, long by) {
+    return linkState(from, to).slow.begin(by);
+  }
+
+  /// Heals the network. Repeated frames in transit are dropped, because they could arrive later
+  /// than any other frame.
+  public void heal() {
+    healings++;
+    linkStates.forEach((from, all) -> all.keySet().forEach(to -> onlooker.onLink(from, to, false)));
+    linkStates.clear();
+    conditions.endAll();
+  }
+
+  boolean isCut(long from, long to) {
+    return linkState(from, to).cut.now();
+  }
+
+  /// Sets the one-way delay between all nodes in nanoseconds.
+  public void apart(long oneWay) {
+    distance = oneWay;
+  }
+
+  private long latency(Host from, Host to) {
+    return distance
+        + draw.delay(conditions.now().delayNanos)
+        + linkState(from.id(), to.id()).slow.now();
+  }
+
+  private long roundTrip(long one, long other) {
+    return 2 * distance
+        + 2 * conditions.now().delayNanos
+        + linkState(one, other).slow.now()
+        + linkState(other, one).slow.now();
+  }
+
+  // Connections
+
+  private void redial(Link link, long wait) {
+    long attempt = ++link.dialed;
+    timeline.in(
+        wait + draw.below(MILLISECOND),
+        () -> {
+          if (link.dialed == attempt && !link.up && link.from.isUp() && link.expected != 0) {
+            dial(link);
+          }
+        });
+  }
+
+  private void dial(Link link) {
+    var from = link.from;
+    var to = link.to;
+    long node = link.expected;
+    if (isCut(from.id(), to.id()) || isCut(to.id(), from.id())) {
+      redial(link, 10 * REDIAL); // there was no answer
+    } else if (!to.isUp() || closed.containsAll(link.urls)) {
+      from.deliver(2 * latency(from, to), owner -> owner.onLinkRefused(node));
+      redial(link, REDIAL);
+    } else {
+      from.deliver(
+          latency(from, to),
+          owner -> {
+            var hello = owner.hello(node);
+            int life = crashesOf(from);
+            to.deliver(latency(from, to), asked -> asked.onHello(hello, new Greeting(link, life)));
+          });
+      // In case the hello is lost. It needs three one-way delays.
+      redial(link, 10 * REDIAL + 2 * roundTrip(from.id(), to.id()));
+    }
+  }
+
+  private final class Greeting implements Network.Greeting {
+    private final Link link;
+    private final long attempt;
+
+    /// An answer belongs to the run of the node that sent the hello. The node may have restarted
+    /// since, even with another disk.
+    private final int life;
+
+    Greeting(Link link, int life) {
+      this.link = link;
+      this.attempt = link.dialed;
+      this.life = life;
+    }
+
+    @Override
+    public void accept(long from, Bytes answer) {
+      answer(answer);
+    }
+
+    @Override
+    public void refuse(Bytes answer) {
+      answer(answer);
+    }
+
+    private void answer(Bytes answer) {
+      if (isCut(link.to.id(), link.from.id())
+          || link.dialed != attempt
+          || crashesOf(link.from) != life) {
+        return;
+      }
+      link.from.deliver(
+          latency(link.to, link.from),
+          owner -> {
+            if (link.dialed == attempt && link.to.isUp() && link.expected != 0) {
+              link.up = owner.onAnswer(link.expected, answer) && link.dialed == attempt;
+            }
+          });
+    }
+  }
+
+  // Frames
+
+  Network portOf(Host host) {
+    return new Port(host);
+  }
+
+  private final class Port implements Network {
+    private final Host host;
+
+    Port(Host host) {
+      this.host = host;
+    }
+
+    /// Only the machine at the first known URL counts.
+    @Override
+    public void connect(long node, List<String> urls) {
+      var to = urls.stream().map(byUrl::get).filter(Objects::nonNull).findFirst().orElse(null);
+      if (to == null || to.id() == host.id()) {
+        return;
+      }
+      var link = linkTo(host, node);
+      if (link == null || link.to.id() != to.id()) {
+        close(link);
+        link = unusedLink(host, to);
+        link.expected = node;
+        if (started.contains(host.id()) && hosts.containsKey(to.id())) {
+          redial(link, 0);
+        }
+      }
+      link.urls = urls;
+    }
+
+    @Override
+    public void disconnect(long node) {
+      close(linkTo(host, node));
+      drop(node);
+    }
+
+    private static void close(@Nullable Link link) {
+      if (link != null && link.expected != 0) {
+        link.expected = 0;
+        link.up = false;
+        link.dialed++;
+      }
+    }
+
+    @Override
+    public void ask(String url, Bytes request, Consumer<Bytes> then) {
+      var to = byUrl.get(url);
+      if (to == null || to.id() == host.id() || closed.contains(url) || isCut(host.id(), to.id())) {
+        return;
+      }
+      int life = crashesOf(host);
+      var greeting =
+          new Network.Greeting() {
+            @Override
+            public void accept(long from, Bytes answer) {
+              throw new IllegalStateException("a question opens no link");
+            }
+
+            @Override
+            public void refuse(Bytes answer) {
+              if (!isCut(to.id(), host.id()) && crashesOf(host) == life) {
+                host.deliver(latency(to, host), owner -> then.accept(answer));
+              }
+            }
+          };
+      to.deliver(latency(host, to), asked -> asked.onHello(request, greeting));
+    }
+
+    @Override
+    public void send(long node, Bytes frame) {
+      var link = linkTo(host, node);
+      if (link != null && hosts.containsKey(link.to.id())) {
+        SimulatedNetwork.this.send(link, Bytes.of(frame.toArray()));
+      }
+    }
+
+    @Override
+    public long roundTripNanos(long node) {
+      var link = linkTo(host, node);
+      return link == null ? 0 : roundTrip(host.id(), link.to.id());
+    }
+
+    @Override
+    public void drop(long node) {
+      for (var from : hosts.values()) {
+        if (from.nodeId() == node) {
+          breakLinks(from, host);
+        }
+      }
+    }
+  }
+
+  private void send(Link link, Bytes frame) {
+    var from = link.from;
+    tap.onSent(from.nodeId(), link.expected, frame);
+    counts.sent++;
+    if (!link.up) {
+      lose(link, frame, 0);
+      return;
+    }
+    long leaves = Math.max(0, from.trueTime() - timeline.now());
+    carry(link, frame, leaves, () -> false);
+    var now = conditions.now();
+    if (draw.chance(now.duplication)) {
+      counts.repeated++;
+      int then = healings;
+      carry(link, frame, leaves + draw.below(now.lateBy + 1), () -> healings > then);
+    }
+  }
+
+  /// @param isLost whether the frame is lost
+  private void carry(Link link, Bytes frame, long later, BooleanSupplier isLost) {
+    var from = link.from;
+    var to = link.to;
+    if (isCut(from.id(), to.id()) || draw.chance(conditions.now().loss)) {
+      lose(link, frame, later);
+      return;
+    }
+    long sender = from.nodeId();
+    long receiver = link.expected;
+    var carried = draw.chance(conditions.now().corruption) ? damaged(frame) : frame;
+    long delay = latency(from, to);
+    var flight = onlooker.onFrame(from.id(), to.id(), frame, later, delay);
+    to.deliver(
+        later + delay,
+        owner -> {
+          if (isCut(from.id(), to.id())
+              || isLost.getAsBoolean()
+              || to.nodeId() != receiver
+              || !flight.land()) {
+            counts.lost++;
+            return;
+          }
+          counts.delivered++;
+          owner.onFrame(sender, carried);
+        });
+  }
+
+  /// The onlooker sees a frame that never lands.
+  private void lose(Link link, Bytes frame, long later) {
+    counts.lost++;
+    long from = link.from.id();
+    long to = link.to.id();
+    onlooker.onFrame(from, to, frame, later, roundTrip(from, to) / 2);
+  }
+
+  private Bytes damaged(Bytes frame) {
+    counts.damaged++;
+    var bytes = Arrays.copyOf(frame.toArray(), frame.length());
+    if (bytes.length > 0) {
+      bytes[draw.below(bytes.length)] ^= (byte) (1 << draw.below(8));
+    }
+    return Bytes.of(bytes);
+  }
+
+  /// The host of a node, if the node has ever run.
+  @Nullable Host host(long id) {
+    return hosts.get(id);
+  }
+}
