@@ -21,8 +21,9 @@
     <module>journal</module>
     <module>consensus</module>
     <module>replica</module>
-    <module>store</module>
     <module>node</module>
+    <module>store</module>
+    <module>services</module>
     <module>simulation</module>
     <module>server</module>
     <module>client</module>

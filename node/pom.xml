@@ -19,11 +19,6 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-api</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
       <artifactId>quorate-consensus</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -35,11 +30,6 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-journal</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-store</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -1,8 +1,8 @@
 package io.quorate.server;
 
-import io.quorate.node.etcd.EtcdServices;
-import io.quorate.node.groups.ServedGroups;
-import io.quorate.node.upkeep.AutoCompactor;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;

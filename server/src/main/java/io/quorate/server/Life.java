@@ -5,7 +5,7 @@ import io.quorate.journal.DiskException;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
-import io.quorate.node.groups.ServedGroups;
+import io.quorate.services.groups.ServedGroups;
 import io.quorate.node.peers.Members;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMetrics;

@@ -6,7 +6,7 @@ import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
-import io.quorate.node.groups.KvStores;
+import io.quorate.services.groups.KvStores;
 import io.quorate.node.peers.Members;
 import io.quorate.server.auth.ServerAuth;
 import io.quorate.server.config.Endpoint;

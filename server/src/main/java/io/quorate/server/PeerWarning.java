@@ -1,7 +1,7 @@
 package io.quorate.server;
 
 import io.netty.channel.EventLoop;
-import io.quorate.node.groups.ServedGroups;
+import io.quorate.services.groups.ServedGroups;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import java.util.Optional;

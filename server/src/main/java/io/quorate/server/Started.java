@@ -1,8 +1,8 @@
 package io.quorate.server;
 
-import io.quorate.node.etcd.EtcdServices;
-import io.quorate.node.groups.ServedGroups;
-import io.quorate.node.rpc.RpcMethods;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.rpc.RpcMethods;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

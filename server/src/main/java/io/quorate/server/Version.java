@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.services.etcd.EtcdServices;
 
 /// The versions of Quorate and of the etcd API.
 public final class Version {

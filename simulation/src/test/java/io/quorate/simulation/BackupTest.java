@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.workloads.BackupCall;
 import io.quorate.simulation.world.SimulatedDisk;
 import java.util.ArrayList;

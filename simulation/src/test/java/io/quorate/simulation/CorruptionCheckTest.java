@@ -8,7 +8,7 @@ import io.quorate.api.CompactionRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;

@@ -21,7 +21,7 @@ import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import com.google.protobuf.WireFormat;
 import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;

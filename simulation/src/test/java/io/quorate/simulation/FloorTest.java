@@ -11,7 +11,7 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
-import io.quorate.node.lease.Lessor;
+import io.quorate.services.lease.Lessor;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import io.quorate.store.command.Command;

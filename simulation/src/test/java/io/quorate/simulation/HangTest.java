@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -19,7 +19,7 @@ import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.SettleRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.simulation.workloads.ServedCall;

@@ -19,7 +19,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.consensus.zab.Zab;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import io.quorate.store.request.Outcome;

@@ -16,7 +16,7 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
-import io.quorate.node.rpc.SessionId;
+import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.command.Command;

@@ -14,7 +14,7 @@ import io.quorate.consensus.Protocol;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.store.request.Outcome;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;

@@ -17,7 +17,7 @@ import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;

@@ -17,7 +17,7 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;

@@ -29,7 +29,7 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.api.quorate.ReserveRequest;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.SimulatedAuth;
 import io.quorate.simulation.world.SimulatedDisk;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvRequest;
 import io.quorate.simulation.workloads.KvRequests;

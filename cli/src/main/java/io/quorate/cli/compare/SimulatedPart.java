@@ -2,7 +2,7 @@ package io.quorate.cli.compare;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
-import io.quorate.node.rpc.Consistency.Level;
+import io.quorate.services.rpc.Consistency.Level;
 import io.quorate.simulation.experiment.Cost;
 import io.quorate.simulation.experiment.Partition;
 import io.quorate.simulation.experiment.Partitions;

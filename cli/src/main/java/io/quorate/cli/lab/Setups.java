@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.quorate.node.Protocols;
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.lab.Action;
 import io.quorate.simulation.lab.Lab;
 import io.quorate.simulation.lab.Scene;

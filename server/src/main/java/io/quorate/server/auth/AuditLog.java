@@ -2,7 +2,7 @@ package io.quorate.server.auth;
 
 import com.google.gson.stream.JsonWriter;
 import io.grpc.Status;
-import io.quorate.node.auth.AuthPorts.AuditRecord;
+import io.quorate.services.auth.AuthPorts.AuditRecord;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.OwnerOnly;

@@ -2,7 +2,7 @@ package io.quorate.server.auth;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
-import io.quorate.node.auth.AuthPorts;
+import io.quorate.services.auth.AuthPorts;
 import java.nio.charset.StandardCharsets;
 
 /// Password hashes in etcd's format, so that its users keep their passwords.

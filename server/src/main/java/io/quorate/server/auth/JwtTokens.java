@@ -8,7 +8,7 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.quorate.node.auth.AuthPorts;
+import io.quorate.services.auth.AuthPorts;
 import io.quorate.server.config.GoDuration;
 import io.quorate.server.config.UsageException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.quorate.server.auth;
 
-import io.quorate.node.auth.AuthPorts;
+import io.quorate.services.auth.AuthPorts;
 import io.quorate.replica.Worker;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;

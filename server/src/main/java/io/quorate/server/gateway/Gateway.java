@@ -3,7 +3,7 @@ package io.quorate.server.gateway;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.services.etcd.EtcdServices;
 import io.quorate.server.http.Exchange;
 import io.quorate.server.http.HttpApi;
 import io.quorate.server.rpc.RpcServices;

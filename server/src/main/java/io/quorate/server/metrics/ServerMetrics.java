@@ -3,7 +3,7 @@ package io.quorate.server.metrics;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.quorate.node.Node;
-import io.quorate.node.groups.ServedGroups;
+import io.quorate.services.groups.ServedGroups;
 import io.quorate.server.Version;
 import io.quorate.server.config.CacheSizes;
 import io.quorate.server.config.ServerConfig;

@@ -1,9 +1,9 @@
 package io.quorate.server.metrics;
 
-import io.quorate.node.groups.GroupKeeper;
-import io.quorate.node.groups.ServedGroups;
-import io.quorate.node.lease.LeaseCounters;
-import io.quorate.node.watch.WatchHub;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.lease.LeaseCounters;
+import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Alarm;
 import java.util.List;

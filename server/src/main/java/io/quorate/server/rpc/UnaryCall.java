@@ -5,7 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

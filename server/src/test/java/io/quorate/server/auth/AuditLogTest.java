@@ -3,7 +3,7 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.auth.AuthPorts;
+import io.quorate.services.auth.AuthPorts;
 import io.quorate.server.config.UsageException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.services.etcd.EtcdServices;
 import io.quorate.store.proto.DrawnMessages;
 import io.quorate.store.request.DrawnRequests;
 import java.util.ArrayList;

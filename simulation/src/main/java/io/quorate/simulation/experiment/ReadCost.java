@@ -1,7 +1,7 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 import java.util.Arrays;
 
 /// Measures the latency of reads in one-way delays, while another client writes. Each node has a

@@ -13,9 +13,9 @@ import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.node.rpc.Consistency;
-import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.SessionId;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.SessionId;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.quorate.simulation.history;
 
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

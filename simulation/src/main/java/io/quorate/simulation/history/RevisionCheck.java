@@ -2,7 +2,7 @@ package io.quorate.simulation.history;
 
 import static io.quorate.simulation.watch.ViolationException.check;
 
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvAnswer.OfRange;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 
 /// Something that a user does to a run. Nodes are numbered from 0.
 public sealed interface Action {

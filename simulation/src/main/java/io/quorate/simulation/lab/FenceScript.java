@@ -11,8 +11,8 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.LockResponse;
-import io.quorate.node.rpc.Consistency;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.lab.Clients.Request;
 import java.util.function.Consumer;
 

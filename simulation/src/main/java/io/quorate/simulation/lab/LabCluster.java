@@ -2,7 +2,7 @@ package io.quorate.simulation.lab;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.consensus.Protocol;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.experiment.Testbed;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;

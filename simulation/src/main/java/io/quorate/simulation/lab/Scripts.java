@@ -5,8 +5,8 @@ import static io.quorate.simulation.lab.Clients.put;
 import static io.quorate.simulation.lab.Stage.MILLISECOND;
 
 import io.quorate.node.Protocols;
-import io.quorate.node.rpc.Consistency;
-import io.quorate.node.rpc.Consistency.Level;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Consistency.Level;
 import java.util.List;
 
 /// The requests and faults of the short scenes.

@@ -1,7 +1,7 @@
 package io.quorate.simulation.lab;
 
 import io.quorate.node.Protocols;
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.lab.Recording.Kind;
 import java.util.List;
 import java.util.function.BiPredicate;

@@ -11,9 +11,9 @@ import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.node.Node;
-import io.quorate.node.rpc.Consistency;
-import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.SessionId;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.lab.Clients.Request;
 import io.quorate.store.command.GroupEntry;
 

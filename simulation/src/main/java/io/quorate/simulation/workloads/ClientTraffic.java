@@ -10,7 +10,7 @@ import io.quorate.api.TxnResponse;
 import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.client.core.Loop;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.world.Timeline;
 import java.util.Map;

@@ -7,7 +7,7 @@ import com.google.protobuf.WireFormat;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.services.etcd.EtcdServices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -5,7 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.CompactionResponse;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.history.AlarmHistory.Kind;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvHistory;

@@ -1,7 +1,7 @@
 package io.quorate.simulation.workloads;
 
-import io.quorate.node.rpc.Consistency;
-import io.quorate.node.rpc.Consistency.Level;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Consistency.Level;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvRequest;
 import io.quorate.simulation.history.KvRequest.Condition;

@@ -8,7 +8,7 @@ import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
 import io.quorate.node.Node;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.history.KvRequest.Keys;
 import io.quorate.simulation.history.WatchHistory;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;

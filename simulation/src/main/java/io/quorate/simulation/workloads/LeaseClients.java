@@ -10,7 +10,7 @@ import io.quorate.api.LeaseKeepAliveResponse;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;

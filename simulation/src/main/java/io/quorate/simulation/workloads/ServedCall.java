@@ -2,9 +2,9 @@ package io.quorate.simulation.workloads;
 
 import io.grpc.Status;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.RpcMethods;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.StreamRpc;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;

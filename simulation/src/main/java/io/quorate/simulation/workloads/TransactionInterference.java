@@ -9,7 +9,7 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.World;

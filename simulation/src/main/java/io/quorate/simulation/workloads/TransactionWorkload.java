@@ -12,7 +12,7 @@ import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.BufferedTransaction;
 import io.quorate.client.core.recipes.TransactionRetries;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.history.TransactionHistory;
 import io.quorate.simulation.workloads.TransactionAttempt.Body;
 import io.quorate.simulation.world.Caller;

@@ -6,7 +6,7 @@ import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.SimulatedHost;

@@ -3,7 +3,7 @@ package io.quorate.simulation.world;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.store.request.Code;
 import java.util.ArrayList;

@@ -25,7 +25,7 @@ import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
-import io.quorate.node.rpc.Rpc;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import java.util.function.Supplier;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.base.Bytes;
-import io.quorate.node.rpc.Rpc;
-import io.quorate.node.rpc.StreamRpc;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.command.GroupEntry;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

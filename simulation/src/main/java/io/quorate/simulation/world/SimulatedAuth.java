@@ -1,6 +1,6 @@
 package io.quorate.simulation.world;
 
-import io.quorate.node.auth.AuthPorts;
+import io.quorate.services.auth.AuthPorts;
 
 /// The ports for users in the simulator. Its hash of passwords is fast and protects nothing.
 public final class SimulatedAuth implements AuthPorts.Passwords {

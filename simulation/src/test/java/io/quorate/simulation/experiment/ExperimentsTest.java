@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Protocols;
-import io.quorate.node.rpc.Consistency.Level;
+import io.quorate.services.rpc.Consistency.Level;
 import io.quorate.simulation.experiment.Cost.Load;
 import io.quorate.simulation.experiment.Takeover.Cause;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.history;
 
-import io.quorate.node.rpc.Consistency;
+import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.history.KvHistory.Call;
 import io.quorate.simulation.history.KvRequest.Condition;
 import io.quorate.simulation.history.KvRequest.Delete;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.rpc.Consistency;
-import io.quorate.node.rpc.Consistency.Level;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Consistency.Level;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvAnswer.OfRange;

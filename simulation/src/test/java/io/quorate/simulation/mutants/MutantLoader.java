@@ -15,7 +15,7 @@ final class MutantLoader extends ClassLoader {
   private static final String API = "io.quorate.api.";
 
   private static final List<String> TESTED =
-      List.of("consensus", "journal", "replica", "store", "node");
+      List.of("consensus", "journal", "replica", "node", "store", "services");
 
   private final Path root;
   private final Map<String, byte[]> mutated;

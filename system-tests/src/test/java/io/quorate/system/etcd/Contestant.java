@@ -19,7 +19,7 @@ import io.quorate.api.LeaseLeasesResponse;
 import io.quorate.api.LeaseStatus;
 import io.quorate.api.LeaseTimeToLiveResponse;
 import io.quorate.api.ResponseHeader;
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.services.etcd.EtcdServices;
 import io.quorate.system.Node;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -27,8 +27,9 @@ class ArchitectureTest {
           "journal",
           "consensus",
           "replica",
-          "store",
           "node",
+          "store",
+          "services",
           "client",
           "simulation",
           "server",
@@ -39,7 +40,7 @@ class ArchitectureTest {
 
   /// Modules that must be deterministic, because the same seed must give the same run.
   private static final List<String> DETERMINISTIC =
-      List.of("base", "journal", "consensus", "replica", "store", "node", "simulation");
+      List.of("base", "journal", "consensus", "replica", "node", "store", "services", "simulation");
 
   /// The deterministic part of the module `client`.
   private static final String CLIENT_CORE = "io.quorate.client.core";

@@ -24,7 +24,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
-import io.quorate.node.etcd.EtcdServices;
+import io.quorate.services.etcd.EtcdServices;
 import io.quorate.server.gateway.Routes;
 import io.quorate.system.Cluster;
 import java.io.IOException;

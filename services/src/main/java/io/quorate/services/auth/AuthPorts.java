@@ -1,0 +1,59 @@
+package io.quorate.services.auth;
+
+import io.quorate.replica.Worker;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The cryptography and the audit log of a node.
+///
+/// @param worker runs the methods of `passwords`, and signs tokens
+/// @param signedTokens null if logins get random tokens, which the cluster stores
+/// @param tokenTtlMillis how long an unused random token lasts
+/// @param audit null if there is no audit log
+public record AuthPorts(
+    Worker worker,
+    Passwords passwords,
+    @Nullable SignedTokens signedTokens,
+    long tokenTtlMillis,
+    @Nullable Consumer<AuditRecord> audit) {
+
+  /// A slow hash for passwords.
+  public interface Passwords {
+    String hash(String password);
+
+    /// @param hash any text
+    boolean matches(String password, String hash);
+  }
+
+  /// Tokens that carry their own proof (etcd-A4).
+  public interface SignedTokens {
+    boolean canSign();
+
+    String sign(String user, long revision, long nowMillis);
+
+    /// Runs on the loop.
+    ///
+    /// @return null if the token is not valid
+    @Nullable Claims verify(String token, long nowMillis);
+  }
+
+  /// What a signed token says.
+  ///
+  /// @param revision that of the policy at the time of the login
+  public record Claims(String user, long revision) {}
+
+  /// One line of the audit log. It has no value, password or token.
+  ///
+  /// @param user empty if no user is known
+  /// @param call the full name of the method
+  /// @param target the user or role that an `Auth` call concerns; otherwise empty
+  /// @param code the gRPC status code; 0 for success
+  public record AuditRecord(
+      long timeMillis,
+      String user,
+      String address,
+      String group,
+      String call,
+      String target,
+      int code) {}
+}

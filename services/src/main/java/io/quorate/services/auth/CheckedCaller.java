@@ -1,0 +1,249 @@
+package io.quorate.services.auth;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.quorate.consensus.Refusal;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Credentials;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.auth.Permit;
+import io.quorate.store.auth.Policy;
+import io.quorate.store.auth.Rights;
+import io.quorate.store.auth.User;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Failure;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The client of one call or stream, and its rights as of the last check.
+final class CheckedCaller implements Caller {
+  private final Floors floors;
+  private final Logins logins;
+  private final ApiMethod<?> method;
+  private final Credentials credentials;
+
+  /// Gives what the call needs as long as it lasts. It is only asked while authentication is on.
+  private final Supplier<Demand> standing;
+
+  private Permit permit = Permit.ANONYMOUS;
+
+  /// The user of the token when it was first accepted. Its expiry ends no call.
+  private @Nullable User loggedIn;
+
+  /// For the audit log; empty if no user is known.
+  private String name = "";
+
+  CheckedCaller(
+      Floors floors,
+      Logins logins,
+      ApiMethod<?> method,
+      Credentials credentials,
+      Supplier<Demand> standing) {
+    this.floors = floors;
+    this.logins = logins;
+    this.method = method;
+    this.credentials = credentials;
+    this.standing = standing;
+  }
+
+  @Override
+  public Permit permit() {
+    return permit;
+  }
+
+  @Override
+  public Authority authority(int group, Command command) {
+    return permit.authority(group, command);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /// Whether a token was accepted earlier.
+  boolean hasLoggedIn() {
+    return loggedIn != null;
+  }
+
+  @Override
+  public boolean isOutdated() {
+    return permit.version() != floors.policy().version();
+  }
+
+  /// Whether data may be sent without another check.
+  boolean isCurrent() {
+    return !isOutdated() && !floors.isBehind();
+  }
+
+  @Override
+  public void checkAgain(Runnable allowed, Refusal refused) {
+    Consumer<RpcError> failed = error -> refused.fail(error.code(), error.text());
+    checkNewest(standing, allowed, denial -> failed.accept(method.errorOf(denial)), failed);
+  }
+
+  /// The user whom the credentials name; null if this node knows none.
+  private @Nullable User claimedUser() {
+    var token = credentials.token();
+    if (loggedIn != null) {
+      return loggedIn;
+    } else if (token != null) {
+      var login = logins.find(token);
+      return login == null ? null : login.user();
+    }
+    return credentials.commonName() == null ? null : floors.policy().user(credentials.commonName());
+  }
+
+  /// The name of the user, before any check; empty without a user. Null if the caller has all
+  /// rights.
+  @Nullable String restrictedName() {
+    if (!floors.policy().isEnabled()) {
+      return null;
+    }
+    var user = claimedUser();
+    return user == null ? "" : user.isRoot() ? null : user.name();
+  }
+
+  /// Continues if authentication is off, or if the caller is some user. Allows no request yet.
+  ///
+  /// @param failed takes the error if the newest policy is out of reach
+  void requireUser(Runnable then, Consumer<Failure> denied, Consumer<RpcError> failed) {
+    if (!isStranger()) {
+      then.run();
+      return;
+    }
+    floors.catchUp(
+        () -> {
+          if (isStranger()) {
+            denied.accept(strangersDenial());
+          } else {
+            then.run();
+          }
+        },
+        failed);
+  }
+
+  private Failure strangersDenial() {
+    if (credentials.token() != null) {
+      return Failure.INVALID_TOKEN;
+    }
+    name = requireNonNullElse(credentials.commonName(), "");
+    return credentials.commonName() == null ? Failure.USER_EMPTY : Failure.PERMISSION_DENIED;
+  }
+
+  private boolean isStranger() {
+    return floors.policy().isEnabled() && claimedUser() == null;
+  }
+
+  /// Checks a request against this node's policy. If that denies it, checks it against the newest.
+  ///
+  /// @param failed takes the error if the newest policy is out of reach
+  void check(
+      Supplier<Demand> demand,
+      Runnable allowed,
+      Consumer<Failure> denied,
+      Consumer<RpcError> failed) {
+    if (denial(demand) == null) {
+      allowed.run();
+    } else {
+      checkNewest(demand, allowed, denied, failed);
+    }
+  }
+
+  void checkNewest(
+      Supplier<Demand> demand,
+      Runnable allowed,
+      Consumer<Failure> denied,
+      Consumer<RpcError> failed) {
+    floors.catchUp(
+        () -> {
+          var denial = denial(demand);
+          if (denial == null) {
+            allowed.run();
+          } else {
+            denied.accept(denial);
+          }
+        },
+        failed);
+  }
+
+  /// Why this node's policy denies a request. Returns null and renews the permit if it does not.
+  @Nullable Failure denial(Supplier<Demand> asked) {
+    var policy = floors.policy();
+    if (!policy.isEnabled()) {
+      permit =
+          policy.version() == 0
+              ? Permit.ANONYMOUS
+              : new Permit(policy.version(), null, Rights.ROOT);
+      return null;
+    }
+    var demand = asked.get();
+    var suffices = demand.suffices();
+    if (suffices == null) {
+      permit = new Permit(policy.version(), null, Rights.NONE);
+      return demand.invalid();
+    }
+    var unknown =
+        credentials.token() == null
+            ? checkCertificate(policy, demand)
+            : checkToken(policy, credentials.token(), demand);
+    if (unknown != null) {
+      return unknown;
+    }
+    var user = requireNonNull(policy.user(name));
+    var rights = policy.rightsOf(user);
+    if (!rights.isRoot() && !(suffices.test(user) && mayUse(rights, demand))) {
+      return Failure.PERMISSION_DENIED;
+    }
+    permit = new Permit(policy.version(), user, rights);
+    return null;
+  }
+
+  /// Sets the name. The errors are those of etcd-A7.
+  private @Nullable Failure checkCertificate(Policy policy, Demand demand) {
+    var commonName = credentials.commonName();
+    if (commonName == null) {
+      return Failure.USER_EMPTY;
+    }
+    name = commonName;
+    if (policy.user(name) != null) {
+      return null;
+    }
+    return demand.uses().isEmpty() && !name.isEmpty()
+        ? Failure.USER_NOT_FOUND
+        : Failure.PERMISSION_DENIED;
+  }
+
+  /// Sets the name.
+  private @Nullable Failure checkToken(Policy policy, String token, Demand demand) {
+    if (loggedIn != null) {
+      var present = policy.user(loggedIn.name());
+      return present != null && present.continues(loggedIn) ? null : Failure.INVALID_TOKEN;
+    }
+    var login = logins.find(token);
+    if (login == null) {
+      return Failure.INVALID_TOKEN;
+    }
+    name = login.user().name();
+    if (login.isOld() && demand.hasKeys()) {
+      return Failure.OLD_TOKEN;
+    }
+    loggedIn = login.user();
+    return null;
+  }
+
+  /// A group that does not exist looks like one without permissions.
+  private boolean mayUse(Rights rights, Demand demand) {
+    for (var use : demand.uses()) {
+      var number = floors.numberOf(use.group());
+      if (number.isEmpty() || !use.isAllowed(rights, number.getAsInt())) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

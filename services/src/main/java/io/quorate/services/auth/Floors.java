@@ -1,0 +1,189 @@
+package io.quorate.services.auth;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
+import io.quorate.node.Node;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.auth.Floor;
+import io.quorate.store.auth.Policy;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Raises the floors of the groups to the version of the policy, and reports whether this node's
+/// policy is behind a floor.
+public final class Floors {
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  private final Node<Outcome> node;
+  private final ServedGroup ofDefault;
+  private final GroupKeeper groups;
+
+  /// The groups that this node leads, and whose floor it is raising.
+  private final Set<Integer> raising = new TreeSet<>();
+
+  /// The highest floor that this node has applied in any group.
+  private long highest;
+
+  private Runnable listener = () -> {};
+  private long seenVersion;
+  private boolean isPlanned;
+
+  /// @param ofDefault that of the group `default`
+  public Floors(ServedGroup ofDefault, GroupKeeper groups) {
+    this.node = ofDefault.node();
+    this.ofDefault = ofDefault;
+    this.groups = groups;
+  }
+
+  /// Follows the floor of a group, and raises it whenever this node leads the group.
+  public void serve(GroupServices group) {
+    raising.remove(group.number()); // an earlier replica may have stopped while it raised the floor
+    group.store().observeFloor(() -> onFloor(group));
+    group.group().onLeadership(_ -> raiseIfLeader(group));
+    onFloor(group);
+    raiseIfLeader(group);
+  }
+
+  /// Sets the action that runs in the turn after a change of the policy.
+  void onPolicyChange(Runnable action) {
+    listener = action;
+  }
+
+  /// This node's copy.
+  Policy policy() {
+    return ofDefault.store().policy();
+  }
+
+  /// Whether a group may have data here that a newer policy protects.
+  boolean isBehind() {
+    return policy().version() < highest;
+  }
+
+  private void onFloor(GroupServices group) {
+    highest = Math.max(highest, group.store().guard().floor());
+    if (policy().version() != seenVersion && !isPlanned) {
+      isPlanned = true;
+      groups.whenCurrent(this::onNewVersion);
+    }
+  }
+
+  private void onNewVersion() {
+    isPlanned = false;
+    seenVersion = policy().version();
+    List.copyOf(groups.all()).forEach(this::raiseIfLeader);
+    listener.run();
+  }
+
+  private boolean isLow(GroupServices group) {
+    return group.store().guard().floor() < policy().version();
+  }
+
+  private void raiseIfLeader(GroupServices group) {
+    if (isLow(group) && group.group().isLeader() && raising.add(group.number())) {
+      Runnable again =
+          () -> {
+            raising.remove(group.number());
+            raiseIfLeader(group);
+          };
+      node.after(
+          group.group(),
+          0,
+          () -> raise(group, again, _ -> node.after(group.group(), RETRY_NANOS, again)));
+    }
+  }
+
+  private void raise(GroupServices group, Runnable then, Consumer<RpcError> failed) {
+    var floor = new Floor(policy().version(), policy().isEnabled());
+    var command = Command.of(Command.Type.RAISE_FLOOR, Floor.CODEC.encode(floor)).encode();
+    var call = step(then, failed);
+    group
+        .served()
+        .whenSupported(
+            FeatureLevel.USERS,
+            Failure.NO_USERS_YET,
+            call,
+            () -> group.group().propose(command, call));
+  }
+
+  private static Callback<Outcome> step(Runnable then, Consumer<RpcError> failed) {
+    return Callback.of(
+        outcome -> {
+          if (outcome instanceof Outcome.Failed(var why)) {
+            failed.accept(RpcError.of(why));
+          } else {
+            then.run();
+          }
+        },
+        why -> failed.accept(RpcError.of(why)));
+  }
+
+  /// Continues when all groups have a floor of at least this node's present version.
+  void whenRaised(Runnable then, Consumer<RpcError> failed) {
+    groups.whenCurrent(() -> {
+      if (!groups.isComplete()) {
+        failed.accept(unfinished("this node lacks a replica of some groups"));
+        return;
+      }
+      var missed = new ArrayList<String>();
+      Countdown.forAll(
+          groups.all().stream().filter(this::isLow).toList(),
+          (group, done) ->
+              raise(
+                  group,
+                  done,
+                  _ -> {
+                    if (ofDefault.store().groups().exists(group.number())) {
+                      missed.add(group.name());
+                    }
+                    done.run();
+                  }),
+          () -> {
+            if (missed.isEmpty()) {
+              then.run();
+            } else {
+              failed.accept(
+                  unfinished("the group %s has not confirmed it".formatted(missed.getFirst())));
+            }
+          });
+    });
+  }
+
+  private static RpcError unfinished(String why) {
+    return new RpcError(
+        Code.UNAVAILABLE.number(),
+        "quorate: a change of users or roles may not be in force everywhere yet, because %s: see quorate status, and repeat the command"
+            .formatted(why));
+  }
+
+  /// Continues when this node has all changes of the policy that were answered before this call.
+  void catchUp(Runnable then, Consumer<RpcError> failed) {
+    var outOfService = node.outOfService();
+    if (outOfService != null) {
+      failed.accept(RpcError.outOfService(outOfService));
+      return;
+    }
+    ofDefault.afterBarrier(step(then, failed), () -> groups.whenCurrent(then));
+  }
+
+  /// The number of a group; empty if this node knows none with this name.
+  OptionalInt numberOf(String name) {
+    var served = groups.named(name);
+    if (served != null) {
+      return OptionalInt.of(served.number());
+    }
+    var entry = ofDefault.store().groups().named(name);
+    return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
+  }
+}

@@ -1,0 +1,123 @@
+package io.quorate.services.auth;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Node;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.request.Outcome;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The one check that all calls of clients pass, before they are routed to a group.
+public final class Gate {
+  public static final List<MethodTable<?>> TABLES =
+      List.of(AuthService.METHODS, LoginService.METHODS);
+
+  private final Node<Outcome> node;
+  private final ServedGroup served;
+  private final Floors floors;
+  private final int maxTxnOps;
+  private final LargeRequests large;
+  private final Logins logins;
+
+  private final @Nullable Consumer<AuthPorts.AuditRecord> audit;
+
+  /// The open streams and waiting calls. Each is checked again when the policy has changed.
+  private final Set<Lasting> lasting = new LinkedHashSet<>();
+
+  /// A call that may outlast its right.
+  interface Lasting {
+    void onPolicyChange();
+  }
+
+  /// Also offers etcd's `Auth`.
+  ///
+  /// @param served that of the group `default`
+  public Gate(ServedGroup served, Floors floors, AuthPorts ports, int maxTxnOps) {
+    this.node = served.node();
+    this.served = served;
+    this.maxTxnOps = maxTxnOps;
+    this.large = new LargeRequests(maxTxnOps, served.store().heldBytes());
+    this.floors = floors;
+    this.logins = new Logins(served, ports);
+    var passwords = new PasswordQueue(ports.worker());
+    served.offer(
+        AuthService.METHODS, new AuthService(served, floors, ports.passwords(), passwords));
+    served.offer(LoginService.METHODS, new LoginService(served, logins, ports, passwords));
+    this.audit = ports.audit();
+    floors.onPolicyChange(() -> List.copyOf(lasting).forEach(Lasting::onPolicyChange));
+  }
+
+  /// The same methods, for callers who have the right.
+  ///
+  /// @param declared gives the declaration of a method by its full name
+  public RpcMethods guard(RpcMethods all, Function<String, ApiMethod<?>> declared) {
+    return all.map(
+        declared,
+        (method, rpc) ->
+            (metadata, request, reply) ->
+                new GuardedCall(this, method, rpc, metadata, request, reply).begin(),
+        (method, rpc) ->
+            (metadata, responses) ->
+                new GuardedStream(this, method, rpc, metadata, responses).begin());
+  }
+
+  Floors floors() {
+    return floors;
+  }
+
+  /// Runs an action in the next turn.
+  void later(Runnable action) {
+    node.after(0, action);
+  }
+
+  CheckedCaller caller(ApiMethod<?> method, Rpc.Metadata metadata, Supplier<Demand> standing) {
+    return new CheckedCaller(floors, logins, method, metadata.credentials(), standing);
+  }
+
+  LargeRequests.Intake intake(ApiMethod<?> method, CheckedCaller caller) {
+    return large.new Intake(method, caller);
+  }
+
+  Demand demand(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
+    return method.demand(metadata, request, maxTxnOps);
+  }
+
+  void add(Lasting call) {
+    lasting.add(call);
+  }
+
+  void remove(Lasting call) {
+    lasting.remove(call);
+  }
+
+  /// Writes a line for each group of a call into the audit log, if there is one.
+  ///
+  /// @param code the gRPC status code; 0 for success
+  void audit(
+      ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
+    if (audit != null) {
+      var target = method.targetOf(request, floors.policy());
+      for (var group : method.groupsOf(metadata, request, served.store().groups())) {
+        audit.accept(
+            new AuthPorts.AuditRecord(
+                node.wallMillis(),
+                caller.name(),
+                metadata.credentials().address(),
+                group,
+                method.name(),
+                target,
+                code));
+      }
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.quorate.services.auth;
+
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import org.jspecify.annotations.Nullable;
+
+/// One unary call on its way through the [Gate], and its answer on the way back.
+final class GuardedCall implements Rpc.Reply, Gate.Lasting {
+  /// How often a call is checked again because the policy keeps changing.
+  private static final int MAX_RETRIES = 20;
+
+  private final Gate gate;
+  private final ApiMethod<?> method;
+  private final Rpc rpc;
+  private final Rpc.Metadata metadata;
+  private final Bytes request;
+  private final Rpc.Reply reply;
+  private final CheckedCaller caller;
+  private final LargeRequests.Intake intake;
+  private @Nullable Demand demand;
+
+  /// Stops the service's waiting; null if it does not wait.
+  private @Nullable Runnable cancel;
+
+  private int retries;
+  private boolean isAnswered;
+
+  GuardedCall(
+      Gate gate,
+      ApiMethod<?> method,
+      Rpc rpc,
+      Rpc.Metadata metadata,
+      Bytes request,
+      Rpc.Reply reply) {
+    this.gate = gate;
+    this.method = method;
+    this.rpc = rpc;
+    this.metadata = metadata;
+    this.request = request;
+    this.reply = reply;
+    this.caller = gate.caller(method, metadata, this::demand);
+    this.intake = gate.intake(method, caller);
+  }
+
+  private Demand demand() {
+    if (demand == null) {
+      demand = gate.demand(method, metadata, request);
+    }
+    return demand;
+  }
+
+  void begin() {
+    intake.take(request, this::check, why -> refuse(method.errorOf(why)), this::refuse);
+  }
+
+  private void check() {
+    var denial = caller.denial(this::demand);
+    if (denial == null) {
+      run();
+    } else if (demand().invalid() != null) {
+      refuse(RpcError.of(denial));
+    } else {
+      retry(this::run);
+    }
+  }
+
+  private void run() {
+    rpc.call(metadata.by(caller), request, this);
+  }
+
+  /// Continues if the newest policy allows the call.
+  private void retry(Runnable then) {
+    if (++retries > MAX_RETRIES) {
+      refuse(RpcError.of(Failure.POLICY_CHANGED));
+    } else {
+      caller.checkAgain(then, (code, text) -> refuse(new RpcError(code, text)));
+    }
+  }
+
+  @Override
+  public void onPolicyChange() {
+    if (!isAnswered
+        && demand().answer() != Demand.Answer.UNCHECKED
+        && caller.denial(this::demand) != null) {
+      // Without a quorum the call keeps waiting. Its answer is checked in any case.
+      caller.checkNewest(this::demand, () -> {}, denial -> refuse(method.errorOf(denial)), _ -> {});
+    }
+  }
+
+  // The service's answer
+
+  @Override
+  public void metadata(String key, String value) {
+    reply.metadata(key, value);
+  }
+
+  @Override
+  public void whenCancelled(Runnable action) {
+    if (isAnswered) {
+      action.run();
+      return;
+    }
+    cancel = action;
+    gate.add(this);
+    reply.whenCancelled(action);
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return reply.isCancelled();
+  }
+
+  @Override
+  public void complete(Bytes response) {
+    cancel = null;
+    if (isAnswered) {
+      return;
+    } else if (caller.isCurrent() || demand().answer() == Demand.Answer.UNCHECKED) {
+      end(0);
+      reply.complete(response);
+    } else {
+      retry(demand().answer() == Demand.Answer.REPEATED ? this::run : () -> complete(response));
+    }
+  }
+
+  @Override
+  public void fail(int code, String text) {
+    cancel = null;
+    var error = new RpcError(code, text);
+    if (isAnswered) {
+      return;
+    } else if (error.is(Failure.POLICY_CHANGED) || mayHaveUsedOldRights(error)) {
+      retry(this::run);
+    } else if (isAboutData(error)
+        && !caller.isCurrent()
+        && demand().answer() != Demand.Answer.UNCHECKED) {
+      retry(() -> fail(code, text));
+    } else {
+      refuse(error);
+    }
+  }
+
+  /// An error such as "no leader of the election" also reveals a write.
+  private static boolean isAboutData(RpcError error) {
+    return error.code() != Code.UNAVAILABLE.number()
+        && error.code() != Code.DEADLINE_EXCEEDED.number();
+  }
+
+  /// Whether the service has denied the call before this node has caught up.
+  private boolean mayHaveUsedOldRights(RpcError error) {
+    return retries == 0
+        && error.is(Failure.PERMISSION_DENIED)
+        && demand().answer() == Demand.Answer.REPEATED;
+  }
+
+  private void refuse(RpcError error) {
+    if (isAnswered) {
+      return;
+    }
+    end(error.code());
+    error.sendTo(reply);
+    if (cancel != null) {
+      cancel.run();
+    }
+  }
+
+  private void end(int code) {
+    isAnswered = true;
+    gate.remove(this);
+    intake.release();
+    int outcome = code != 0 && isCancelled() ? Code.CANCELLED.number() : code;
+    gate.audit(method, metadata, intake.mayParse() ? request : Bytes.EMPTY, caller, outcome);
+  }
+}

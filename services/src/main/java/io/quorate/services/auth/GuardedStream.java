@@ -1,0 +1,312 @@
+package io.quorate.services.auth;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.KeyUses;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.request.Failure;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One stream between its client and its service. Checks each request, and holds responses back
+/// until the stream is known to have its right still.
+///
+/// While responses are held back, the service sees a client that does not read. So a watcher gets
+/// no events then, and none of its events have to be dropped.
+final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
+  private final Gate gate;
+  private final ApiMethod<?> method;
+  private final StreamRpc rpc;
+  private final Rpc.Metadata metadata;
+  private final StreamRpc.Responses client;
+  private final CheckedCaller caller;
+  private final LargeRequests.Intake intake;
+
+  /// Null until the stream is allowed.
+  private StreamRpc.@Nullable Requests service;
+
+  /// The request that determines the stream's demand; null before it has come, and for watchers.
+  private @Nullable Bytes first;
+
+  /// The version of the policy under which the whole stream was last found allowed.
+  private long allowedIn;
+
+  /// What the client has sent during a check.
+  private final ArrayDeque<Runnable> arrived = new ArrayDeque<>();
+
+  /// Responses that wait until the stream is known to have its right.
+  private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+
+  private boolean isChecking;
+  private boolean isCatchingUp;
+
+  private boolean isOver;
+
+  GuardedStream(
+      Gate gate,
+      ApiMethod<?> method,
+      StreamRpc rpc,
+      Rpc.Metadata metadata,
+      StreamRpc.Responses client) {
+    this.gate = gate;
+    this.method = method;
+    this.rpc = rpc;
+    this.metadata = metadata;
+    this.client = client;
+    this.caller = gate.caller(method, metadata, this::standing);
+    this.intake = gate.intake(method, caller);
+  }
+
+  private Demand standing() {
+    return first == null ? method.demandToOpen(metadata) : gate.demand(method, metadata, first);
+  }
+
+  StreamRpc.Requests begin() {
+    check(this::standing, this::open, this::deny);
+    return this;
+  }
+
+  private void check(Supplier<Demand> demand, Runnable allowed, Consumer<Failure> denied) {
+    isChecking = true;
+    caller.check(
+        demand,
+        () -> onChecked(allowed),
+        denial -> onChecked(() -> denied.accept(denial)),
+        this::abort);
+  }
+
+  private void onChecked(Runnable then) {
+    isChecking = false;
+    if (!isOver) {
+      then.run();
+    }
+    takeArrived();
+  }
+
+  private void takeArrived() {
+    while (!isChecking && !isOver && !arrived.isEmpty()) {
+      arrived.removeFirst().run();
+    }
+  }
+
+  private void open() {
+    allowedIn = caller.permit().version();
+    gate.add(this);
+    service = rpc.open(metadata.by(caller), new Responses());
+  }
+
+  // The client's side
+
+  @Override
+  public void onRequest(Bytes request) {
+    arrived.addLast(() -> take(request));
+    takeArrived();
+  }
+
+  private void take(Bytes request) {
+    isChecking = true;
+    intake.take(
+        request,
+        () -> onChecked(() -> checkRight(request)),
+        why -> onChecked(() -> refuse(why)),
+        this::abort);
+  }
+
+  private void checkRight(Bytes request) {
+    var requests = requireNonNull(service);
+    Runnable allowed =
+        () -> {
+          gate.audit(method, metadata, request, caller, 0);
+          requests.onRequest(request);
+        };
+    if (requests instanceof StreamRpc.Watchers) {
+      // The hub counts what a watcher keeps.
+      Runnable released =
+          () -> {
+            intake.release();
+            allowed.run();
+          };
+      check(() -> gate.demand(method, metadata, request), released, this::refuse);
+    } else {
+      first = first == null ? request : first;
+      check(this::standing, allowed, this::deny);
+    }
+  }
+
+  private void refuse(Failure denial) {
+    if (denial == Failure.MALFORMED_REQUEST || !(service instanceof StreamRpc.Watchers watchers)) {
+      deny(denial);
+    } else {
+      intake.release();
+      gate.audit(method, metadata, Bytes.EMPTY, caller, denial.code().number());
+      watchers.onRefused(denial);
+    }
+  }
+
+  @Override
+  public void onEnd() {
+    arrived.addLast(() -> requireNonNull(service).onEnd());
+    takeArrived();
+  }
+
+  @Override
+  public void onCancel() {
+    var requests = service;
+    close();
+    service = null;
+    if (requests != null) {
+      requests.onCancel();
+    }
+  }
+
+  @Override
+  public void onReady() {
+    if (!isOver && service != null) {
+      service.onReady();
+    }
+  }
+
+  private void deny(Failure denial) {
+    abort(method.errorOf(denial));
+  }
+
+  private void abort(RpcError error) {
+    if (!isOver) {
+      gate.audit(method, metadata, Bytes.EMPTY, caller, error.code());
+      close();
+      client.fail(error.code(), error.text());
+      onCancel();
+    }
+  }
+
+  private void close() {
+    isOver = true;
+    held.clear();
+    arrived.clear();
+    intake.release();
+    gate.remove(this);
+  }
+
+  // Changes of the policy
+
+  private boolean maySend() {
+    var floors = gate.floors();
+    return allowedIn == floors.policy().version() && !floors.isBehind();
+  }
+
+  @Override
+  public void onPolicyChange() {
+    if (isOver || service == null) {
+      return;
+    }
+    if (caller.denial(this::standing) == null) {
+      resume();
+    } else {
+      catchUp();
+    }
+  }
+
+  /// Begins in a later turn, because a failure would close watchers while their hub goes through
+  /// them.
+  private void catchUp() {
+    if (!isCatchingUp) {
+      isCatchingUp = true;
+      gate.later(
+          () -> caller.checkNewest(this::standing, this::onCaughtUp, this::deny, this::abort));
+    }
+  }
+
+  private void onCaughtUp() {
+    isCatchingUp = false;
+    resume();
+  }
+
+  private void resume() {
+    if (isOver) {
+      return;
+    }
+    if (service instanceof StreamRpc.Watchers watchers) {
+      if (caller.hasLoggedIn() && caller.denial(() -> Demand.ANY_USER) == Failure.INVALID_TOKEN) {
+        deny(Failure.INVALID_TOKEN);
+        return;
+      }
+      watchers.cancelRefused(
+          keys -> caller.denial(() -> new KeyUses(metadata.groupName()).read(keys).demand()));
+    }
+    allowedIn = gate.floors().policy().version();
+    if (!maySend()) {
+      catchUp();
+      return;
+    }
+    while (!held.isEmpty()) {
+      held.removeFirst().run();
+    }
+    onReady();
+  }
+
+  // The service's side
+
+  private final class Responses implements StreamRpc.Responses {
+    @Override
+    public void requestNext() {
+      client.requestNext();
+    }
+
+    @Override
+    public boolean isReady() {
+      return isOpen() && client.isReady();
+    }
+
+    /// If not, the stream resumes when the policy has changed, or when this node has caught up.
+    private boolean isOpen() {
+      if (gate.floors().isBehind()) {
+        catchUp();
+      }
+      return held.isEmpty() && maySend();
+    }
+
+    @Override
+    public void send(Bytes response) {
+      inOrder(() -> client.send(response));
+    }
+
+    @Override
+    public void metadata(String key, String value) {
+      client.metadata(key, value);
+    }
+
+    @Override
+    public void complete() {
+      inOrder(() -> {
+        close();
+        client.complete();
+      });
+    }
+
+    @Override
+    public void fail(int code, String text) {
+      if (!isOver) {
+        gate.audit(method, metadata, Bytes.EMPTY, caller, code);
+      }
+      close();
+      client.fail(code, text);
+    }
+
+    private void inOrder(Runnable step) {
+      if (isOver) {
+        return;
+      } else if (isOpen()) {
+        step.run();
+      } else {
+        held.addLast(step);
+      }
+    }
+  }
+}

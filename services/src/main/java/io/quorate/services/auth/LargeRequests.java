@@ -1,0 +1,118 @@
+package io.quorate.services.auth;
+
+import io.quorate.api.KVGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.request.Failure;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The checks that come before a large request is parsed: the number of its parts, the memory of
+/// the large requests that are under way, and whether its caller is a user.
+///
+/// Small requests skip these checks. They cost little, and so their errors keep etcd's order.
+final class LargeRequests {
+  private static final int MAX_SMALL_BYTES = 4 << 10;
+
+  /// The limit for [RequestParts], beside the parts that `--max-txn-ops` allows.
+  private static final long BASE_PARTS = 50_000;
+
+  /// A compare, and an operation of two messages in each branch.
+  private static final long PARTS_PER_OP = 5;
+
+  /// Estimated heap use of a parsed part.
+  private static final long PART_BYTES = 128;
+
+  private final long maxParts;
+  private final long maxBytes;
+
+  /// By the name of the user. Callers without a user share the empty name.
+  private final Map<String, Long> heldBy = new TreeMap<>();
+
+  private long heldBytes;
+
+  /// @param maxBytes the memory for all large requests
+  LargeRequests(int maxTxnOps, long maxBytes) {
+    this.maxParts = BASE_PARTS + PARTS_PER_OP * maxTxnOps;
+    this.maxBytes = maxBytes;
+  }
+
+  /// The large requests of one call or stream.
+  final class Intake {
+    private final ApiMethod<?> method;
+    private final CheckedCaller caller;
+    private @Nullable String holder;
+    private long bytes;
+    private boolean mayParse = true;
+
+    Intake(ApiMethod<?> method, CheckedCaller caller) {
+      this.method = method;
+      this.caller = caller;
+    }
+
+    /// Continues if a request may be parsed. Its memory counts until [#release].
+    ///
+    /// @param failed takes the error if the newest policy is out of reach
+    void take(Bytes request, Runnable then, Consumer<Failure> refused, Consumer<RpcError> failed) {
+      mayParse = request.length() <= MAX_SMALL_BYTES;
+      if (mayParse) {
+        then.run();
+        return;
+      }
+      Runnable taken =
+          () -> {
+            mayParse = true;
+            then.run();
+          };
+      long parts = RequestParts.of(method, request, maxParts);
+      if (parts < 0) {
+        refused.accept(Failure.MALFORMED_REQUEST);
+      } else if (parts > maxParts) {
+        boolean isTxn = method.descriptor().equals(KVGrpc.getTxnMethod());
+        refused.accept(isTxn ? Failure.TOO_MANY_OPS : Failure.REQUEST_TOO_LARGE);
+      } else if (!hold(request.length() + PART_BYTES * parts)) {
+        refused.accept(Failure.TOO_MANY_REQUESTS);
+      } else if (method.needsUser()) {
+        caller.requireUser(taken, refused, failed);
+      } else {
+        taken.run();
+      }
+    }
+
+    /// Whether the last request has passed the checks.
+    boolean mayParse() {
+      return mayParse;
+    }
+
+    /// A caller without all rights gets no more than stays free for the others.
+    private boolean hold(long more) {
+      var name = caller.restrictedName();
+      long own = name == null ? 0 : heldBy.getOrDefault(name, 0L);
+      if (own >= maxBytes - heldBytes) {
+        return false;
+      }
+      long all = bytes + more;
+      release();
+      holder = name;
+      change(all);
+      return true;
+    }
+
+    void release() {
+      if (bytes > 0) {
+        change(-bytes);
+      }
+    }
+
+    private void change(long by) {
+      bytes += by;
+      heldBytes += by;
+      if (holder != null && heldBy.merge(holder, by, Long::sum) == 0) {
+        heldBy.remove(holder);
+      }
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.services.auth;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Callback;
+import io.quorate.node.Node;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.Caller;
+import io.quorate.store.auth.Policy;
+import io.quorate.store.auth.Token;
+import io.quorate.store.auth.User;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.snapshot.SnapshotFormat;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Issues tokens, and finds the user of a token.
+final class Logins {
+  private static final int TOKEN_BYTES = 16;
+
+  /// The user of a token.
+  ///
+  /// @param isOld whether it is a signed token from before the last change of the policy
+  record Login(User user, boolean isOld) {}
+
+  private final Node<Outcome> node;
+  private final ServedGroup served;
+  private final AuthPorts ports;
+  private final MessageDigest sha256 = SnapshotFormat.digest();
+
+  /// The hashes of the tokens that this node is extending.
+  private final Set<Bytes> extending = new TreeSet<>();
+
+  /// @param served that of the group `default`
+  Logins(ServedGroup served, AuthPorts ports) {
+    this.node = served.node();
+    this.served = served;
+    this.ports = ports;
+  }
+
+  private Policy policy() {
+    return served.store().policy();
+  }
+
+  private Bytes hashOf(String token) {
+    return Bytes.of(sha256.digest(token.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /// Stores a new random token for a user whose password was checked.
+  ///
+  /// @param call gets the failure otherwise
+  void issue(User user, Callback<Outcome> call, Consumer<String> then) {
+    var random = new byte[TOKEN_BYTES];
+    node.random().nextBytes(random);
+    var text = HexFormat.of().formatHex(random);
+    long now = node.wallMillis();
+    var token = new Token(hashOf(text), user.name(), now + ports.tokenTtlMillis());
+    var request = Token.Issue.CODEC.encode(new Token.Issue(token, user.passwordVersion(), now));
+    served.propose(
+        Caller.NODE,
+        Command.of(Command.Type.ISSUE_TOKEN, request),
+        Callback.of(
+            outcome -> {
+              if (outcome instanceof Outcome.Done) {
+                then.accept(text);
+              } else {
+                call.onResult(outcome);
+              }
+            },
+            call::onFailure));
+  }
+
+  /// The login of a token; null if this node knows none. Random tokens also work at a node that
+  /// signs its own, so that a cluster can change over node by node.
+  @Nullable Login find(String token) {
+    var signed = ports.signedTokens();
+    return signed != null && token.indexOf('.') >= 0
+        ? ofClaims(signed.verify(token, node.wallMillis()))
+        : stored(token);
+  }
+
+  private @Nullable Login ofClaims(AuthPorts.@Nullable Claims claims) {
+    var user = claims == null ? null : policy().user(claims.user());
+    // The revision of a version is that version plus one.
+    if (claims == null || user == null || claims.revision() <= user.passwordVersion()) {
+      return null;
+    }
+    return new Login(user, claims.revision() < policy().revision());
+  }
+
+  private @Nullable Login stored(String text) {
+    var token = policy().tokens().find(hashOf(text));
+    long left = token == null ? 0 : token.expiresMillis() - node.wallMillis();
+    if (token == null || left <= 0) {
+      return null;
+    }
+    if (left < ports.tokenTtlMillis() / 2) {
+      extend(token);
+    }
+    return new Login(requireNonNull(policy().user(token.user())), false);
+  }
+
+  /// The call does not wait for the outcome. After a failure, the next use tries again.
+  private void extend(Token token) {
+    if (extending.add(token.hash())) {
+      var later = new Token(token.hash(), token.user(), node.wallMillis() + ports.tokenTtlMillis());
+      served.propose(
+          Caller.NODE,
+          Command.of(Command.Type.EXTEND_TOKEN, Token.CODEC.encode(later)),
+          Callback.of(_ -> extending.remove(token.hash()), _ -> extending.remove(token.hash())));
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.quorate.services.auth;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import java.io.IOException;
+import java.util.Objects;
+
+/// Counts the *parts* of an encoded request: its messages, the elements of its lists, and its
+/// unknown fields. A parser makes objects for each part, and two bytes can encode one. The count
+/// allocates nothing.
+final class RequestParts {
+  /// The parsers refuse messages that are nested less deeply than this.
+  private static final int MAX_DEPTH = 300;
+
+  private final CodedInputStream in;
+  private final long most;
+  private long count;
+
+  private RequestParts(Bytes request, long most) {
+    this.in = CodedInputStream.newInstance(request.array(), request.offset(), request.length());
+    this.most = most;
+  }
+
+  /// @param most the count stops above this number
+  /// @return -1 if the request is malformed
+  static long of(ApiMethod<?> method, Bytes request, long most) {
+    var parts = new RequestParts(request, most);
+    try {
+      return parts.add(typeOf(method), 0) ? parts.count : -1;
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+
+  private static Descriptor typeOf(ApiMethod<?> method) {
+    var schema = Objects.requireNonNull(method.descriptor().getSchemaDescriptor());
+    return ((ProtoMethodDescriptorSupplier) schema).getMethodDescriptor().getInputType();
+  }
+
+  /// @return false if the message is nested too deeply
+  private boolean add(Descriptor type, int depth) throws IOException {
+    int openGroups = 0;
+    while (count <= most && !in.isAtEnd()) {
+      int tag = in.readTag();
+      int wire = WireFormat.getTagWireType(tag);
+      var field = openGroups > 0 ? null : type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (wire == WireFormat.WIRETYPE_START_GROUP) {
+        openGroups++;
+        count++;
+      } else if (wire == WireFormat.WIRETYPE_END_GROUP) {
+        openGroups--;
+      } else if (field == null || wire != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        count += field != null && isSingle(field, wire) ? 0 : 1;
+        in.skipField(tag);
+      } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+        count++;
+        int outer = in.pushLimit(in.readRawVarint32());
+        if (depth == MAX_DEPTH || !add(field.getMessageType(), depth + 1)) {
+          return false;
+        }
+        in.popLimit(outer);
+      } else {
+        int length = in.readRawVarint32();
+        in.skipRawBytes(length);
+        count += isSingle(field, wire) ? 0 : field.isPackable() ? 1 + length : 1;
+      }
+    }
+    return true;
+  }
+
+  /// Whether a parser keeps only the last value. With another wire type, the field is unknown.
+  private static boolean isSingle(FieldDescriptor field, int wire) {
+    return !field.isRepeated() && field.getLiteType().getWireType() == wire;
+  }
+}

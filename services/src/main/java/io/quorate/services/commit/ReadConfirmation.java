@@ -1,0 +1,78 @@
+package io.quorate.services.commit;
+
+import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
+import io.quorate.services.commit.TransactionCommit.Result;
+import io.quorate.services.commit.TransactionCommit.Share;
+import io.quorate.store.commit.SeenRange;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Commits a transaction across groups that only reads. The groups confirm the reads in parallel,
+/// each at another moment. If no key was changed between its read and that moment, and none is
+/// locked, then all reads saw the state at the start of the commit.
+final class ReadConfirmation {
+  private final Result result;
+  private final BooleanSupplier isAbandoned;
+
+  /// By the number of the group.
+  private final Map<Integer, Long> revisions = new TreeMap<>();
+
+  private boolean hasFailed;
+
+  private ReadConfirmation(BooleanSupplier isAbandoned, Result result) {
+    this.isAbandoned = isAbandoned;
+    this.result = result;
+  }
+
+  static void begin(List<Share> shares, BooleanSupplier isAbandoned, Result result) {
+    var confirmation = new ReadConfirmation(isAbandoned, result);
+    Countdown.forAll(shares, confirmation::begin, () -> result.onCommitted(confirmation.revisions));
+  }
+
+  private void begin(Share share, Runnable confirmed) {
+    Consumer<Outcome> then =
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done(long revision, _) -> {
+              revisions.put(share.group().number(), revision);
+              confirmed.run();
+            }
+            case Outcome.Failed(var why) when why != Failure.TRANSACTION_CONFLICT ->
+                fail(() -> result.onRefused(outcome));
+            default -> fail(result::onConflict);
+          }
+        };
+    share
+        .group()
+        .group()
+        .barrier(
+            Callback.of(index -> confirm(share, then), why -> fail(() -> result.onFailure(why))));
+  }
+
+  private void fail(Runnable answer) {
+    if (!hasFailed) {
+      hasFailed = true;
+      answer.run();
+    }
+  }
+
+  private void confirm(Share share, Consumer<Outcome> then) {
+    var store = share.group().store();
+    var reads = share.part().reads();
+    var guard = store.transactions().guard(SeenRange.keysOf(reads));
+    store.confirm(
+        reads,
+        isAbandoned,
+        outcome -> {
+          guard.close();
+          var by = guard.lockedBy();
+          then.accept(by == null ? outcome : new Outcome.Locked(by));
+        });
+  }
+}

@@ -1,0 +1,78 @@
+package io.quorate.services.commit;
+
+import io.quorate.api.TxnRequest;
+import io.quorate.api.quorate.CommitRequest;
+import io.quorate.api.quorate.GroupPart;
+import io.quorate.api.quorate.ReserveRequest;
+import io.quorate.api.quorate.ReservedPart;
+import io.quorate.api.quorate.ResolveTransactionRequest;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.KeyUses;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Request;
+import io.quorate.store.request.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The keys and groups that the calls of `Transactions` concern, for the gate and the audit log.
+final class TransactionAccess {
+  private TransactionAccess() {}
+
+  static Demand toCommit(Rpc.Metadata metadata, CommitRequest request) throws MalformedException {
+    var uses = new ArrayList<Demand.Use>();
+    for (var part : request.getPartsList()) {
+      var keys = new KeyUses(part.getGroup());
+      part.getReadsList()
+          .forEach(seen -> keys.read(KeyUses.range(seen.getKey(), seen.getRangeEnd())));
+      var writes = TxnRequest.newBuilder().addAllSuccess(part.getWritesList()).build();
+      uses.add(keys.add(Request.Txn.read(Bytes.of(writes.toByteArray()))).use());
+    }
+    var demand = Demand.of(uses);
+    return metadata.sequence() == null ? demand.checked() : demand;
+  }
+
+  /// The service skips the ranges that the caller may not write.
+  static Demand toReserve(ReserveRequest request) {
+    var parts = request.getPartsList();
+    return Demand.of(parts.stream().map(part -> new KeyUses(part.getGroup()).use()).toList());
+  }
+
+  static List<String> groupsOf(CommitRequest request, GroupDirectory groups) {
+    return existing(request.getPartsList().stream().map(GroupPart::getGroup).toList(), groups);
+  }
+
+  static List<String> groupsOf(ReserveRequest request, GroupDirectory groups) {
+    return existing(request.getPartsList().stream().map(ReservedPart::getGroup).toList(), groups);
+  }
+
+  /// The coordinator, if it exists.
+  static List<String> groupsOf(ResolveTransactionRequest request, GroupDirectory groups) {
+    try {
+      int number = TransactionId.parse(request.getId()).coordinator();
+      for (var group : groups.groups()) {
+        if (group.number() == number) {
+          return List.of(group.name());
+        }
+      }
+      return groups.exists(number) ? List.of(GroupEntry.DEFAULT) : List.of();
+    } catch (IllegalArgumentException e) {
+      return List.of();
+    }
+  }
+
+  /// Invented names must not multiply the lines. Without an existing group, the first name stays.
+  private static List<String> existing(List<String> names, GroupDirectory groups) {
+    var named = new TreeSet<>(names);
+    var found =
+        Stream.concat(Stream.of(GroupEntry.DEFAULT), groups.groups().stream().map(GroupEntry::name))
+            .filter(named::contains)
+            .toList();
+    return found.isEmpty() ? names.stream().limit(1).toList() : found;
+  }
+}

@@ -1,0 +1,281 @@
+package io.quorate.services.commit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
+import io.quorate.services.contention.Hold;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.etcd.SessionService;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.SessionId;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.TransactionCommands.Decide;
+import io.quorate.store.command.TransactionCommands.Prepare;
+import io.quorate.store.commit.Footprint;
+import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.commit.TransactionRecord.Participant;
+import io.quorate.store.commit.TransactionRecord.Reserved;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Commits one transaction across groups: prepares it in all participants, has the coordinator
+/// decide, and then has the participants follow.
+///
+/// If this node dies, or no step succeeds in time, [TransactionResolver] ends the transaction. If a
+/// client repeats the call at another node, both nodes may drive it: the first decision counts.
+final class TransactionCommit {
+  /// A group's share in the transaction.
+  record Share(GroupServices group, TransactionPart part) {}
+
+  /// Takes the end of the transaction. One of its methods is called, once.
+  interface Result {
+    /// @param revisions by the number of the group
+    void onCommitted(Map<Integer, Long> revisions);
+
+    /// The transaction never takes effect, because it conflicts with others.
+    void onConflict();
+
+    /// @param outcome [Outcome.Settled] if the transaction never takes effect
+    void onRefused(Outcome outcome);
+
+    /// The outcome is unknown. The client can repeat the call.
+    void onFailure(CallFailure why);
+  }
+
+  private final Caller caller;
+  private final SessionId.Sequence sequence;
+  private final TransactionId id;
+  private final List<Share> shares;
+  private final Share coordinator;
+  private final List<Share> participants;
+  private final Result result;
+
+  /// The positions of the prepares, by the number of the group.
+  private final Map<Integer, Long> positions = new TreeMap<>();
+
+  /// Why the transaction cannot be committed; null if it can so far.
+  private @Nullable Outcome obstacle;
+
+  private @Nullable CallFailure lost;
+
+  /// @param shares the coordinator's first
+  TransactionCommit(Caller caller, SessionId.Sequence sequence, List<Share> shares, Result result) {
+    this.caller = caller;
+    this.sequence = sequence;
+    this.coordinator = shares.getFirst();
+    this.participants = shares.subList(1, shares.size());
+    this.shares = shares;
+    this.id =
+        new TransactionId(
+            coordinator.group.number(), sequence.session().number(), sequence.number());
+    this.result = result;
+  }
+
+  void begin() {
+    if (shares.stream().anyMatch(this::hasLocks)) {
+      // Claims may be waiting for these locks.
+      prepare(shares.stream().allMatch(this::isReserved));
+      return;
+    }
+    var earlier = new ArrayList<>(coordinator.group.notices().pauses());
+    for (var share : participants) {
+      earlier.addAll(share.group.notices().claimsOn(() -> Footprint.of(share.part)));
+    }
+    Hold.afterAll(earlier, () -> prepare(false));
+  }
+
+  private boolean hasLocks(Share share) {
+    return share.group.store().transactions().holding(id) != null;
+  }
+
+  private boolean isReserved(Share share) {
+    return share.group.store().transactions().holding(id) instanceof Reserved held
+        && Footprint.of(share.part).isCoveredBy(new KeySet(held.ranges()));
+  }
+
+  /// A transaction that has reserved all its keys waits for their readers instead of being aborted.
+  /// It cannot deadlock, because reservations exclude each other. It is also prepared in its
+  /// coordinator, because a decision cannot wait.
+  private void prepare(boolean waits) {
+    Countdown.forAll(
+        waits ? shares : participants,
+        (share, done) -> prepare(share, waits, done),
+        this::onPrepared);
+  }
+
+  private void prepare(Share share, boolean waits, Runnable done) {
+    var request = Prepare.CODEC.encode(new Prepare(id, sequence.acknowledged(), share.part));
+    var command = Command.of(Command.Type.TXN_PREPARE, request);
+    var call =
+        step(
+            outcome -> {
+              if (outcome instanceof Outcome.Done prepared) {
+                positions.put(share.group.number(), prepared.position());
+              } else if (obstacle == null) {
+                obstacle = outcome;
+              }
+            },
+            done);
+    var served = share.group.served();
+    served.authorize(
+        caller,
+        command,
+        call,
+        encoded -> {
+          if (waits) {
+            served.locks().propose(encoded, () -> hasLocks(share), call);
+          } else {
+            served.group().propose(encoded, call);
+          }
+        });
+  }
+
+  /// The callback for one of several parallel commands.
+  private Callback<Outcome> step(Consumer<Outcome> then, Runnable done) {
+    return Callback.of(
+        then.andThen(outcome -> done.run()),
+        why -> {
+          lost = why;
+          done.run();
+        });
+  }
+
+  /// Aborts the transaction, unless an earlier attempt has committed it.
+  void giveUp() {
+    obstacle = new Outcome.Failed(Failure.TRANSACTION_CONFLICT);
+    abort();
+  }
+
+  private void onPrepared() {
+    if (obstacle == null && lost == null) {
+      decide();
+    } else {
+      abort();
+    }
+  }
+
+  private void decide() {
+    var prepares = new ArrayList<Participant>();
+    for (var share : participants) {
+      int group = share.group.number();
+      prepares.add(new Participant(group, requireNonNull(positions.get(group))));
+    }
+    var request = Decide.CODEC.encode(new Decide(id.coordinator(), coordinator.part, prepares));
+    var command = SessionService.command(Command.Type.TXN_DECIDE, sequence, request);
+    var served = coordinator.group.served();
+    var call =
+        Callback.<Outcome>of(
+            outcome -> {
+              if (TransactionEnd.isOpen(outcome)) {
+                obstacle = outcome;
+                abort();
+              } else {
+                onDecided(outcome);
+              }
+            },
+            result::onFailure);
+    served.authorize(caller, command, call, encoded -> served.group().propose(encoded, call));
+  }
+
+  private void abort() {
+    if (obstacle instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
+      result.onRefused(obstacle); // the node checks the call again, and repeats it
+      return;
+    }
+    TransactionEnd.settle(
+        caller,
+        coordinator.group,
+        id,
+        sequence.acknowledged(),
+        new Callback<>() {
+          @Override
+          public void onResult(Outcome outcome) {
+            onDecided(outcome);
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            result.onFailure(why);
+          }
+        });
+  }
+
+  /// @param outcome the coordinator's decision, possibly an earlier one, or why there is none and
+  ///   never will be
+  private void onDecided(Outcome outcome) {
+    if (TransactionEnd.isOpen(outcome)) {
+      result.onRefused(outcome);
+      return;
+    }
+    if (hasLocks(coordinator)) {
+      TransactionEnd.finish(coordinator.group, id, 0, TransactionEnd.UNOBSERVED);
+    }
+    if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
+      commit(revision);
+    } else {
+      participants.forEach(each -> follow(each, TransactionEnd.UNOBSERVED));
+
+      answerAborted(outcome);
+    }
+  }
+
+  private void follow(Share participant, Callback<Outcome> call) {
+    long position =
+        coordinator.group.store().transactions().decidedPosition(id, participant.group.number());
+    TransactionEnd.finish(participant.group, id, position, call);
+  }
+
+  /// The client must not hear "committed" before all groups show the writes.
+  private void commit(long revision) {
+    lost = null;
+    var revisions = new TreeMap<Integer, Long>();
+    revisions.put(id.coordinator(), revision);
+    Countdown.forAll(
+        participants, (share, done) -> commit(share, revisions, done), () -> onFollowed(revisions));
+  }
+
+  private void commit(Share share, Map<Integer, Long> revisions, Runnable done) {
+    Consumer<Outcome> then =
+        outcome -> {
+          if (outcome instanceof Outcome.Done(long written, _)) {
+            revisions.put(share.group.number(), written);
+          }
+        };
+    follow(share, step(then, done));
+  }
+
+  private void onFollowed(Map<Integer, Long> revisions) {
+    if (lost == null) {
+      result.onCommitted(revisions);
+    } else {
+      result.onFailure(lost);
+    }
+  }
+
+  private void answerAborted(Outcome decision) {
+    if (!(decision instanceof Outcome.Settled(Outcome.Failed(var recorded), _))) {
+      result.onRefused(decision);
+      return;
+    }
+    // The coordinator knows only that the transaction was cancelled, and a participant knows why.
+    var why =
+        recorded == Failure.GIVEN_UP && obstacle instanceof Outcome.Failed(var first)
+            ? first
+            : recorded;
+    if (why == Failure.TRANSACTION_CONFLICT || why == Failure.GIVEN_UP || why == Failure.LOCKED) {
+      result.onConflict();
+    } else {
+      result.onRefused(new Outcome.Settled(new Outcome.Failed(why), false));
+    }
+  }
+}

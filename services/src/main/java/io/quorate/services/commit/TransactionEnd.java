@@ -1,0 +1,61 @@
+package io.quorate.services.commit;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.rpc.Caller;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.TransactionCommands.Finish;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+
+/// The last steps of a transaction across groups. Any node can take them, any number of times.
+public final class TransactionEnd {
+  private TransactionEnd() {}
+
+  /// Has the coordinator record "aborted" unless it has decided. Once this succeeds,
+  /// [io.quorate.store.commit.Transactions#decidedPosition] is valid on this node.
+  ///
+  /// @param acknowledged the client needs no answers up to this number
+  static void settle(
+      Caller caller,
+      GroupServices coordinator,
+      TransactionId id,
+      long acknowledged,
+      Callback<Outcome> call) {
+    var command =
+        new Command(Command.Type.SETTLE, id.session(), id.number(), acknowledged, Bytes.EMPTY);
+    coordinator
+        .served()
+        .authorize(caller, command, call, encoded -> coordinator.group().propose(encoded, call));
+  }
+
+  /// Whether the coordinator has answered without a decision, and may still decide. After any other
+  /// answer, it has decided or never will.
+  static boolean isOpen(Outcome settled) {
+    return settled instanceof Outcome.Failed(var why)
+        && why != Failure.SESSION_ENDED
+        && why != Failure.ACKNOWLEDGED;
+  }
+
+  /// Has a participant follow the decision.
+  ///
+  /// @param position the prepare to commit; 0 if there is none
+  static void finish(
+      GroupServices participant, TransactionId id, long position, Callback<Outcome> call) {
+    var request = Finish.CODEC.encode(new Finish(id, position));
+    participant.group().propose(Command.of(Command.Type.TXN_FINISH, request).encode(), call);
+  }
+
+  /// For a step that is repeated later if it fails.
+  public static final Callback<Outcome> UNOBSERVED =
+      new Callback<>() {
+        @Override
+        public void onResult(Outcome outcome) {}
+
+        @Override
+        public void onFailure(CallFailure why) {}
+      };
+}

@@ -1,0 +1,293 @@
+package io.quorate.services.contention;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.Scheduler;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.Notice;
+import io.quorate.store.commit.Footprint;
+import io.quorate.store.mvcc.Keys;
+import io.quorate.store.query.PartOutcome;
+import io.quorate.store.query.RangePart;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the reads and commands of a group that may meet a lock of a transaction across groups. Each
+/// is tried again once the transaction has ended on this node, until the group's timeout.
+public final class LockWaits {
+  /// Requests that wait; further ones fail.
+  private static final int MAX_WAITING = 100_000;
+
+  /// Requests of this node that may have a claim. Further ones get theirs at a later lock.
+  private static final int MAX_CLAIMS = 64;
+
+  /// Size of the commands that wait for a backup; further ones fail.
+  private static final long MAX_PAUSED_BYTES = 32 << 20;
+
+  private static final Outcome LOCKED = new Outcome.Failed(Failure.LOCKED);
+
+  private record Waiting(TransactionId by, Waiter<?> waiter) {}
+
+  private final Scheduler node;
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final Notices notices;
+
+  /// Not ordered by time: a request may wait for several transactions in turn.
+  private final List<Waiting> waiting = new ArrayList<>();
+
+  private int claims;
+  private long pausedBytes;
+  private boolean isTimerSet;
+
+  public LockWaits(Scheduler node, Group<Outcome> group, KvStore store) {
+    this.node = node;
+    this.group = group;
+    this.store = store;
+    this.notices = new Notices(node, group, store);
+    group.onProgress(this::onProgress);
+  }
+
+  public Notices notices() {
+    return notices;
+  }
+
+  /// Reads the newest state of some keys, at a moment at which no transaction has locked them.
+  ///
+  /// @param read begins the read, and takes its callback
+  public void read(List<KeyRange> keys, Consumer<Consumer<Outcome>> read, Consumer<Outcome> then) {
+    ToLongFunction<Outcome> revision =
+        result -> result instanceof Outcome.Done done ? done.revision() : Keys.NEWEST;
+    new Read<>(keys, read, revision, LOCKED, then).attempt();
+  }
+
+  /// The same for the first part of a streamed range.
+  public void readPart(
+      KeyRange keys, Consumer<Consumer<PartOutcome>> read, Consumer<PartOutcome> then) {
+    ToLongFunction<PartOutcome> revision =
+        result -> result instanceof RangePart part ? part.revision() : Keys.NEWEST;
+    new Read<>(List.of(keys), read, revision, new PartOutcome.Failed(Failure.LOCKED), then)
+        .attempt();
+  }
+
+  /// Proposes a command until it meets no lock. Its outcome is never [Outcome.Locked].
+  public void propose(Bytes command, Callback<Outcome> call) {
+    propose(command, () -> true, call);
+  }
+
+  /// @param isWanted is asked before each attempt. If not, the command fails like one whose keys
+  ///   stay locked
+  public void propose(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
+    var proposal = new Proposal(command, isWanted, call);
+    var pauses = notices.pauses();
+    if (pauses.isEmpty()
+        || Command.typeOf(command).filter(type -> type.is(Action.Writing.class)).isEmpty()) {
+      proposal.attempt();
+    } else if (pausedBytes >= MAX_PAUSED_BYTES) {
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+    } else {
+      pausedBytes += command.length();
+      Hold.afterAll(
+          pauses,
+          () -> {
+            pausedBytes -= command.length();
+            proposal.attempt();
+          });
+    }
+  }
+
+  /// A request through all its attempts.
+  private abstract class Waiter<T> {
+    private final long since = node.now();
+    private final T locked;
+    private final Consumer<T> then;
+    private boolean hasWaited;
+
+    /// Releases its claim; null if it has none.
+    private @Nullable Runnable release;
+
+    private long claimedAt;
+
+    /// @param locked the result if the keys stay locked for too long
+    Waiter(T locked, Consumer<T> then) {
+      this.locked = locked;
+      this.then = then;
+    }
+
+    abstract void attempt();
+
+    abstract Footprint keys();
+
+    final void await(TransactionId by) {
+      if (waiting.size() >= MAX_WAITING || isLate()) {
+        giveUp();
+        return;
+      }
+      if (hasWaited) {
+        claim();
+      }
+      hasWaited = true;
+      if (store.transactions().holding(by) == null) {
+        attempt();
+      } else {
+        waiting.add(new Waiting(by, this));
+        setTimer();
+      }
+    }
+
+    private void claim() {
+      if (node.now() - claimedAt >= Notices.CLAIM_NANOS) {
+        releaseClaim();
+      }
+      if (release == null && claims < MAX_CLAIMS) {
+        claims++;
+        claimedAt = node.now();
+        release = notices.publish(new Notice.Claim(keys()));
+      }
+    }
+
+    final void releaseClaim() {
+      if (release != null) {
+        release.run();
+        release = null;
+        claims--;
+      }
+    }
+
+    final boolean isLate() {
+      return node.now() - since >= group.timeoutNanos();
+    }
+
+    final void giveUp() {
+      end(locked);
+    }
+
+    final void end(T result) {
+      releaseClaim();
+      then.accept(result);
+    }
+  }
+
+  private final class Read<T> extends Waiter<T> {
+    private final List<KeyRange> keys;
+    private final Consumer<Consumer<T>> read;
+    private final ToLongFunction<T> revision;
+
+    Read(
+        List<KeyRange> keys,
+        Consumer<Consumer<T>> read,
+        ToLongFunction<T> revision,
+        T locked,
+        Consumer<T> then) {
+      super(locked, then);
+      this.keys = keys;
+      this.read = read;
+      this.revision = revision;
+    }
+
+    @Override
+    Footprint keys() {
+      return Footprint.reading(keys);
+    }
+
+    @Override
+    void attempt() {
+      var guard = store.transactions().guard(keys);
+      var owner = guard.lockedBy();
+      if (owner != null) {
+        await(owner);
+        return;
+      }
+      read.accept(result -> {
+        guard.close();
+        var by = guard.lockedAt(revision.applyAsLong(result));
+        if (by == null) {
+          end(result);
+        } else {
+          await(by);
+        }
+      });
+    }
+  }
+
+  private final class Proposal extends Waiter<Outcome> implements Callback<Outcome> {
+    private final Bytes command;
+    private final BooleanSupplier isWanted;
+    private final Callback<Outcome> call;
+
+    Proposal(Bytes command, BooleanSupplier isWanted, Callback<Outcome> call) {
+      super(LOCKED, call::onResult);
+      this.command = command;
+      this.isWanted = isWanted;
+      this.call = call;
+    }
+
+    @Override
+    Footprint keys() {
+      return Action.of(command).footprint();
+    }
+
+    @Override
+    void attempt() {
+      if (isWanted.getAsBoolean()) {
+        group.propose(command, this);
+      } else {
+        giveUp();
+      }
+    }
+
+    @Override
+    public void onResult(Outcome outcome) {
+      if (outcome instanceof Outcome.Locked(var by)) {
+        await(by);
+      } else {
+        end(outcome);
+      }
+    }
+
+    @Override
+    public void onFailure(CallFailure why) {
+      releaseClaim();
+      call.onFailure(why);
+    }
+  }
+
+  private void onProgress() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    var transactions = store.transactions();
+    var free = new ArrayList<Waiting>();
+    waiting.removeIf(each -> transactions.holding(each.by) == null && free.add(each));
+    free.forEach(each -> each.waiter.attempt());
+  }
+
+  private void setTimer() {
+    if (!isTimerSet) {
+      isTimerSet = true;
+      node.after(group.timeoutNanos() / 10, this::expire);
+    }
+  }
+
+  private void expire() {
+    isTimerSet = false;
+    var late = new ArrayList<Waiting>();
+    waiting.removeIf(each -> each.waiter.isLate() && late.add(each));
+    late.forEach(each -> each.waiter.giveUp());
+    if (!waiting.isEmpty()) {
+      setTimer();
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.quorate.services.contention;
+
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.Scheduler;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.Notice;
+import io.quorate.store.commit.Footprint;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Publishes notices in a group's log, and keeps those that are in force on this node.
+public final class Notices {
+  /// A claim ends after this time, because its node may have died.
+  static final long CLAIM_NANOS = 2_000_000_000;
+
+  private final Scheduler node;
+  private final Group<Outcome> group;
+
+  /// By the position of the notice.
+  private final Map<Long, Hold> holds = new TreeMap<>();
+
+  private final Map<Hold, Footprint> claims = new LinkedHashMap<>();
+  private final List<Hold> pauses = new ArrayList<>();
+  private Consumer<Hold> pauseListener = pause -> {};
+
+  Notices(Scheduler node, Group<Outcome> group, KvStore store) {
+    this.node = node;
+    this.group = group;
+    store.observeNotices(this::onNotice);
+  }
+
+  /// Publishes a notice, without any guarantee that it arrives.
+  ///
+  /// @return releases the notice
+  public Runnable publish(Notice notice) {
+    var needed = new Hold();
+    propose(
+        notice,
+        outcome -> {
+          if (outcome instanceof Outcome.Done done) {
+            needed.after(() -> propose(new Notice.Release(done.position()), released -> {}));
+          }
+        });
+    return needed::end;
+  }
+
+  private void propose(Notice notice, Consumer<Outcome> then) {
+    var command = Command.of(Command.Type.NOTICE, Notice.CODEC.encode(notice));
+    group.propose(command.encode(), Callback.of(then, why -> {}));
+  }
+
+  private void onNotice(long position, Notice notice) {
+    switch (notice) {
+      case Notice.Claim(var keys) -> claims.put(begin(position, CLAIM_NANOS), keys);
+      case Notice.Pause(long nanos) -> pauseListener.accept(begin(position, nanos));
+      case Notice.Release(long released) -> endAfter(0, released);
+    }
+  }
+
+  private Hold begin(long position, long nanos) {
+    var hold = new Hold();
+    holds.put(position, hold);
+    endAfter(nanos, position);
+    return hold;
+  }
+
+  private void endAfter(long nanos, long position) {
+    node.after(
+        nanos,
+        () -> {
+          var hold = holds.remove(position);
+          if (hold != null) {
+            claims.remove(hold);
+            hold.end();
+          }
+        });
+  }
+
+  /// The claims that a new transaction has to wait for before it locks keys.
+  ///
+  /// @param keys is called only if there are claims
+  public List<Hold> claimsOn(Supplier<Footprint> keys) {
+    if (claims.isEmpty()) {
+      return List.of();
+    }
+    var wanted = keys.get();
+    return claims.entrySet().stream()
+        .filter(claim -> claim.getValue().conflictsWith(wanted))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// Sets who passes the pauses in this group's log on to all groups.
+  public void onPause(Consumer<Hold> listener) {
+    pauseListener = listener;
+  }
+
+  /// Delays the new writes of this group.
+  public void add(Hold pause) {
+    pauses.add(pause);
+    pause.after(() -> pauses.remove(pause));
+  }
+
+  /// The pauses that a new write has to wait for.
+  public List<Hold> pauses() {
+    return pauses.isEmpty() ? List.of() : List.copyOf(pauses);
+  }
+}

@@ -1,0 +1,165 @@
+package io.quorate.services.etcd;
+
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServiceDescriptor;
+import io.quorate.api.AuthGrpc;
+import io.quorate.api.ClusterGrpc;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.election.ElectionGrpc;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.quorate.BackupsGrpc;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.InspectGrpc;
+import io.quorate.api.quorate.MembersGrpc;
+import io.quorate.api.quorate.QueuesGrpc;
+import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.api.quorate.TransactionsGrpc;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.services.contention.LockWaits;
+import io.quorate.services.lease.Lessor;
+import io.quorate.services.rpc.IgnoredRequests;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.watch.WatchHub;
+import io.quorate.store.KvStore;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+
+/// Assembles the services of one group.
+public final class EtcdServices {
+  /// What is fixed for the life of a node.
+  ///
+  /// @param version the software version
+  /// @param maxRequestBytes maximum size of a command
+  /// @param maxTxnOps maximum number of operations in a transaction
+  /// @param watchProgress interval of progress notifications for idle watchers in nanoseconds
+  /// @param quotaBytes storage quota above which puts are refused; negative: no quota
+  /// @param maxLearners maximum number of nodes with the role of a learner
+  /// @param autoJoin whether an empty node that asks to join is added, or replaces a lost one
+
+  public record Settings(
+      String version,
+      int maxRequestBytes,
+      int maxTxnOps,
+      long watchProgress,
+      long quotaBytes,
+      int maxLearners,
+      boolean autoJoin) {}
+
+  /// The supported version of etcd's API, as reported to clients.
+  public static final String API_VERSION = "3.7.0";
+
+  /// How much larger than the largest command a gRPC message may be. Fragments of watch responses
+  /// have the same limit (etcd-135).
+  public static final int MESSAGE_OVERHEAD = 512 << 10;
+
+  /// The services with supported methods.
+  public static final List<ServiceDescriptor> SERVICES =
+      List.of(
+          KVGrpc.getServiceDescriptor(),
+          ClusterGrpc.getServiceDescriptor(),
+          MaintenanceGrpc.getServiceDescriptor(),
+          AuthGrpc.getServiceDescriptor(),
+          WatchGrpc.getServiceDescriptor(),
+          LeaseGrpc.getServiceDescriptor(),
+          LockGrpc.getServiceDescriptor(),
+          ElectionGrpc.getServiceDescriptor(),
+          InspectGrpc.getServiceDescriptor(),
+          SessionsGrpc.getServiceDescriptor(),
+          QueuesGrpc.getServiceDescriptor(),
+          GroupsGrpc.getServiceDescriptor(),
+          MembersGrpc.getServiceDescriptor(),
+          BackupsGrpc.getServiceDescriptor(),
+          TransactionsGrpc.getServiceDescriptor());
+
+  /// The methods of the services in this package.
+  public static final List<MethodTable<?>> TABLES =
+      List.of(
+          KeyValueService.METHODS,
+          RangeStreamService.METHODS,
+          WatchService.METHODS,
+          LeaseService.METHODS,
+          SessionService.METHODS,
+          MaintenanceService.METHODS,
+          AlarmService.METHODS,
+          SnapshotService.METHODS,
+          InspectService.METHODS);
+
+  private EtcdServices() {}
+
+  /// What a running node offers to the clients of one group, except locks, elections and queues.
+  /// Those are built on it, by `io.quorate.services.queue.QueueServices`.
+  ///
+  /// @param name that of the group
+  /// @param hub sends the store's changes to watchers
+  /// @param times records the latencies of reads
+  public static GroupServices of(
+      Node<Outcome> node,
+      String name,
+      Group<Outcome> group,
+      KvStore store,
+      WatchHub hub,
+      LockWaits locks,
+      Lessor lessor,
+      ReadLatencies times,
+      Settings settings) {
+    var served = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
+    var reads = new ConsistentReads(served);
+    var quota = new Quota(served, settings.quotaBytes());
+    var leaderless = new LeaderlessStreams(node, group);
+
+    served.offer(
+        KeyValueService.METHODS,
+        new KeyValueService(served, reads, quota, settings.maxTxnOps(), times));
+
+    served.offer(
+        MaintenanceService.METHODS, new MaintenanceService(served, times, settings.quotaBytes()));
+    served.offer(AlarmService.METHODS, new AlarmService(served));
+    served.offer(SessionService.METHODS, served.sessions());
+    served.offer(SnapshotService.METHODS, new SnapshotService(served, leaderless, times));
+    served.offer(
+        RangeStreamService.METHODS,
+        new RangeStreamService(served, reads, leaderless, settings.maxRequestBytes()));
+    served.offer(InspectService.METHODS, new InspectService(served, settings.version()));
+    served.offer(
+        WatchService.METHODS,
+        new WatchService(
+            served,
+            hub,
+            leaderless,
+            settings.watchProgress(),
+            settings.maxRequestBytes() + MESSAGE_OVERHEAD));
+    served.offer(LeaseService.METHODS, new LeaseService(served, quota, lessor, leaderless));
+    return new GroupServices(served, quota, leaderless);
+  }
+
+  /// The same methods on a node that is out of service. Each fails with the reason.
+  public static RpcMethods outOfService(String why) {
+    var error = RpcError.outOfService(why);
+    int code = error.code();
+    var text = error.text();
+    var rpcs = new RpcMethods();
+    for (var service : SERVICES) {
+      for (var method : service.getMethods()) {
+        var name = method.getFullMethodName();
+        if (method.getType() == MethodType.UNARY) {
+          rpcs.unary().put(name, (metadata, request, reply) -> reply.fail(code, text));
+        } else {
+          rpcs.streams().put(name, (metadata, responses) -> refused(responses, code, text));
+        }
+      }
+    }
+    return rpcs;
+  }
+
+  private static StreamRpc.Requests refused(StreamRpc.Responses responses, int code, String text) {
+    responses.fail(code, text);
+    return IgnoredRequests.INSTANCE;
+  }
+}

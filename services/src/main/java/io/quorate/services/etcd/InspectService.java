@@ -1,0 +1,86 @@
+package io.quorate.services.etcd;
+
+import io.quorate.api.quorate.InspectGrpc;
+import io.quorate.api.quorate.InspectStatusResponse;
+import io.quorate.api.quorate.PeerStatus;
+import io.quorate.api.quorate.ReplicaStatus;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Reader;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+
+/// Quorate's own API in addition to etcd's: the state of this node in the terms of its protocol.
+final class InspectService {
+  static final MethodTable<InspectService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(InspectGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
+              .withoutLeader()
+              .unary(InspectService::status));
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private final ServedGroup served;
+  private final String version;
+
+  InspectService(ServedGroup served, String version) {
+    this.served = served;
+    this.version = version;
+  }
+
+  private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var node = served.node();
+    var self = node.members().nodes().get(node.id());
+    var response =
+        InspectStatusResponse.newBuilder()
+            .setVersion(version)
+            .setClusterId(node.members().cluster())
+            .setNodeId(node.id())
+            .setName(self == null ? "" : self.name())
+            .setIncarnation(node.incarnation())
+            .addReplicas(replica())
+            .addAllRefusals(node.refusedBy().values());
+    var why = node.outOfService();
+    if (why != null && node.refusedBy().isEmpty()) {
+      response.addRefusals(why);
+    }
+    if (metadata.caller().permit().rights().isRoot()) {
+      served.sessions().room().warning().ifPresent(response::addWarnings);
+    }
+    reply.complete(response);
+  }
+
+  private ReplicaStatus replica() {
+    var replica = served.group().replica();
+    var leadership = served.group().leadership();
+    var store = served.store();
+    var status = replica.status();
+    var leader = leadership.leader();
+    var response =
+        ReplicaStatus.newBuilder()
+            .setGroup(served.groupName())
+            .setProtocol(replica.hasBegun() ? replica.era().agreement() : "")
+            .setRole(status.role())
+            .setPhase(status.phase())
+            .setLeaderNodeId(leader == null ? 0 : leader.node())
+            .setTerm(leadership.term())
+            .setDecided(replica.decided())
+            .setApplied(replica.applied())
+            .setLast(status.last())
+            .setRevision(store.revision())
+            .setCompactRevision(store.compacted())
+            .setSizeOnDisk(store.bytesOnDisk())
+            .setSizeInUse(store.bytesInUse());
+    for (var peer : status.peers()) {
+      response.addPeers(
+          PeerStatus.newBuilder()
+              .setNodeId(peer.id().node())
+              .setState(peer.state())
+              .setMatched(peer.matched())
+              .setSilenceMillis(peer.silenceNanos() / NANOS_PER_MILLI));
+    }
+    return response.build();
+  }
+}

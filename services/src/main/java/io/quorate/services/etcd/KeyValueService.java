@@ -1,0 +1,204 @@
+package io.quorate.services.etcd;
+
+import io.quorate.api.KVGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+import io.quorate.store.request.Validation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// etcd's `KV`: validates requests, proposes writes, and reads with the requested consistency.
+final class KeyValueService {
+  static final MethodTable<KeyValueService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(KVGrpc.getRangeMethod(), Request.Range::read, Scope.GROUP, Right.KEYS)
+              .at("kv/range")
+              .unary(KeyValueService::range),
+          ApiMethod.of(KVGrpc.getPutMethod(), Request.Put::read, Scope.GROUP, Right.KEYS)
+              .at("kv/put")
+              .unaryWithBytes(KeyValueService::put),
+          ApiMethod.of(
+                  KVGrpc.getDeleteRangeMethod(), Request.DeleteRange::read, Scope.GROUP, Right.KEYS)
+              .at("kv/deleterange")
+              .unaryWithBytes(KeyValueService::deleteRange),
+          ApiMethod.of(KVGrpc.getTxnMethod(), Request.Txn::read, Scope.GROUP, Right.KEYS)
+              .at("kv/txn")
+              .unaryWithBytes(KeyValueService::txn),
+          ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.ROOT)
+              .at("kv/compaction")
+              .unaryWithBytes(KeyValueService::compact));
+
+  private final ServedGroup served;
+  private final ConsistentReads reads;
+  private final Quota quota;
+  private final int maxTxnOps;
+  private final ReadLatencies times;
+
+  KeyValueService(
+      ServedGroup served, ConsistentReads reads, Quota quota, int maxTxnOps, ReadLatencies times) {
+    this.served = served;
+    this.reads = reads;
+    this.quota = quota;
+    this.times = times;
+    this.maxTxnOps = maxTxnOps;
+  }
+
+  /// Checks the quota and validates a request. Fails the call if it is not admitted (etcd-8).
+  private boolean admits(Request request, Rpc.Reply reply) {
+    if (!quota.admits(request, reply)) {
+      return false;
+    }
+    var invalid = Validation.check(request, maxTxnOps);
+    if (invalid != null) {
+      reply.fail(invalid);
+    }
+    return invalid == null;
+  }
+
+  private void put(Rpc.Metadata metadata, Request.Put put, Bytes bytes, Rpc.Reply reply) {
+    if (admits(put, reply)) {
+      propose(Command.Type.PUT, metadata, put, bytes, reply);
+    }
+  }
+
+  private void deleteRange(
+      Rpc.Metadata metadata, Request.DeleteRange delete, Bytes bytes, Rpc.Reply reply) {
+    if (admits(delete, reply)) {
+      propose(Command.Type.DELETE_RANGE, metadata, delete, bytes, reply);
+    }
+  }
+
+  private void txn(Rpc.Metadata metadata, Request.Txn txn, Bytes bytes, Rpc.Reply reply) {
+    if (!admits(txn, reply)) {
+      return;
+    }
+    if (!txn.isReadOnly()) {
+      propose(Command.Type.TXN, metadata, txn, bytes, reply);
+    } else {
+      reads.begin(
+          metadata.consistency(),
+          txn.isSerializable(),
+          reply,
+          () ->
+              read(
+                  metadata.consistency(),
+                  txn.isSerializable(),
+                  keysOf(txn),
+                  then -> served.store().read(txn, reply::isCancelled, then),
+                  reply));
+    }
+  }
+
+  private void range(Rpc.Metadata metadata, Request.Range range, Rpc.Reply reply) {
+    if (admits(range, reply)) {
+      reads.begin(
+          metadata.consistency(),
+          range.serializable(),
+          reply,
+          () ->
+              read(
+                  metadata.consistency(),
+                  range.serializable(),
+                  range.revision() > 0 ? List.of() : List.of(range.keys()),
+                  then -> served.store().range(range, reply::isCancelled, then),
+                  reply));
+    }
+  }
+
+  /// The keys that a read-only transaction reads at the newest revision.
+  private static List<KeyRange> keysOf(Request.Txn txn) {
+    var keys = new ArrayList<KeyRange>();
+    txn.compares().forEach(each -> keys.add(each.keys()));
+    for (var branch : List.of(txn.success(), txn.failure())) {
+      for (var op : branch) {
+        if (op instanceof Request.Range range && range.revision() <= 0) {
+          keys.add(range.keys());
+        }
+      }
+    }
+    return keys;
+  }
+
+  /// Only eventual reads may see a part of a transaction across groups.
+  ///
+  /// @param keys those that are read at the newest revision
+  private void read(
+      @Nullable Consistency chosen,
+      boolean serializable,
+      List<KeyRange> keys,
+      Consumer<Consumer<Outcome>> read,
+      Rpc.Reply reply) {
+    var answer = timed(reply);
+    if (keys.isEmpty() || Consistency.isEventual(chosen, serializable)) {
+      read.accept(answer);
+    } else {
+      served.locks().read(keys, read, answer);
+    }
+  }
+
+  /// Answers the call and records the latency from now on.
+  private Consumer<Outcome> timed(Rpc.Reply reply) {
+    long start = served.node().now();
+    return outcome -> {
+      times.onRead(outcome, served.node().now() - start);
+      served.answer(outcome, reply);
+    };
+  }
+
+  private void compact(
+      Rpc.Metadata metadata, Request.Compact compact, Bytes bytes, Rpc.Reply reply) {
+    if (!admits(compact, reply)) {
+      return;
+    }
+    var answer = served.replyTo(reply);
+    served.propose(
+        Command.Type.COMPACT,
+        metadata,
+        compact,
+        bytes,
+        new Callback<>() {
+          @Override
+          public void onResult(Outcome outcome) {
+            if (compact.physical() && isCompacted(outcome)) {
+              served.store().whenPurged(served.store().compacted(), () -> answer.onResult(outcome));
+            } else {
+              answer.onResult(outcome);
+            }
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            answer.onFailure(why);
+          }
+        });
+  }
+
+  /// Whether the revision is compacted, now or earlier (etcd-92).
+  private static boolean isCompacted(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done _ -> true;
+      case Outcome.Failed(var why) -> why == Failure.COMPACTED;
+      case Outcome.Settled(var answer, _) -> isCompacted(answer);
+      case Outcome.Locked _ -> false;
+    };
+  }
+
+  private void propose(
+      Command.Type type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
+    served.propose(type, metadata, request, bytes, served.replyTo(reply));
+  }
+}

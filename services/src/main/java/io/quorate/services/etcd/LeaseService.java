@@ -1,0 +1,266 @@
+package io.quorate.services.etcd;
+
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseLeasesResponse;
+import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.LeaseStatus;
+import io.quorate.api.LeaseTimeToLiveRequest;
+import io.quorate.api.LeaseTimeToLiveResponse;
+import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.LeaseState;
+import io.quorate.services.lease.Lessor;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Reader;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+
+/// etcd's `Lease` (etcd-153 to 168). Grants and revocations are proposed. Renewals and remaining
+/// times come from the lessor.
+final class LeaseService {
+  static final MethodTable<LeaseService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  LeaseGrpc.getLeaseGrantMethod(),
+                  Request.LeaseGrant::read,
+                  Scope.GROUP,
+                  Right.USER)
+              .at("lease/grant")
+              .unary(LeaseService::grant),
+          ApiMethod.of(
+                  LeaseGrpc.getLeaseRevokeMethod(),
+                  Request.LeaseRevoke::read,
+                  Scope.GROUP,
+                  Right.USER)
+              .at("lease/revoke", "kv/lease/revoke")
+              .unaryWithBytes(LeaseService::revoke),
+          ApiMethod.of(LeaseGrpc.getLeaseTimeToLiveMethod(), Scope.GROUP, Right.FILTERED)
+              .at("lease/timetolive", "kv/lease/timetolive")
+              .unary(LeaseService::timeToLive),
+          ApiMethod.of(LeaseGrpc.getLeaseLeasesMethod(), Reader.UNREAD, Scope.GROUP, Right.FILTERED)
+              .at("lease/leases", "kv/lease/leases")
+              .unary(LeaseService::leases),
+          ApiMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), Scope.GROUP, Right.USER)
+              .at("lease/keepalive")
+              .stream(Right.ToOpen.USER, LeaseService::keepAlive),
+          ApiMethod.of(SessionsGrpc.getTieLeaseMethod(), Scope.GROUP, Right.USER).stream(
+              Right.ToOpen.USER, LeaseService::tie));
+
+  private static final long NANOS = 1_000_000_000;
+
+  private final ServedGroup served;
+  private final Quota quota;
+  private final Lessor lessor;
+  private final LeaderlessStreams leaderless;
+
+  LeaseService(ServedGroup served, Quota quota, Lessor lessor, LeaderlessStreams leaderless) {
+    this.served = served;
+    this.quota = quota;
+    this.lessor = lessor;
+    this.leaderless = leaderless;
+  }
+
+  private void grant(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
+    if (!quota.admits(asked, reply)) {
+      return;
+    }
+    if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
+      reply.fail(Failure.LEASE_TTL_TOO_LARGE);
+    } else {
+      grant(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()), asked.id(), metadata, reply);
+    }
+  }
+
+  /// @param id 0: the node chooses one. If another lease has it, the node chooses again, except in
+  ///   a session, where the first answer is final
+  private void grant(long ttlSeconds, long id, Rpc.Metadata metadata, Rpc.Reply reply) {
+    var grant = new Request.LeaseGrant(ttlSeconds, id == 0 ? pick() : id);
+    var answer = served.replyTo(reply);
+    served.propose(
+        Command.Type.LEASE_GRANT,
+        metadata,
+        grant,
+        grant.encode(),
+        new Callback<>() {
+          @Override
+          public void onResult(Outcome outcome) {
+            if (id == 0
+                && outcome instanceof Outcome.Failed(var why)
+                && why == Failure.LEASE_EXISTS) {
+              grant(ttlSeconds, 0, metadata, reply);
+            } else {
+              answer.onResult(outcome);
+            }
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            answer.onFailure(why);
+          }
+        });
+  }
+
+  private long pick() {
+    return 1 + (served.node().random().nextLong() >>> 1) % Long.MAX_VALUE;
+  }
+
+  private void revoke(
+      Rpc.Metadata metadata, Request.LeaseRevoke revoke, Bytes bytes, Rpc.Reply reply) {
+    served.propose(Command.Type.LEASE_REVOKE, metadata, revoke, bytes, served.replyTo(reply));
+  }
+
+  private StreamRpc.Requests tie(Rpc.Metadata metadata, StreamRpc.Responses responses) {
+    return new LeaseTie(served, responses, lease -> revokeTied(metadata.caller(), lease));
+  }
+
+  /// Nobody waits for the outcome. After a failure, the lease expires.
+  private void revokeTied(Caller caller, long lease) {
+    var request = LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray();
+    served.propose(
+        caller,
+        Command.of(Command.Type.LEASE_REVOKE, Bytes.of(request)),
+        Callback.of(
+            outcome -> {
+              if (outcome instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
+                caller.checkAgain(() -> revokeTied(caller, lease), (_, _) -> {});
+              }
+            },
+            _ -> {}));
+  }
+
+  // Time to live
+
+  private void timeToLive(Rpc.Metadata metadata, LeaseTimeToLiveRequest request, Rpc.Reply reply) {
+    if (request.getKeys()) {
+      withKeys(request.getID(), readable(metadata), reply);
+    } else {
+      timeToLive(request.getID(), Bytes.EMPTY, reply);
+    }
+  }
+
+  /// Reads the keys first: a lease that exists afterwards also existed when its keys were read.
+  private void withKeys(long lease, KeySet readable, Rpc.Reply reply) {
+    served
+        .group()
+        .barrier(
+            new Callback<>() {
+              @Override
+              public void onResult(Long index) {
+                served
+                    .store()
+                    .leaseKeys(
+                        lease,
+                        readable,
+                        reply::isCancelled,
+                        outcome -> {
+                          switch (outcome) {
+                            case Outcome.Done(long _, Bytes keys) -> timeToLive(lease, keys, reply);
+                            case Outcome other -> served.answer(other, reply);
+                          }
+                        });
+              }
+
+              @Override
+              public void onFailure(CallFailure why) {
+                errorOf(why).sendTo(reply);
+              }
+            });
+  }
+
+  /// @param keys the encoded keys, which end the response
+  private void timeToLive(long lease, Bytes keys, Rpc.Reply reply) {
+    served
+        .group()
+        .askLessor(
+            false,
+            lease,
+            Bytes.EMPTY,
+            new Callback<>() {
+              @Override
+              public void onResult(LeaseState state) {
+                var response =
+                    LeaseTimeToLiveResponse.newBuilder()
+                        .setHeader(served.header(served.store().revision()))
+                        .setID(lease)
+                        .setTTL(secondsLeft(state))
+                        .setGrantedTTL(state.ttlSeconds())
+                        .build();
+                reply.complete(joined(response.toByteArray(), state.isGone() ? Bytes.EMPTY : keys));
+              }
+
+              @Override
+              public void onFailure(CallFailure why) {
+                errorOf(why).sendTo(reply);
+              }
+            });
+  }
+
+  /// Returns -1 if the lease does not exist, and 0 if it is about to expire (etcd-167).
+  private static long secondsLeft(LeaseState state) {
+    return state.isGone() ? -1 : Math.max(0, state.remainingNanos() / NANOS);
+  }
+
+  private static Bytes joined(byte[] beginning, Bytes end) {
+    var out = new WireWriter(beginning.length + end.length());
+    out.raw(beginning, 0, beginning.length);
+    out.raw(end);
+    return Bytes.of(out.array());
+  }
+
+  /// The error of a request that the lessor did not answer (etcd-163, 167).
+  static RpcError errorOf(CallFailure why) {
+    return why == CallFailure.NO_LEADER_IN_TIME ? RpcError.NO_LEADER : RpcError.of(why);
+  }
+
+  private StreamRpc.Requests keepAlive(Rpc.Metadata metadata, StreamRpc.Responses responses) {
+    return leaderless.open(
+        metadata,
+        responses,
+        () -> new KeepAliveStream(served, metadata.caller(), leaderless, responses));
+  }
+
+  // All leases
+
+  private void leases(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    if (metadata.caller().permit().rights().isRoot()) {
+      list(reply);
+      return;
+    }
+    served
+        .store()
+        .checkLeasedKeys(
+            readable(metadata),
+            reply::isCancelled,
+            outcome -> {
+              if (outcome instanceof Outcome.Done) {
+                list(reply);
+              } else {
+                served.answer(outcome, reply);
+              }
+            });
+  }
+
+  private void list(Rpc.Reply reply) {
+    var response =
+        LeaseLeasesResponse.newBuilder().setHeader(served.header(served.store().revision()));
+    lessor.leases().forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+    reply.complete(response);
+  }
+
+  private KeySet readable(Rpc.Metadata metadata) {
+    return metadata.caller().permit().rights().readable(served.group().number());
+  }
+}

@@ -1,0 +1,142 @@
+package io.quorate.services.etcd;
+
+import io.quorate.api.DowngradeInfo;
+import io.quorate.api.HashKVRequest;
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.MoveLeaderRequest;
+import io.quorate.api.MoveLeaderResponse;
+import io.quorate.api.StatusResponse;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Reader;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.hash.HashOutcome;
+import io.quorate.store.hash.StoreHash;
+import io.quorate.store.request.Code;
+
+/// Part of etcd's `Maintenance`: status, hashes, defragmentation and leadership transfer (etcd-M1,
+/// M10 to M12, M17).
+final class MaintenanceService {
+  static final MethodTable<MaintenanceService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  MaintenanceGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
+              .at("maintenance/status")
+              .unary(MaintenanceService::status),
+          ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.ROOT_READS)
+              .at("maintenance/hashkv")
+              .unary(MaintenanceService::hashKv),
+          ApiMethod.of(
+                  MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT_READS)
+              .at("maintenance/hash")
+              .unary(MaintenanceService::hash),
+          ApiMethod.of(
+                  MaintenanceGrpc.getDefragmentMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT)
+              .at("maintenance/defragment")
+              .unary(MaintenanceService::defragment),
+          ApiMethod.of(MaintenanceGrpc.getDowngradeMethod(), Scope.GROUP, Right.ROOT)
+              .at("maintenance/downgrade")
+              .withoutLeader()
+              .unary((_, _, request, reply) -> Downgrade.refuse(request, reply)),
+          ApiMethod.of(MaintenanceGrpc.getMoveLeaderMethod(), Scope.GROUP, Right.ROOT)
+              .at("maintenance/transfer-leadership")
+              .unary(MaintenanceService::moveLeader));
+
+  private final ServedGroup served;
+  private final ReadLatencies times;
+  private final long quotaBytes;
+
+  /// @param quotaBytes negative: no quota
+  MaintenanceService(ServedGroup served, ReadLatencies times, long quotaBytes) {
+    this.served = served;
+    this.times = times;
+    this.quotaBytes = quotaBytes;
+  }
+
+  private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    var replica = served.group().replica();
+    var leadership = served.group().leadership();
+    var store = served.store();
+    var leader = leadership.leader();
+    var response =
+        StatusResponse.newBuilder()
+            .setHeader(served.header(store.revision()))
+            .setVersion(EtcdServices.API_VERSION)
+            .setStorageVersion(EtcdServices.API_VERSION)
+            // Never 0, because `etcdctl` divides by it (etcd-M3).
+            .setDbSize(Math.max(1, store.bytesOnDisk()))
+            .setDbSizeInUse(store.bytesInUse())
+            .setDbSizeQuota(quotaBytes)
+            .setRaftIndex(replica.decided())
+            .setRaftAppliedIndex(replica.applied())
+            .setRaftTerm(leadership.term())
+            .setIsLearner(served.node().isLearner(served.node().id()))
+            .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
+    if (leader == null) {
+      response.addErrors(RpcError.NO_LEADER.text());
+    } else {
+      response.setLeader(leader.node());
+    }
+    for (var alarm : store.alarms()) {
+      response.addErrors(
+          "memberID:%s alarm:%s ".formatted(Long.toUnsignedString(alarm.node()), alarm.name()));
+    }
+    reply.complete(response);
+  }
+
+  private void hashKv(Rpc.Metadata metadata, HashKVRequest request, Rpc.Reply reply) {
+    long start = served.node().now();
+    served
+        .store()
+        .hash(
+            request.getRevision(),
+            outcome -> {
+              times.onRead(outcome, served.node().now() - start);
+              switch (outcome) {
+                case StoreHash hash -> reply.complete(served.response(hash.newest(), hash.body()));
+                case HashOutcome.Failed(var why) -> reply.fail(why);
+              }
+            });
+  }
+
+  private void hash(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    served.store().hashAll(outcome -> served.answer(outcome, reply));
+  }
+
+  /// Answers when the space is free, so that an alarm can be disarmed afterwards. Reads and writes
+  /// continue meanwhile (etcd-M10).
+  private void defragment(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
+    served.log("defragmenting: the storage frees the space of removed data");
+    served
+        .store()
+        .defragment(failure ->
+            failure.ifPresentOrElse(
+                why -> reply.fail(Code.UNKNOWN.number(), why), () -> reply.complete(Bytes.EMPTY)));
+  }
+
+  private void moveLeader(Rpc.Metadata metadata, MoveLeaderRequest request, Rpc.Reply reply) {
+    long target = request.getTargetID();
+    if (!served.group().isLeader()) {
+      reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: not leader");
+    } else if (served.group().replica().voters().stream().noneMatch(it -> it.node() == target)) {
+      reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: bad leader transferee");
+    } else if (target == served.node().id()) {
+      onMoved(true, reply);
+    } else {
+      served.leaderMoves().moveTo(target, hasMoved -> onMoved(hasMoved, reply));
+    }
+  }
+
+  private static void onMoved(boolean hasMoved, Rpc.Reply reply) {
+    if (hasMoved) {
+      reply.complete(MoveLeaderResponse.newBuilder());
+    } else {
+      reply.fail(
+          Code.UNKNOWN.number(), "etcdserver: request timed out, leader transfer took too long");
+    }
+  }
+}

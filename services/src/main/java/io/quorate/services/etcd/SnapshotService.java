@@ -1,0 +1,122 @@
+package io.quorate.services.etcd;
+
+import io.quorate.api.MaintenanceGrpc;
+import io.quorate.api.SnapshotResponse;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.IgnoredRequests;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.request.Failure;
+import io.quorate.store.snapshot.StoreSnapshot;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// etcd's `Snapshot`: the current state of this node, for `etcdctl snapshot save`. Only Quorate's
+/// own tools can read the content (etcd-M13, M16).
+final class SnapshotService {
+  static final MethodTable<SnapshotService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(MaintenanceGrpc.getSnapshotMethod(), Scope.GROUP, Right.ROOT_READS)
+              .at("maintenance/snapshot")
+              .stream(Right.ToOpen.ROOT, SnapshotService::open));
+
+  /// Maximum number of open snapshots. Each keeps the files of its state.
+  private static final int MAX_STREAMS = 16;
+
+  private final ServedGroup served;
+  private final LeaderlessStreams leaderless;
+  private final ReadLatencies times;
+  private final Set<Stream> streams = new LinkedHashSet<>();
+
+  SnapshotService(ServedGroup served, LeaderlessStreams leaderless, ReadLatencies times) {
+    this.served = served;
+    this.leaderless = leaderless;
+    this.times = times;
+  }
+
+  private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
+    if (streams.size() >= MAX_STREAMS) {
+      var why = Failure.TOO_MANY_REQUESTS;
+      responses.fail(why.code().number(), why.text());
+      return IgnoredRequests.INSTANCE;
+    }
+    return leaderless.open(metadata, responses, () -> open(responses));
+  }
+
+  private Stream open(StreamRpc.Responses responses) {
+    var stream = new Stream(responses);
+    streams.add(stream);
+    responses.requestNext();
+    return stream;
+  }
+
+  private final class Stream implements StreamRpc.Requests {
+    private final StreamRpc.Responses responses;
+    private @Nullable SnapshotSender sender;
+    private long taken;
+    private boolean asked;
+
+    private boolean over;
+
+    Stream(StreamRpc.Responses responses) {
+      this.responses = responses;
+    }
+
+    @Override
+    public void onRequest(Bytes bytes) {
+      if (!asked) {
+        asked = true;
+        served.store().snapshot(served.node().members().cluster(), this::onTaken);
+      }
+    }
+
+    private void onTaken(StoreSnapshot of) {
+      if (over) {
+        of.close();
+      } else {
+        taken = served.node().now();
+        sender = new SnapshotSender(of, responses, this::send);
+      }
+    }
+
+    private void send(SnapshotResponse piece, boolean isLast) {
+      responses.send(Bytes.of(piece.toByteArray()));
+      if (isLast) {
+        close();
+        responses.complete();
+      }
+    }
+
+    private void close() {
+      over = true;
+      streams.remove(this);
+      leaderless.remove(responses);
+      if (sender != null) {
+        sender.close();
+        sender = null;
+        times.onSnapshotClosed(served.node().now() - taken);
+      }
+    }
+
+    @Override
+    public void onReady() {
+      if (sender != null) {
+        sender.onReady();
+      }
+    }
+
+    /// The only request has arrived.
+    @Override
+    public void onEnd() {}
+
+    @Override
+    public void onCancel() {
+      close();
+    }
+  }
+}

@@ -1,0 +1,336 @@
+package io.quorate.services.etcd;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.WatchCreateRequest;
+import io.quorate.api.WatchCreateRequest.FilterType;
+import io.quorate.api.WatchRequest;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.watch.EventList;
+import io.quorate.services.watch.EventSink;
+import io.quorate.services.watch.WatchHub;
+import io.quorate.services.watch.Watcher;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.watch.Event;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One client's stream of watchers.
+final class WatchStream implements StreamRpc.Watchers, EventSink {
+  /// The watch id of responses that concern no watcher or all of them.
+  private static final long NONE = -1;
+
+  /// Maximum number of watchers per stream. Each uses memory until its client cancels it.
+  private static final int MAX_WATCHERS = 100_000;
+
+  private static final class OwnWatcher {
+    final Watcher watcher;
+    final boolean notifies;
+    final boolean fragments;
+
+    /// Whether the watcher was sent anything since the last progress check.
+    boolean wasSent;
+
+    OwnWatcher(Watcher watcher, WatchCreateRequest request) {
+      this.watcher = watcher;
+      this.notifies = request.getProgressNotify();
+      this.fragments = request.getFragment();
+    }
+  }
+
+  private final ServedGroup served;
+  private final WatchHub hub;
+  private final StreamRpc.Responses responses;
+  private final int fragmentBytes;
+  private final int ticks;
+  private final BiConsumer<WatchStream, StreamRpc.Responses> closed;
+
+  private final TreeMap<Long, OwnWatcher> watchers = new TreeMap<>();
+  private final Map<Watcher, Long> ids = new LinkedHashMap<>();
+
+  /// All other watchers are synced. So a request for progress need not look at each watcher.
+  private final SequencedSet<Watcher> mayLag = new LinkedHashSet<>();
+
+  private long nextId;
+
+  /// Full ticks until the next progress notification.
+  private int ticksLeft;
+
+  /// Whether the next request is withheld because the client does not read.
+  private boolean isPaused;
+
+  /// @param ticks ticks per interval of progress notifications
+  /// @param closed called when the stream has ended
+  WatchStream(
+      ServedGroup served,
+      WatchHub hub,
+      StreamRpc.Responses responses,
+      int fragmentBytes,
+      int ticks,
+      BiConsumer<WatchStream, StreamRpc.Responses> closed) {
+    this.served = served;
+    this.hub = hub;
+    this.responses = responses;
+    this.fragmentBytes = fragmentBytes;
+    this.ticks = ticks;
+    this.ticksLeft = ticks + 1;
+    this.closed = closed;
+  }
+
+  // Requests
+
+  @Override
+  public void onRequest(Bytes bytes) {
+    try {
+      var request = WatchRequest.parseFrom(bytes.asByteBuffer());
+      switch (request.getRequestUnionCase()) {
+        case CREATE_REQUEST -> create(request.getCreateRequest());
+        case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+        case PROGRESS_REQUEST -> progress();
+        case REQUESTUNION_NOT_SET -> {} // ignored (etcd-122)
+      }
+    } catch (InvalidProtocolBufferException e) {
+      fail(Failure.MALFORMED_REQUEST.code().number(), Failure.MALFORMED_REQUEST.text());
+      return;
+    }
+    askForMore();
+  }
+
+  @Override
+  public void onRefused(Failure why) {
+    refuse(statusOf(why));
+    askForMore();
+  }
+
+  @Override
+  public void cancelRefused(Function<KeyRange, @Nullable Failure> refusal) {
+    for (long id : List.copyOf(watchers.keySet())) {
+      var own = watchers.get(id);
+      var why = own == null ? null : refusal.apply(own.watcher.filter().keys());
+      if (why != null) {
+        end(id, statusOf(why));
+      }
+    }
+  }
+
+  /// A denial in the form in which Go prints a status. Clients match on it (etcd-A14).
+  private static String statusOf(Failure why) {
+    var code =
+        switch (why.code()) {
+          case PERMISSION_DENIED -> "PermissionDenied";
+          case UNAUTHENTICATED -> "Unauthenticated";
+          default -> "InvalidArgument";
+        };
+    return "rpc error: code = %s desc = %s".formatted(code, why.text());
+  }
+
+  private void askForMore() {
+    isPaused = !responses.isReady();
+    if (!isPaused) {
+      responses.requestNext();
+    }
+  }
+
+  @Override
+  public void onReady() {
+    if (isPaused) {
+      isPaused = false;
+      responses.requestNext();
+    }
+    mayLag.removeIf(hub::isSynced);
+    hub.onReady(List.copyOf(mayLag));
+  }
+
+  /// Events are still sent (etcd-139).
+  @Override
+  public void onEnd() {}
+
+  @Override
+  public void onCancel() {
+    close();
+  }
+
+  private void close() {
+    ids.keySet().forEach(hub::close);
+    ids.clear();
+    mayLag.clear();
+    watchers.clear();
+    closed.accept(this, responses);
+  }
+
+  void fail(int code, String text) {
+    close();
+    responses.fail(code, text);
+  }
+
+  private void create(WatchCreateRequest request) {
+    // Sends pending events first, because they are not after the revision in the response.
+    hub.flush();
+    var keys = WatchedKeys.of(request);
+    long asked = request.getWatchId();
+    if (request.getStartRevision() < 0) {
+      refuse(Failure.COMPACTED.text());
+    } else if (keys.isEmpty()) {
+      refuse("mvcc: watcher range is empty");
+    } else if (asked < 0) {
+      refuse("quorate: negative watch ID: use a positive one, or 0 to let the server choose");
+    } else if (watchers.containsKey(asked) && asked != 0) {
+      refuse("mvcc: duplicate watch ID provided on the WatchStream");
+    } else if (watchers.size() >= MAX_WATCHERS) {
+      refuse(
+          "quorate: more than %s watchers on one stream: open another stream"
+              .formatted(MAX_WATCHERS));
+    } else if (hub.isFull()) {
+      refuse(
+          "quorate: the watches of this group take up too much memory on this node: cancel some, or"
+              + " use another node");
+    } else {
+      accept(request, keys, asked == 0 ? freeId() : asked);
+    }
+  }
+
+  private void refuse(String why) {
+    send(new WatchResponses(head(hub.revision()), NONE).created().cancelled(0, why).done());
+  }
+
+  private long freeId() {
+    while (watchers.containsKey(nextId)) {
+      nextId++;
+    }
+    return nextId++;
+  }
+
+  private void accept(WatchCreateRequest request, KeyRange keys, long id) {
+    var filters = request.getFiltersList();
+    var subject =
+        new Watcher.Filter(
+            keys,
+            !filters.contains(FilterType.NOPUT),
+            !filters.contains(FilterType.NODELETE),
+            request.getPrevKv());
+    send(new WatchResponses(head(hub.revision()), id).created().done());
+    var watcher = hub.watch(subject, request.getStartRevision(), this);
+    ids.put(watcher, id);
+    mayLag.add(watcher);
+    watchers.put(id, new OwnWatcher(watcher, request));
+  }
+
+  private void cancel(long id) {
+    hub.flush();
+    end(id, "");
+  }
+
+  private void end(long id, String reason) {
+    var own = watchers.remove(id);
+    if (own == null) {
+      return;
+    }
+    ids.remove(own.watcher);
+    mayLag.remove(own.watcher);
+    hub.close(own.watcher);
+    send(new WatchResponses(head(hub.revision()), id).cancelled(0, reason).done());
+  }
+
+  /// Answers only if all watchers are synced. Otherwise the client has to ask again (etcd-146,
+  /// 148).
+  private void progress() {
+    hub.flush();
+    while (!mayLag.isEmpty() && hub.isSynced(mayLag.getFirst())) {
+      mayLag.removeFirst();
+    }
+    if (!ids.isEmpty() && mayLag.isEmpty()) {
+      send(new WatchResponses(head(hub.revision()), NONE).done());
+    }
+  }
+
+  // Events
+
+  @Override
+  public boolean isReady() {
+    return responses.isReady();
+  }
+
+  @Override
+  public void onUnsynced(Watcher watcher) {
+    mayLag.add(watcher);
+  }
+
+  @Override
+  public void onEvents(Watcher watcher, List<Event> events, long revision) {
+    var id = ids.get(watcher);
+    var own = id == null ? null : watchers.get(id);
+    if (id == null || own == null) {
+      throw new IllegalStateException("events for a watcher of another stream");
+    }
+    own.wasSent = true;
+    boolean previous = watcher.filter().withPrevious();
+    var unpacked = events instanceof EventList many ? many.unpacked() : events;
+    List<Bytes> packed = events instanceof EventList many ? many.chunks() : List.of();
+    var encoded = new ArrayList<Bytes>(unpacked.size());
+    for (var event : unpacked) {
+      encoded.add(event.encoded(previous));
+    }
+    var header = head(revision);
+    if (own.fragments) {
+      WatchResponses.fragments(header, id, encoded, packed, fragmentBytes, this::send);
+    } else {
+      send(WatchResponses.events(header, id, encoded, packed, false));
+    }
+  }
+
+  @Override
+  public void onCompacted(Watcher watcher, long revision) {
+    endAsCompacted(watcher, revision, "");
+  }
+
+  @Override
+  public void onTooManyEvents(Watcher watcher, long revision) {
+    endAsCompacted(
+        watcher,
+        revision + 1,
+        "quorate: the events of revision %s exceed the limit of a response: read the keys again, and watch from there"
+            .formatted(revision));
+  }
+
+  /// The header has no revision here (etcd-118).
+  private void endAsCompacted(Watcher watcher, long revision, String reason) {
+    var id = ids.remove(watcher);
+    mayLag.remove(watcher);
+    if (id != null) {
+      watchers.remove(id);
+      send(new WatchResponses(head(0), id).cancelled(revision, reason).done());
+    }
+  }
+
+  /// A tick of the interval of progress notifications. [WatchHub#flush()] was called before.
+  void tick() {
+    ticksLeft--;
+    if (ticksLeft > 0) {
+      return;
+    }
+    ticksLeft = ticks;
+    watchers.forEach((id, own) -> {
+      if (own.notifies && !own.wasSent && hub.isSynced(own.watcher) && responses.isReady()) {
+        send(new WatchResponses(head(hub.revision()), id).done());
+      }
+      own.wasSent = false;
+    });
+  }
+
+  private Bytes head(long revision) {
+    return served.response(revision, Bytes.EMPTY);
+  }
+
+  private void send(Bytes response) {
+    responses.send(response);
+  }
+}

@@ -1,0 +1,18 @@
+package io.quorate.services.etcd;
+
+import io.quorate.api.WatchCreateRequest;
+import io.quorate.base.Bytes;
+import io.quorate.store.request.KeyRange;
+
+/// The keys that a request to create a watcher means.
+final class WatchedKeys {
+  private static final Bytes FIRST_KEY = Bytes.of(new byte[1]);
+
+  private WatchedKeys() {}
+
+  /// An empty key stands for the first one.
+  static KeyRange of(WatchCreateRequest request) {
+    var key = request.getKey().isEmpty() ? FIRST_KEY : Bytes.of(request.getKey().toByteArray());
+    return KeyRange.of(key, Bytes.of(request.getRangeEnd().toByteArray()));
+  }
+}

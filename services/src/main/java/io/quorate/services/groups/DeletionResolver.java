@@ -1,0 +1,36 @@
+package io.quorate.services.groups;
+
+import io.quorate.node.Node;
+import io.quorate.services.commit.TransactionEnd;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.upkeep.GroupTasks;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
+import io.quorate.store.request.Outcome;
+
+/// Finishes the deletion of a group. A deletion first closes the group in its own log, and then
+/// removes it from the directory in `default`. Its node may fail between the two steps.
+final class DeletionResolver {
+  /// The time that the node of the deletion gets, and the time between two attempts.
+  private static final long PATIENCE_NANOS = 2_000_000_000;
+
+  private final Node<Outcome> node;
+  private final GroupServices own;
+
+  DeletionResolver(Node<Outcome> node, GroupServices own) {
+    this.node = node;
+    this.own = own;
+  }
+
+  /// Repeats until the group has stopped on this node.
+  void addTo(GroupTasks tasks) {
+    tasks.every(PATIENCE_NANOS, () -> own.store().transactions().isClosedFinally(), this::remove);
+  }
+
+  private void remove() {
+    var request = GroupDeletion.CODEC.encode(new GroupDeletion(own.name(), own.number()));
+    node.group()
+        .propose(
+            Command.ofNode(Command.Type.DELETE_GROUP, request).encode(), TransactionEnd.UNOBSERVED);
+  }
+}

@@ -1,0 +1,295 @@
+package io.quorate.services.groups;
+
+import io.quorate.base.InvariantException;
+import io.quorate.journal.DamageException;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.request.Outcome;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Opens and deletes this node's replicas of other groups, as the directory in the group `default`
+/// says.
+///
+/// A node has the replicas that confirmed eras name. So it may lack a group that exists, while it
+/// joins or leaves. Only the directory records whether a group is deleted.
+public final class GroupKeeper {
+  /// Starts what serves the clients of a group on this node.
+  public interface Starter {
+    GroupServices start(String name, Group<Outcome> group);
+  }
+
+  private final Node<Outcome> node;
+  private final GroupServices ofDefault;
+  private final KvStore store;
+  private final Starter starter;
+
+  /// The groups that are open here, by number, with `default` as the first one.
+  private final Map<Integer, GroupServices> served = new TreeMap<>();
+
+  /// The same by name.
+  private final Map<String, GroupServices> byName = new TreeMap<>();
+
+  /// The directory that [#served] follows.
+  private GroupDirectory directory = GroupDirectory.EMPTY;
+
+  private ClusterPlan plan = ClusterPlan.NONE;
+  private boolean isPlanned;
+
+  GroupKeeper(Node<Outcome> node, GroupServices ofDefault, Starter starter) {
+    this.node = node;
+    this.ofDefault = ofDefault;
+    this.store = ofDefault.store();
+    this.starter = starter;
+    serve(ofDefault);
+  }
+
+  /// Opens the groups that this node knows from an earlier life, and follows the directory from now
+  /// on.
+  ///
+  /// @throws DamageException if the data of a group are damaged
+  void open() throws DamageException {
+    // The groups of a restored cluster begin after `default`, which waits for the node's admission.
+    if (node.group().replica().hasBegun()) {
+      update();
+      node.table().deleteRemains(directory.lastNumber());
+    }
+    node.group().onProgress(this::check);
+    node.onService(_ -> endStreamsIfOut());
+  }
+
+  /// Watches would fall silent, and leases would expire. Their clients continue at another node.
+  private void endStreamsIfOut() {
+    var why = node.outOfService();
+    if (why != null) {
+      served.values().forEach(each -> each.leaderless().endOpen(RpcError.outOfService(why)));
+    }
+  }
+
+  private void serve(GroupServices services) {
+    served.put(services.number(), services);
+    byName.put(services.name(), services);
+  }
+
+  private void check() {
+    if (!isCurrent() && !isPlanned) {
+      isPlanned = true;
+      whenCurrent(() -> isPlanned = false);
+    }
+  }
+
+  private boolean isCurrent() {
+    return store.groups().equals(directory) && store.plan().equals(plan);
+  }
+
+  /// Runs an action at the beginning of the next turn, when this node has opened all groups that
+  /// its directory has by then. The node's groups cannot change while it applies entries.
+  public void whenCurrent(Runnable action) {
+    node.after(
+        0,
+        () -> {
+          try {
+            if (!isCurrent()) {
+              update();
+            }
+          } catch (DamageException e) {
+            throw new InvariantException("the data of a group are damaged: " + e.getMessage());
+          }
+          action.run();
+        });
+  }
+
+  private void update() throws DamageException {
+    directory = store.groups();
+    plan = store.plan();
+    var ended = new TreeSet<Integer>();
+    for (var group : node.groups()) {
+      // The journal may know groups whose creation this node has not applied again yet.
+      if (group.number() != Node.DEFAULT_GROUP && group.number() <= directory.lastNumber()) {
+        ended.add(group.number());
+      }
+    }
+    for (var entry : directory.groups()) {
+      var before = served.get(entry.number());
+      if (keep(entry)) {
+        ended.remove(entry.number());
+      } else if (before != null) {
+        before.leaderless().endAll();
+      }
+    }
+    if (!ended.isEmpty()) {
+      for (int number : ended) {
+        var gone = served.remove(number);
+        if (gone != null) {
+          byName.remove(gone.name(), gone);
+          gone.leaderless().endAll(GroupRouting.unknown(gone.name()));
+        }
+        node.table().retire(number);
+      }
+      // A restart takes the directory back to its durable state, which must not name these
+      // replicas.
+      store.makeDurable(() -> ended.forEach(node.table()::delete));
+    }
+  }
+
+  /// Opens the replica that the confirmed era of a group names.
+  ///
+  /// @return whether this node keeps a replica of the group
+  private boolean keep(GroupEntry entry) throws DamageException {
+    var confirmed = plan.confirmed(entry);
+    var own = confirmed.memberOn(node.id());
+    var group = node.table().get(entry.number());
+    if (own == null) {
+      // After a restart, the journal may hold a replica that an era beyond this directory has
+      // added.
+      if (group == null || confirmed.number() > group.replica().id().era()) {
+        return false;
+      }
+    } else if (group == null && own.era() == 1) {
+      group = node.table().begin(entry.number(), entry.firstEra());
+    } else if (group == null) {
+      var joining = node.table().join(entry.number(), own, confirmed);
+      joining.onEra(era -> node.after(joining, 0, () -> serveIfBegun(entry, joining)));
+      return true;
+    }
+    serveIfBegun(entry, group);
+    return true;
+  }
+
+  private void serveIfBegun(GroupEntry entry, Group<Outcome> group) {
+    if (group.replica().hasBegun() && !served.containsKey(entry.number())) {
+      serve(starter.start(entry.name(), group));
+    }
+  }
+
+  /// Whether this node serves all groups of its directory.
+  public boolean isComplete() {
+    return served.size() > directory.groups().size();
+  }
+
+  /// Whether nodes have joined or left, or may. Until then, each node has all groups.
+  public boolean hasPlan() {
+    return plan.hasBegun();
+  }
+
+  /// Whether a node is known to have its replica of a group, because it votes there.
+  public boolean isSurelyOn(int number, long other) {
+    var its = plan.groups().get(number);
+    return its == null || its.confirmed().hasVoterOn(other);
+  }
+
+  /// Whether this node's directory has a group, with or without a replica here.
+  public boolean exists(int number) {
+    return served.containsKey(number)
+        || directory.groups().stream().anyMatch(entry -> entry.number() == number);
+  }
+
+  /// The number of transactions across groups that have locked keys on this node. One that has
+  /// locked keys in several groups counts once for each.
+  public int unfinishedTransactions() {
+    return served.values().stream()
+        .mapToInt(each -> each.store().transactions().holding().size())
+        .sum();
+  }
+
+  /// The number of groups that are open here, with `default`.
+  public int count() {
+    return served.size();
+  }
+
+  /// The size of the data of all groups on this node, an estimate.
+  long storedBytes() {
+    return served.values().stream().mapToLong(each -> each.store().bytesOnDisk()).sum();
+  }
+
+  /// The number of groups of which this node knows no leader.
+  public int withoutLeader() {
+    return (int)
+        served.values().stream().filter(each -> each.group().leadership().leader() == null).count();
+  }
+
+  /// The number of groups in which an alarm is raised.
+  public int withAlarm() {
+    return (int) served.values().stream().filter(each -> !each.store().alarms().isEmpty()).count();
+  }
+
+  /// The groups that are open here, with `default` as the first one.
+  public Collection<GroupServices> all() {
+    return Collections.unmodifiableCollection(served.values());
+  }
+
+  /// A group by its name; null if it is not open here.
+  public @Nullable GroupServices named(String name) {
+    return byName.get(name);
+  }
+
+  /// A group by its number; null if it is not open here.
+  public @Nullable GroupServices numbered(int number) {
+    return served.get(number);
+  }
+
+  /// Finds a group that this node may not have heard of yet. Fails if the group exists without a
+  /// replica here.
+  ///
+  /// @param then takes the group; null if there is none with this name
+  public void find(
+      String name, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+    find(() -> named(name), () -> directory.named(name) != null, failed, then);
+  }
+
+  /// The same by the number of a group that exists or existed.
+  ///
+  /// @param then takes the group; null if it is deleted
+  public void find(
+      int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+    find(() -> numbered(number), () -> exists(number), failed, then);
+  }
+
+  private void find(
+      Supplier<@Nullable GroupServices> look,
+      BooleanSupplier exists,
+      Consumer<CallFailure> failed,
+      Consumer<@Nullable GroupServices> then) {
+    var known = look.get();
+    if (known != null) {
+      then.accept(known);
+      return;
+    }
+    ofDefault
+        .group()
+        .barrier(
+            new Callback<>() {
+              @Override
+              public void onResult(Long index) {
+                whenCurrent(() -> {
+                  var found = look.get();
+                  if (found == null && exists.getAsBoolean()) {
+                    failed.accept(CallFailure.NO_REPLICA);
+                  } else {
+                    then.accept(found);
+                  }
+                });
+              }
+
+              @Override
+              public void onFailure(CallFailure why) {
+                failed.accept(why);
+              }
+            });
+  }
+}

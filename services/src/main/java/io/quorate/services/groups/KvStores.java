@@ -1,0 +1,80 @@
+package io.quorate.services.groups;
+
+import io.quorate.node.Node;
+import io.quorate.store.KvStore;
+import io.quorate.store.SharedMemory;
+import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.request.Outcome;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// Opens the key-value stores of a node's groups, during one life of the node.
+public final class KvStores implements Node.StateMachines<Outcome> {
+  private final KvStore.Ports ports;
+  private final GroupEngines ofOthers;
+  private final KvStore.Limits limits;
+  private final SharedMemory shared;
+  private final BiConsumer<Integer, KvStore> onOpened;
+
+  /// The stores of groups that are not served yet, by number.
+  private final Map<Integer, KvStore> unserved = new TreeMap<>();
+
+  /// Stores whose other groups together may cache as much as the group `default`.
+  public KvStores(
+      KvStore.Ports ports,
+      GroupEngines ofOthers,
+      KvStore.Limits limits,
+      BiConsumer<Integer, KvStore> onOpened) {
+    this(ports, ofOthers, limits, limits.versionCacheBytes() + limits.valueCacheBytes(), onOpened);
+  }
+
+  /// @param ports the ports of the group `default`
+  /// @param ofOthers the storage of all other groups
+  /// @param limits the limits of the group `default`. All other groups together get as much memory
+  ///   for memtables
+  /// @param otherCacheBytes the limit for the caches of all other groups together
+  /// @param onOpened takes each store with the number of its group, before it applies a command
+  public KvStores(
+      KvStore.Ports ports,
+      GroupEngines ofOthers,
+      KvStore.Limits limits,
+      long otherCacheBytes,
+      BiConsumer<Integer, KvStore> onOpened) {
+    this.ports = ports;
+    this.ofOthers = ofOthers;
+    this.limits = limits;
+    this.shared = SharedMemory.of(limits, otherCacheBytes);
+    this.onOpened = onOpened;
+  }
+
+  @Override
+  public KvStore open(int group, String directory) {
+    var store =
+        group == Node.DEFAULT_GROUP
+            ? KvStore.open(ports, limits, directory)
+            : KvStore.open(
+                new KvStore.Ports(
+                    ofOthers.of(group), ports.storage(), ports.readers().rotated(group), shared),
+                limits.ofOneGroup(),
+                directory);
+    unserved.put(group, store);
+    onOpened.accept(group, store);
+    return store;
+  }
+
+  @Override
+  public void deleteRemains(int from, int to) {
+    ofOthers.deleteRemains(from, to);
+  }
+
+  /// Hands the store of a group over to its services.
+  KvStore take(int group) {
+    var store = unserved.remove(group);
+    if (store == null) {
+      throw new IllegalStateException(
+          "group %s is not open, or is served already".formatted(group));
+    }
+    return store;
+  }
+}

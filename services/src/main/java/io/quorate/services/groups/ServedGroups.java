@@ -1,0 +1,194 @@
+package io.quorate.services.groups;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.journal.DamageException;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.services.auth.AuthPorts;
+import io.quorate.services.auth.Floors;
+import io.quorate.services.auth.Gate;
+import io.quorate.services.commit.TransactionLatencies;
+import io.quorate.services.commit.TransactionResolver;
+import io.quorate.services.commit.TransactionService;
+import io.quorate.services.commit.UnfinishedTransactions;
+import io.quorate.services.contention.LockWaits;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.etcd.ReadLatencies;
+import io.quorate.services.lease.Lessor;
+import io.quorate.services.members.MemberServices;
+import io.quorate.services.queue.QueueServices;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.upkeep.AutoCompactor;
+import io.quorate.services.upkeep.CorruptionCheck;
+import io.quorate.services.upkeep.DirectoryPublisher;
+import io.quorate.services.upkeep.FeatureLevelRaiser;
+import io.quorate.services.upkeep.GroupTasks;
+import io.quorate.services.watch.WatchHub;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.Publication;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Starts the services and background tasks of each group of a node.
+public final class ServedGroups {
+  /// The settings of all groups.
+  ///
+  /// @param nodeName the name that the node publishes
+  /// @param clientUrls the addresses that the node publishes
+  /// @param retention what automatic compactions keep; null if there are none
+  /// @param corruptionCheckNanos the interval of the corruption check; 0 if there is none
+  public record Settings(
+      String nodeName,
+      List<String> clientUrls,
+      EtcdServices.Settings services,
+      AutoCompactor.@Nullable Retention retention,
+      long corruptionCheckNanos) {}
+
+  /// Where the groups report to.
+  ///
+  /// @param info takes log lines about normal operation
+  public record Reports(
+      ReadLatencies reads, TransactionLatencies transactions, Consumer<String> info) {}
+
+  /// The parts that serve one group.
+  public record Parts(KvStore store, WatchHub watches, Lessor lessor, GroupServices services) {}
+
+  private final Node<Outcome> node;
+  private final KvStores stores;
+  private final Settings settings;
+  private final Reports reports;
+  private final LeaderHistory history = new LeaderHistory();
+  private final Parts ofDefault;
+  private final GroupKeeper keeper;
+  private final MemberServices members;
+  private final Floors floors;
+  private final RpcMethods rpcs;
+
+  /// Serves the groups that a started node knows, and all that are created later.
+  ///
+  /// @param stores the node's state machines
+  /// @param auth the cryptography for users, and the audit log
+  /// @throws DamageException if the data of a group are damaged
+  public ServedGroups(
+      Node<Outcome> node, KvStores stores, Settings settings, Reports reports, AuthPorts auth)
+      throws DamageException {
+    this.node = node;
+    this.stores = stores;
+    this.settings = settings;
+    this.reports = reports;
+    this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
+    this.keeper = new GroupKeeper(node, ofDefault.services(), this::start);
+    this.floors = new Floors(ofDefault.services().served(), keeper);
+    this.members =
+        new MemberServices(
+            ofDefault.services().served(),
+            keeper::storedBytes,
+            settings.services(),
+            reports.info());
+    complete(ofDefault.services());
+    keeper.open();
+    this.rpcs = ofAll(auth);
+  }
+
+  /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
+  /// call names.
+  private RpcMethods ofAll(AuthPorts auth) {
+    var served = ofDefault.services().served();
+    var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
+
+    served.offer(GroupService.METHODS, new GroupService(served, keeper));
+    served.offer(OverviewService.METHODS, new OverviewService(served, history));
+    served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
+    served.offer(
+        TransactionService.METHODS,
+        new TransactionService(served, keeper, reports.transactions(), settings.services()));
+    served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
+    served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper));
+    return gate.guard(GroupRouting.of(node, served.rpcs(), keeper), ClientApi::named);
+  }
+
+  private GroupServices start(String name, Group<Outcome> group) {
+    var services = serve(name, group).services();
+    complete(services);
+    return services;
+  }
+
+  /// Starts those parts of a group that need other groups.
+  private void complete(GroupServices services) {
+    members.serve(services);
+    floors.serve(services);
+    startTasks(services);
+  }
+
+  private Parts serve(String name, Group<Outcome> group) {
+    var store = stores.take(group.number());
+    group.onElectionEvent(event -> {
+      var description = event.describe(this::nameOf);
+      reports.info().accept(GroupEntry.logLine(name, description));
+      history.add(node.now(), group.number(), name, event, description);
+    });
+    var hub = new WatchHub(store);
+    var locks = new LockWaits(node, group, store);
+    var lessor = new Lessor(node, group, store, locks);
+    var services =
+        EtcdServices.of(
+            node, name, group, store, hub, locks, lessor, reports.reads(), settings.services());
+    QueueServices.addTo(services, hub);
+    return new Parts(store, hub, lessor, services);
+  }
+
+  private void startTasks(GroupServices services) {
+    var group = services.group();
+    var store = services.store();
+    var tasks = new GroupTasks(node, group);
+    var publication =
+        new Publication(
+            node.id(),
+            settings.nodeName(),
+            settings.clientUrls(),
+            settings.services().version(),
+            FeatureLevel.UNDERSTOOD);
+    new DirectoryPublisher(node, group, store, publication).addTo(tasks);
+    // Operators only need to know the feature level of `default`.
+    new FeatureLevelRaiser(
+            node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
+        .addTo(tasks);
+    if (settings.retention() != null) {
+      new AutoCompactor(group, store, settings.retention()).addTo(tasks);
+    }
+    if (settings.corruptionCheckNanos() > 0) {
+      new CorruptionCheck(node, services.name(), group, store)
+          .addTo(tasks, settings.corruptionCheckNanos());
+    }
+    new TransactionResolver(node, keeper, services).addTo(tasks);
+    new DeletionResolver(node, services).addTo(tasks);
+  }
+
+  private String nameOf(ReplicaId replica) {
+    return node.members().label(replica.node());
+  }
+
+  /// The methods for the clients of all groups.
+  public RpcMethods rpcs() {
+    return rpcs;
+  }
+
+  public Parts ofDefault() {
+    return ofDefault;
+  }
+
+  public GroupKeeper keeper() {
+    return keeper;
+  }
+
+  /// Whether the node has got all votes that its role gives it. A rollout should wait for that
+  /// before it stops the next node.
+  public boolean isSettled() {
+    return node.outOfService() == null && members.hasItsRole();
+  }
+}

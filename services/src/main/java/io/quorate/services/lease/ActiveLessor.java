@@ -1,0 +1,341 @@
+package io.quorate.services.lease;
+
+import io.quorate.consensus.Self;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.LeaseState;
+import io.quorate.node.Scheduler;
+import io.quorate.services.contention.LockWaits;
+import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.LeaseExpiry;
+import io.quorate.store.command.Lessorship;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One lessorship of this node. A lease expires one TTL after its grant, its last renewal, or the
+/// start of the lessorship, whichever is latest.
+///
+/// A renewal is answered after a barrier that began when it arrived. So this node was still the
+/// lessor after the client had sent the renewal, and the next lessor starts its timers later. Once
+/// the expiry of a lease is proposed, the lease is not renewed: requests wait for the outcome (L7).
+final class ActiveLessor {
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  private static final int MAX_EXPIRIES_IN_FLIGHT = 2_000;
+
+  /// Maximum interval between two checks. Every TTL is longer, so one timer is enough for all
+  /// leases.
+  private static final long MAX_SLEEP_NANOS = 500_000_000;
+
+  /// A lease whose renewal waits for its barrier is checked again after this time.
+  private static final long RETRY_NANOS = 10_000_000;
+
+  private static final long REFUSED_RETRY_NANOS = 1_000_000_000;
+
+  private static final class Lease {
+    final long id;
+
+    /// The granted TTL, but at least the minimum.
+    final long ttlSeconds;
+
+    /// Orders leases with equal deadlines by age.
+    final long order;
+
+    /// When the lease expires, and when to check it next.
+    long deadline;
+
+    long due;
+
+    /// Renewals that wait for a barrier.
+    int renewals;
+
+    boolean isExpiring;
+
+    /// Requests that wait for the outcome of the expiry.
+    final List<Consumer<@Nullable LeaseState>> waiting = new ArrayList<>();
+
+    Lease(long id, long ttlSeconds, long order) {
+      this.id = id;
+      this.ttlSeconds = ttlSeconds;
+      this.order = order;
+    }
+  }
+
+  private static final Comparator<Lease> BY_DUE =
+      Comparator.<Lease>comparingLong(lease -> lease.due).thenComparingLong(lease -> lease.order);
+
+  private final Scheduler node;
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final LockWaits locks;
+  private final Lessorship lessorship;
+  private final LeaseCounters counters;
+  private final TreeMap<Long, Lease> leases = new TreeMap<>();
+
+  /// Leases whose expiry is not proposed.
+  private final TreeSet<Lease> byDue = new TreeSet<>(BY_DUE);
+
+  private long nextOrder;
+  private int expiriesInFlight;
+  private boolean isConfirming;
+  private boolean isSleeping;
+  private boolean hasEnded;
+
+  /// Starts a lessorship with the full TTL of each lease.
+  ActiveLessor(
+      Scheduler node,
+      Group<Outcome> group,
+      KvStore store,
+      LockWaits locks,
+      Lessorship lessorship,
+      LeaseCounters counters) {
+    this.node = node;
+    this.group = group;
+    this.store = store;
+    this.locks = locks;
+    this.lessorship = lessorship;
+    this.counters = counters;
+    store.leases().forEach(this::onGranted);
+  }
+
+  /// At least one and a half election timeouts (etcd-155).
+  static long minTtlSeconds(Self.Timing timing) {
+    return Math.max(1, Math.ceilDiv(3 * timing.electionNanos(), 2 * NANOS_PER_SECOND));
+  }
+
+  /// Whether this is still the current lessorship, as far as this node knows.
+  boolean isCurrent() {
+    return !hasEnded && lessorship.equals(store.lessorship());
+  }
+
+  /// Ends the lessorship. Waiting requests have to go to the next lessor.
+  void end() {
+    hasEnded = true;
+    for (var lease : leases.values()) {
+      answer(lease, null);
+    }
+  }
+
+  /// All leases, ordered by remaining time.
+  List<Long> byRemainingTime() {
+    var order = new ArrayList<Long>(leases.size());
+    for (var lease : leases.values()) {
+      if (lease.isExpiring) {
+        order.add(lease.id);
+      }
+    }
+    byDue.forEach(lease -> order.add(lease.id));
+    return order;
+  }
+
+  /// Clients renew after a third of the TTL, so the holder of such a lease is probably gone.
+  boolean hasLeaseRunningOut() {
+    long now = node.now();
+    return expiriesInFlight > 0
+        || byDue.stream()
+            .anyMatch(lease -> lease.deadline - now < lease.ttlSeconds * (NANOS_PER_SECOND / 2));
+  }
+
+  // Lease events
+
+  void onGranted(long id, long ttlSeconds) {
+    var lease = new Lease(id, Math.max(ttlSeconds, minTtlSeconds(node.timing())), nextOrder++);
+    leases.put(id, lease);
+    restart(lease);
+    sleep();
+  }
+
+  /// Restarts the TTL of a lease.
+  private void restart(Lease lease) {
+    long now = node.now();
+    long ttlNanos = lease.ttlSeconds * NANOS_PER_SECOND;
+    lease.deadline = now > Long.MAX_VALUE - ttlNanos ? Long.MAX_VALUE : now + ttlNanos;
+    schedule(lease, lease.deadline);
+  }
+
+  private void schedule(Lease lease, long due) {
+    byDue.remove(lease);
+    lease.due = due;
+    byDue.add(lease);
+  }
+
+  void onGone(long id) {
+    var lease = leases.remove(id);
+    if (lease != null) {
+      byDue.remove(lease);
+      answer(lease, LeaseState.GONE);
+    }
+  }
+
+  private static void answer(Lease lease, @Nullable LeaseState state) {
+    var asking = List.copyOf(lease.waiting);
+    lease.waiting.clear();
+    asking.forEach(each -> each.accept(state));
+  }
+
+  // Requests
+
+  void onRequest(
+      boolean renew, long id, Authority authority, Consumer<@Nullable LeaseState> answer) {
+    // A renewal that will be refused must not delay the expiry.
+    var known =
+        renew && store.guard().refusalToRenew(id, authority) == null ? leases.get(id) : null;
+    if (known != null) {
+      known.renewals++;
+    }
+    group.barrier(
+        new Callback<>() {
+          @Override
+          public void onResult(Long index) {
+            confirmed();
+            var refusal = renew ? store.guard().refusalToRenew(id, authority) : null;
+            if (refusal == null) {
+              reply(renew, id, answer);
+            } else {
+              answer.accept(
+                  refusal == Failure.POLICY_CHANGED ? LeaseState.OUTDATED : LeaseState.DENIED);
+            }
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            confirmed();
+            answer.accept(null);
+          }
+
+          private void confirmed() {
+            if (known != null) {
+              known.renewals--;
+            }
+          }
+        });
+  }
+
+  private void reply(boolean renew, long id, Consumer<@Nullable LeaseState> answer) {
+    if (!isCurrent()) {
+      answer.accept(null);
+      return;
+    }
+    var lease = leases.get(id);
+    if (lease == null) {
+      answer.accept(LeaseState.GONE);
+    } else if (!renew) {
+      answer.accept(new LeaseState(lease.ttlSeconds, lease.deadline - node.now()));
+    } else if (lease.isExpiring) {
+      lease.waiting.add(answer);
+    } else {
+      restart(lease);
+      counters.countRenewed();
+      answer.accept(new LeaseState(lease.ttlSeconds, lease.ttlSeconds * NANOS_PER_SECOND));
+    }
+  }
+
+  // Expiry
+
+  /// Schedules a check for the next due lease.
+  private void sleep() {
+    if (!isSleeping && !hasEnded && !byDue.isEmpty()) {
+      isSleeping = true;
+      node.after(
+          Math.clamp(byDue.first().due - node.now(), 0, MAX_SLEEP_NANOS),
+          () -> {
+            isSleeping = false;
+            expireDue();
+          });
+    }
+  }
+
+  private void expireDueAfter(long pause) {
+    node.after(pause, this::expireDue);
+  }
+
+  private void expireDue() {
+    if (hasEnded) {
+      return;
+    }
+    if (!isDue()) {
+      sleep();
+    } else if (!isConfirming && expiriesInFlight < MAX_EXPIRIES_IN_FLIGHT) {
+      confirm();
+    }
+  }
+
+  private boolean isDue() {
+    return !byDue.isEmpty() && byDue.first().due <= node.now();
+  }
+
+  /// Runs a barrier first: after a pause or a partition, this node may have missed renewals or a
+  /// new lessor.
+  private void confirm() {
+    isConfirming = true;
+    group.barrier(
+        new Callback<>() {
+          @Override
+          public void onResult(Long index) {
+            isConfirming = false;
+            expire();
+            expireDue();
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            isConfirming = false;
+            expireDueAfter(RETRY_NANOS);
+          }
+        });
+  }
+
+  private void expire() {
+    while (isCurrent() && isDue() && expiriesInFlight < MAX_EXPIRIES_IN_FLIGHT) {
+      var lease = byDue.first();
+      if (lease.renewals > 0) {
+        schedule(lease, node.now() + RETRY_NANOS);
+      } else {
+        byDue.remove(lease);
+        lease.isExpiring = true;
+        propose(lease);
+      }
+    }
+  }
+
+  /// Each lease gets a command of its own. If a transaction had locked one of several leases, the
+  /// effect on the others would depend on what each replica has in memory.
+  private void propose(Lease lease) {
+    expiriesInFlight++;
+    var expiry = LeaseExpiry.CODEC.encode(new LeaseExpiry(lessorship.number(), List.of(lease.id)));
+    locks.propose(
+        Command.of(Command.Type.LEASE_EXPIRE, expiry).encode(),
+        () -> isCurrent() && isPresent(lease),
+        Callback.of(
+            outcome -> onExpiryEnd(lease, REFUSED_RETRY_NANOS),
+            why -> onExpiryEnd(lease, RETRY_NANOS)));
+  }
+
+  private boolean isPresent(Lease lease) {
+    return leases.get(lease.id) == lease;
+  }
+
+  /// The lease is still present if an alarm or a lock has stopped the command, or if its outcome is
+  /// unknown. The command may still take effect, so the lease is not renewed, and its expiry is
+  /// proposed again.
+  private void onExpiryEnd(Lease lease, long pause) {
+    expiriesInFlight--;
+    if (isPresent(lease)) {
+      schedule(lease, node.now() + pause);
+      answer(lease, null);
+      expireDueAfter(pause);
+    } else {
+      expireDue();
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package io.quorate.services.lease;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.consensus.Leadership;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.LeaseState;
+import io.quorate.node.Node;
+import io.quorate.services.contention.LockWaits;
+import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.Lessorship;
+import io.quorate.store.lease.LeaseObserver;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// This node's part in expiring leases. The leader takes the lessorship with a command that gives
+/// it the next number, and starts the timers when the command has taken effect here.
+///
+/// Entries contain no times. A new lessor gives each lease its full TTL, so a change of leader
+/// never shortens a lease. A lessor that was replaced without knowing it does no harm: it answers
+/// only after a barrier, and its expiry commands have an outdated number (L6).
+public final class Lessor implements Group.LeaseHandler, LeaseObserver {
+  /// The lessorship is requested again after this time.
+  private static final long RETRY_NANOS = 100_000_000;
+
+  private final Node<Outcome> node;
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final LockWaits locks;
+  private final LeaseCounters counters = new LeaseCounters();
+
+  /// This node's leadership; null if it does not lead.
+  private @Nullable Leadership ownLeadership;
+
+  /// The lessorship that was proposed in that leadership.
+  private @Nullable Lessorship proposed;
+
+  /// The current lessorship; null while this node is not the lessor.
+  private @Nullable ActiveLessor active;
+
+  private boolean isAcquiring;
+  private long attempts;
+
+  public Lessor(Node<Outcome> node, Group<Outcome> group, KvStore store, LockWaits locks) {
+    this.node = node;
+    this.group = group;
+    this.store = store;
+    this.locks = locks;
+    store.observeLeases(this);
+    group.handleLeases(this);
+    group.onLeadership(this::onLeadership);
+    group.onProgress(this::check);
+    onLeadership(group.leadership());
+  }
+
+  public LeaseCounters counters() {
+    return counters;
+  }
+
+  /// The minimum TTL in seconds. A lease must outlast the election of a new leader (etcd-155).
+  public long minTtlSeconds() {
+    return ActiveLessor.minTtlSeconds(node.timing());
+  }
+
+  /// All leases that this node knows: ordered by remaining time at the lessor, by id elsewhere
+  /// (etcd-168).
+  public List<Long> leases() {
+    return active == null ? List.copyOf(store.leases().keySet()) : active.byRemainingTime();
+  }
+
+  // Changes of the lessor
+
+  private void onLeadership(Leadership now) {
+    if (ownLeadership != null
+        && now.isLedBy(group.replica().id())
+        && group.replica().era().number() > 1) {
+      ownLeadership = now; // a leader that also leads the next era keeps its timers
+    } else if (!now.equals(ownLeadership)) {
+      end();
+      ownLeadership = now.isLedBy(group.replica().id()) ? now : null;
+      check();
+    }
+  }
+
+  private void end() {
+    proposed = null;
+    isAcquiring = false;
+    attempts++;
+    if (active != null) {
+      active.end();
+      active = null;
+    }
+  }
+
+  private void check() {
+    if (ownLeadership == null || (active != null && active.isCurrent())) {
+      return;
+    }
+    var present = store.lessorship();
+    if (present.equals(proposed)) {
+      begin(present);
+    } else if (active != null) {
+      end();
+      confirm();
+    } else if (!isAcquiring) {
+      confirm();
+    }
+  }
+
+  private void begin(Lessorship present) {
+    proposed = null;
+    isAcquiring = false;
+    attempts++;
+    active = new ActiveLessor(node, group, store, locks, present, counters);
+  }
+
+  /// Runs a barrier first, because the next number depends on all earlier entries.
+  private void confirm() {
+    isAcquiring = true;
+    long attempt = ++attempts;
+    group.barrier(
+        new Callback<>() {
+          @Override
+          public void onResult(Long index) {
+            if (attempt == attempts) {
+              propose();
+            }
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            retry(attempt);
+          }
+        });
+  }
+
+  private void propose() {
+    long attempt = ++attempts;
+    var next = store.lessorship().next(node.id(), node.incarnation());
+    proposed = next;
+    var command = Command.of(Command.Type.BECOME_LESSOR, Lessorship.CODEC.encode(next));
+    group.propose(
+        command.encode(),
+        new Callback<>() {
+          @Override
+          public void onResult(Outcome outcome) {
+            if (attempt == attempts) {
+              isAcquiring = false;
+              check();
+            }
+          }
+
+          @Override
+          public void onFailure(CallFailure why) {
+            retry(attempt);
+          }
+        });
+  }
+
+  private void retry(long attempt) {
+    if (attempt == attempts) {
+      node.after(
+          RETRY_NANOS,
+          () -> {
+            if (attempt == attempts) {
+              isAcquiring = false;
+              check();
+            }
+          });
+    }
+  }
+
+  // Requests
+
+  /// Encodes an authority for [Group#askLessor]. Versions without users know only the empty one.
+  public static Bytes encoded(Authority authority) {
+    return authority.equals(Authority.ANONYMOUS) ? Bytes.EMPTY : Authority.CODEC.encode(authority);
+  }
+
+  /// Returns null if the bytes are malformed.
+  private static @Nullable Authority decoded(Bytes authority) {
+    try {
+      return authority.length() == 0
+          ? Authority.ANONYMOUS
+          : Authority.CODEC.read(new WireReader(authority));
+    } catch (MalformedException e) {
+      return null;
+    }
+  }
+
+  @Override
+  public void onRequest(
+      boolean renew, long lease, Bytes encoded, Consumer<@Nullable LeaseState> answer) {
+    var authority = decoded(encoded);
+    if (authority == null) {
+      answer.accept(LeaseState.DENIED);
+    } else if (active == null) {
+      answer.accept(null);
+    } else {
+      active.onRequest(renew, lease, authority, answer);
+    }
+  }
+
+  @Override
+  public boolean hasLeaseRunningOut() {
+    return active != null && active.hasLeaseRunningOut();
+  }
+
+  // Lease events
+
+  @Override
+  public void onGrant(long lease, long ttlSeconds) {
+    counters.countGranted();
+    if (active != null) {
+      active.onGranted(lease, ttlSeconds);
+    }
+  }
+
+  @Override
+  public void onRevoke(long lease) {
+    counters.countRevoked();
+    if (active != null) {
+      active.onGone(lease);
+    }
+  }
+
+  @Override
+  public void onExpire(long lease) {
+    counters.countExpired();
+    if (active != null) {
+      active.onGone(lease);
+    }
+  }
+
+  @Override
+  public void onReplace() {
+    end();
+    check();
+  }
+}

@@ -1,0 +1,24 @@
+/// Measures the time of leases.
+///
+/// Grants, revocations and expiries are commands, and none of them contains a clock value. Only one
+/// node measures time, the *lessor*:
+///
+/// 1. A new leader waits for a read barrier, and proposes itself as lessor with the next number
+///    ([Lessor]).
+/// 2. When that command has taken effect on this node, the whole TTL of each lease begins
+///    ([ActiveLessor]).
+/// 3. Keep-alives are forwarded to the leader. The lessor waits for a read barrier, which shows
+///    that it has not been replaced. Then the TTL begins again.
+/// 4. When a lease is due, the lessor waits for another barrier and proposes its expiry. One
+///    command expires up to 500 leases and contains the lessor's number. Renewals of these leases
+///    wait for the outcome.
+/// 5. The command takes effect only if that lessor is still the current one. Each lease and its
+///    keys are deleted in one revision.
+///
+/// So a client can rely on a lease until its TTL has passed since the client *sent* its last
+/// successful renewal. There is no promise how soon after that the lease ends. Usually it takes
+/// less than a second, but a new lessor gives each lease its whole TTL again.
+@NullMarked
+package io.quorate.services.lease;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,205 @@
+package io.quorate.services.members;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.journal.DiskId;
+import io.quorate.node.Node;
+import io.quorate.node.peers.Join;
+import io.quorate.node.peers.Members;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.NodeEntry;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Answers empty nodes that ask to join. The first data directory that asks with the peer URLs of
+/// an added id is bound to that id. A founder's id is never bound in this way, because it may have
+/// voted.
+///
+/// A request starts at most one step, and is answered at once. The node repeats it until it is
+/// accepted.
+final class JoinService implements Join.Handler {
+  /// The members that an answer names. It has to fit the frame of a hello.
+  private static final int MAX_NAMED = 9;
+
+  private final Node<Outcome> node;
+  private final KvStore store;
+  private final Planner planner;
+  private final boolean isAutomatic;
+
+  /// The members for whose place another data directory has asked.
+  private final Set<Long> withOtherDisk = new TreeSet<>();
+
+  private boolean isBusy;
+
+  /// Why the last step has failed, and for which data directory.
+  private @Nullable Setback setback;
+
+  private record Setback(DiskId disk, String reason) {}
+
+  /// @param isAutomatic whether a node needs no command of an operator to join
+  JoinService(Node<Outcome> node, KvStore store, Planner planner, boolean isAutomatic) {
+    this.node = node;
+    this.store = store;
+    this.planner = planner;
+    this.isAutomatic = isAutomatic;
+  }
+
+  @Override
+  public Join.Answer onJoin(Join join) {
+    var invalid = PeerUrls.check(join.peerUrls());
+    if (join.understands() < store.featureLevel()) {
+      return new Join.NotYet(
+          "the cluster has feature level %s, but this version supports only up to %s: install a newer version"
+              .formatted(store.featureLevel(), join.understands()));
+    } else if (invalid != null) {
+      return new Join.NotYet(invalid.reason());
+    }
+    var plan = planner.plan();
+    var staying = planner.staying();
+    for (var entry : staying) {
+      if (entry.disk().equals(join.disk().bytes())) {
+        return welcome(entry, join, plan);
+      }
+    }
+    var namesake =
+        staying.stream()
+            .filter(entry -> !Collections.disjoint(entry.peerUrls(), join.peerUrls()))
+            .findFirst()
+            .or(() ->
+                staying.stream()
+                    .filter(entry -> planner.nameOf(entry).equals(join.name()))
+                    .findFirst());
+    var urls = PeerUrls.sorted(join.peerUrls());
+    if (namesake.isEmpty()) {
+      return isAutomatic
+          ? step(
+              join,
+              result ->
+                  planner.consider(
+                      result,
+                      check ->
+                          planner.propose(
+                              new PlanChange.Add(planner.newId(), urls, false, 0), result)))
+          : new Join.NotYet(
+              "no member has the peer URLs %s: run quorate member add %s --peer-urls %s"
+                  .formatted(String.join(",", urls), join.name(), String.join(",", urls)));
+    }
+    var entry = namesake.get();
+    boolean isHere = !Collections.disjoint(entry.peerUrls(), urls);
+    if (staying.stream()
+        .anyMatch(other -> other.id() != entry.id() && other.name().equals(join.name()))) {
+      return new Join.NotYet(
+          "another member is called %s: start this node with another --name"
+              .formatted(join.name()));
+    } else if (isHere && !plan.isMember(entry.id())) {
+      return step(
+          join,
+          result -> planner.propose(new PlanChange.Bind(entry.id(), join.disk().bytes()), result));
+    } else if (isAutomatic) {
+      return step(
+          join,
+          result ->
+              planner.consider(
+                  result,
+                  check ->
+                      MembersService.replace(
+                          planner,
+                          new PlanChange.Replace(entry.id(), planner.newId(), urls),
+                          check,
+                          result)));
+    }
+    withOtherDisk.retainAll(plan.seats().keySet());
+    if (isHere) {
+      withOtherDisk.add(entry.id());
+    }
+    // At a node that has not got this request, the name would repeat an unfinished replacement.
+    boolean isClear = !planner.nameOf(entry).isEmpty() && plan.hasItsRole(entry.id());
+    var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
+    return new Join.NotYet(
+        "member %s has another data directory than this node: if its data are lost, run quorate member replace %s%s"
+            .formatted(name, name, isHere ? "" : " --peer-urls " + String.join(",", urls)));
+  }
+
+  /// Whether an empty node has asked at the address of a member, whose data are therefore lost.
+  boolean hasOtherDisk(long member) {
+    return withOtherDisk.contains(member);
+  }
+
+  private Join.Answer welcome(NodeEntry entry, Join join, ClusterPlan plan) {
+    var era = plan.of(Node.DEFAULT_GROUP).confirmed();
+    var own = era.memberOn(entry.id());
+    if (own == null || own.era() == 1) {
+      return new Join.NotYet("the cluster is adding this node");
+    }
+    var named = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
+    named.put(node.id(), requireNonNull(node.members().nodes().get(node.id())));
+    for (var replica : era.members()) {
+      var known = node.members().nodes().get(replica.node());
+      if (known != null && named.size() < MAX_NAMED) {
+        named.put(known.id(), known);
+      }
+    }
+    return new Join.Accepted(
+        entry.id(), join.disk(), new Members(node.members().cluster(), named), era);
+  }
+
+  private Join.Answer step(Join join, Consumer<Planner.Result> action) {
+    var last = setback;
+    if (!isBusy) {
+      isBusy = true;
+      action.accept(new Step(join.disk()));
+    }
+    return new Join.NotYet(
+        last != null && last.disk.equals(join.disk())
+            ? last.reason
+            : "the cluster is adding this node");
+  }
+
+  private final class Step implements Planner.Result {
+    private final DiskId disk;
+
+    Step(DiskId disk) {
+      this.disk = disk;
+    }
+
+    @Override
+    public Caller caller() {
+      return Caller.NODE;
+    }
+
+    @Override
+    public void onPlanned() {
+      end(null);
+    }
+
+    @Override
+    public void onRefused(Objection objection) {
+      end(new Setback(disk, objection.reason()));
+    }
+
+    @Override
+    public void onFailure(RpcError error) {
+      // These mean that another node was faster.
+      boolean isRace =
+          Stream.of(Failure.MEMBER_EXISTS, Failure.PEER_URL_EXISTS, Failure.MEMBER_NOT_FOUND)
+              .anyMatch(error::is);
+      end(isRace ? null : new Setback(disk, error.text()));
+    }
+
+    private void end(@Nullable Setback now) {
+      setback = now;
+      isBusy = false;
+    }
+  }
+}

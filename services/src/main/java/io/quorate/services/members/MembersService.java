@@ -1,0 +1,215 @@
+package io.quorate.services.members;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.quorate.ChangesRequest;
+import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.GroupChange;
+import io.quorate.api.quorate.MembersGrpc;
+import io.quorate.api.quorate.NodeState;
+import io.quorate.api.quorate.ReplaceMemberRequest;
+import io.quorate.api.quorate.ReplaceMemberResponse;
+import io.quorate.node.Node;
+import io.quorate.node.NodeReport;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.NodeEntry;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Seat;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+
+/// Quorate's `Members`: replaces a member whose data are lost, and lists the changes under way.
+final class MembersService {
+  static final MethodTable<MembersService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(MembersGrpc.getReplaceMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(MembersService::replace),
+          ApiMethod.of(MembersGrpc.getChangesMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(MembersService::changes));
+
+  private final ServedGroup served;
+  private final Planner planner;
+  private final JoinService joins;
+
+  /// @param served that of the group `default`
+  MembersService(ServedGroup served, Planner planner, JoinService joins) {
+    this.served = served;
+    this.planner = planner;
+    this.joins = joins;
+  }
+
+  private void replace(Rpc.Metadata metadata, ReplaceMemberRequest request, Rpc.Reply reply) {
+    var invalid =
+        request.getPeerUrlsCount() == 0 ? null : PeerUrls.check(request.getPeerUrlsList());
+    if (invalid != null) {
+      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + invalid.reason());
+      return;
+    }
+    planner.consider(
+        planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
+        check -> replace(metadata, request, check, reply));
+  }
+
+  private void replace(
+      Rpc.Metadata metadata, ReplaceMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
+    var named =
+        planner.nodes().stream().filter(entry -> isNamed(entry, request.getMember())).toList();
+    var staying = named.stream().filter(entry -> !seatOf(entry, check).isLeaving()).toList();
+    if (staying.size() != 1) {
+      reply.fail(
+          (staying.isEmpty() ? Code.NOT_FOUND : Code.FAILED_PRECONDITION).number(),
+          staying.isEmpty()
+              ? "quorate: no member has this name or id: see quorate member list"
+              : "quorate: several members have this name: use an id from quorate member list");
+      return;
+    }
+    var old = staying.getFirst();
+    var urls =
+        request.getPeerUrlsCount() == 0
+            ? old.peerUrls()
+            : PeerUrls.sorted(request.getPeerUrlsList());
+    if (urls.equals(old.peerUrls()) && isUnderWay(old, request.getMember(), check)) {
+      long predecessor =
+          named.stream().mapToLong(NodeEntry::id).filter(id -> id != old.id()).findAny().orElse(0);
+      answer(predecessor, old.id(), reply);
+      return;
+    }
+    long successor = planner.newId();
+    var result =
+        planner.replyTo(
+            metadata.caller(), reply, Objection::sendTo, () -> answer(old.id(), successor, reply));
+    var taken = planner.checkFree(urls, old.id());
+    if (taken == null) {
+      replace(planner, new PlanChange.Replace(old.id(), successor, urls), check, result);
+    } else {
+      result.onRefused(taken);
+    }
+  }
+
+  /// Whether a node is the successor of an unfinished replacement. It is silent while it starts
+  /// again with its new id. So it counts as lost only if the request names that id, or if another
+  /// data directory has asked for its place.
+  private boolean isUnderWay(NodeEntry entry, String named, QuorumCheck check) {
+    var seat = seatOf(entry, check);
+    if (seat.formerName().isEmpty() || !seat.hasJoined()) {
+      return !seat.formerName().isEmpty();
+    }
+    boolean mayBeStarting = planner.nameOf(entry).equals(named) && !joins.hasOtherDisk(entry.id());
+    return stageOf(entry, check) == NodeState.Stage.CATCHING_UP
+        && (check.isUp(entry.id()) || mayBeStarting);
+  }
+
+  /// Replaces a node, unless it is up or the others cannot go on without it.
+  static void replace(
+      Planner planner, PlanChange.Replace change, QuorumCheck check, Planner.Result result) {
+    long old = change.node();
+    if (check.isUp(old)) {
+      result.onRefused(
+          new Objection(
+              Failure.UNHEALTHY,
+              "%s is running with its data: to replace it all the same, stop it and empty its data directory first"
+                  .formatted(check.members().label(old))));
+    } else {
+      planner.proposeWithout(old, check, change, result);
+    }
+  }
+
+  private boolean isNamed(NodeEntry entry, String text) {
+    var digits = text.replaceFirst("^(0[xX])?0*", "");
+    return (!text.isEmpty() && planner.nameOf(entry).equals(text))
+        || Long.toHexString(entry.id()).equalsIgnoreCase(digits);
+  }
+
+  private static Seat seatOf(NodeEntry entry, QuorumCheck check) {
+    return requireNonNull(check.plan().seats().get(entry.id()));
+  }
+
+  private void answer(long old, long successor, Rpc.Reply reply) {
+    reply.complete(
+        ReplaceMemberResponse.newBuilder()
+            .setHeader(served.header(0))
+            .setOldId(old)
+            .setNewId(successor));
+  }
+
+  // Changes under way
+
+  private void changes(Rpc.Metadata metadata, ChangesRequest request, Rpc.Reply reply) {
+    planner.survey(check -> reply.complete(changes(check)));
+  }
+
+  private ChangesResponse.Builder changes(QuorumCheck check) {
+    var plan = check.plan();
+    var response =
+        ChangesResponse.newBuilder()
+            .setHeader(served.header(0))
+            .setGroupCount(plan.groups().size());
+    for (var entry : planner.nodes()) {
+      if (plan.seats().containsKey(entry.id())) {
+        response.addNodes(stateOf(entry, check));
+      }
+    }
+    addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, response);
+    check
+        .groups()
+        .groups()
+        .forEach(entry -> addChange(entry.number(), entry.name(), check, response));
+    return response;
+  }
+
+  private NodeState.Builder stateOf(NodeEntry entry, QuorumCheck check) {
+    var report = check.up().getOrDefault(entry.id(), NodeReport.NONE);
+    return NodeState.newBuilder()
+        .setId(entry.id())
+        .setName(planner.nameOf(entry))
+        .setVersion(entry.version())
+        .setIsLearner(seatOf(entry, check).isLearner())
+        .setStage(stageOf(entry, check))
+        .setIsUp(check.isUp(entry.id()))
+        .addAllPeerUrls(entry.peerUrls())
+        .addAllClientUrls(entry.clientUrls())
+        .setVotingGroups(
+            (int)
+                check.plan().groups().values().stream()
+                    .filter(group -> group.confirmed().hasVoterOn(entry.id()))
+                    .count())
+        .setCurrentGroups((int) report.currentGroups())
+        .setReceivedBytes(report.receivedBytes())
+        .setStoredBytes(report.storedBytes());
+  }
+
+  private static NodeState.Stage stageOf(NodeEntry entry, QuorumCheck check) {
+    var seat = seatOf(entry, check);
+    if (seat.isLeaving()) {
+      return NodeState.Stage.LEAVING;
+    } else if (!seat.hasJoined()) {
+      return NodeState.Stage.ADDED;
+    }
+    // A vote proves that the replica was in step. A learner has only its own word for it.
+    var report = check.up().get(entry.id());
+    boolean lags =
+        seat.isLearner() && report != null && report.currentGroups() < check.plan().groups().size();
+    return lags || !check.plan().hasItsRole(entry.id())
+        ? NodeState.Stage.CATCHING_UP
+        : NodeState.Stage.MEMBER;
+  }
+
+  private static void addChange(
+      int number, String name, QuorumCheck check, ChangesResponse.Builder response) {
+    if (!check.plan().isReached(number)) {
+      var its = check.plan().of(number);
+      response.addGroups(
+          GroupChange.newBuilder()
+              .setGroup(name)
+              .setEra(its.confirmed().number())
+              .setDescription(
+                  EraWords.steps(its, check.plan().placement(number), check.members())));
+    }
+  }
+}

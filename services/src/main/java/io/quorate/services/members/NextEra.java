@@ -1,0 +1,80 @@
+package io.quorate.services.members;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.store.directory.Placement;
+import io.quorate.store.directory.Target;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the next era of a group on the way to its plan.
+///
+/// It adds missing nodes as learners, promotes those that are in step, and drops surplus learners.
+/// A surplus voter goes once all voters of the plan vote, so a move keeps the redundancy. One that
+/// is down adds none, and goes at once.
+final class NextEra {
+  private NextEra() {}
+
+  /// @param inStep the members that have just answered the leader and lack few entries, with the
+  ///   leader
+  /// @param isReachable whether a node is linked, and not known to be down
+  /// @param successor chooses the first leader among voters, if the present one does not stay a
+  ///   voter
+  /// @return null if the era has to stay for now
+  static @Nullable Era after(
+      Era era,
+      Target target,
+      Placement wanted,
+      ReplicaId leader,
+      Set<ReplicaId> inStep,
+      LongPredicate isReachable,
+      Function<List<ReplicaId>, ReplicaId> successor) {
+    var voters = new TreeSet<>(era.voters());
+    era.learners().stream()
+        .filter(learner -> wanted.voters().contains(learner.node()) && inStep.contains(learner))
+        .forEach(voters::add);
+    var staying = voters.stream().filter(voter -> wanted.voters().contains(voter.node())).toList();
+    boolean doAllVote = staying.size() == wanted.voters().size();
+    var useful = new ArrayList<>(voters);
+    useful.removeIf(voter ->
+        !staying.contains(voter) && !inStep.contains(voter) && !isReachable.test(voter.node()));
+    // If the voters cannot change yet, the learners and the protocol may.
+    for (var chosen : List.of(doAllVote ? staying : useful, era.voters())) {
+      var answering = chosen.stream().filter(inStep::contains).toList();
+      if (answering.isEmpty()) {
+        continue;
+      }
+      var next =
+          era.next(
+              target.protocol(),
+              target.optionsFor(chosen.size()),
+              chosen,
+              learners(era, wanted, chosen),
+              chosen.contains(leader) ? leader : successor.apply(answering));
+      // There is no way back from a stop-sign, so a quorum of the new voters must have answered.
+      if (Quorum.ofElectedTerms(next).suffices(inStep::contains)) {
+        return target.isMetBy(era) && Placement.of(next).equals(Placement.of(era)) ? null : next;
+      }
+    }
+    return null;
+  }
+
+  private static List<ReplicaId> learners(Era era, Placement wanted, List<ReplicaId> voters) {
+    var learners = new ArrayList<ReplicaId>();
+    for (long node : wanted.members()) {
+      var present = era.memberOn(node);
+      if (present == null) {
+        learners.add(new ReplicaId(node, era.number() + 1));
+      } else if (!voters.contains(present)) {
+        learners.add(present);
+      }
+    }
+    return learners;
+  }
+}

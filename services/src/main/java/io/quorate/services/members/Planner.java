@@ -1,0 +1,283 @@
+package io.quorate.services.members;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Callback;
+import io.quorate.node.Node;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.NodeEntry;
+import io.quorate.store.command.Publication;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes changes into the plan in the group `default`, and waits until the groups have followed.
+final class Planner {
+  /// How long a call waits for its change to finish.
+  private static final long PATIENCE_NANOS = 30_000_000_000L;
+
+  /// Takes the outcome of a change.
+  interface Result {
+    /// The client that requests the change, or the node itself.
+    Caller caller();
+
+    /// The change is part of the plan.
+    void onPlanned();
+
+    void onRefused(Objection objection);
+
+    /// The change has failed, or may have.
+    void onFailure(RpcError error);
+  }
+
+  /// What a request wants, once this node is up to date.
+  interface Intent {
+    /// Answers with [Result#onRefused], or continues with [Planner#propose].
+    void decide(QuorumCheck check);
+  }
+
+  private record Waiter(BooleanSupplier isDone, Runnable then) {}
+
+  private final Node<Outcome> node;
+  private final ServedGroup served;
+  private final KvStore store;
+  private final Reports reports;
+  private final Set<Waiter> waiters = new LinkedHashSet<>();
+
+  /// @param served that of the group `default`
+  Planner(ServedGroup served, Reports reports) {
+    this.node = served.node();
+    this.served = served;
+    this.store = served.store();
+    this.reports = reports;
+  }
+
+  /// The plan, or the one that the first change will begin with.
+  ClusterPlan plan() {
+    return store.plan().hasBegun()
+        ? store.plan()
+        : ClusterPlan.first(node.group().replica().era(), store.groups());
+  }
+
+  /// The nodes, by id. Until the directory is decided, these are the founders.
+  List<NodeEntry> nodes() {
+    if (store.plan().hasBegun()) {
+      return store.directory();
+    }
+    var nodes = new ArrayList<NodeEntry>();
+    for (var founder : node.members().nodes().values()) {
+      var listed = store.directory().stream().filter(each -> each.id() == founder.id()).findAny();
+      // The flags have the current URLs. The directory has those with which the cluster began.
+      nodes.add(
+          listed
+              .orElse(
+                  new NodeEntry(founder.id(), NodeEntry.NO_DISK, "", List.of(), List.of(), "", 0))
+              .withPeerUrls(founder.peerUrls()));
+    }
+    return nodes;
+  }
+
+  /// The nodes that are not leaving.
+  List<NodeEntry> staying() {
+    var ids = plan().nodes(seat -> !seat.isLeaving());
+    return nodes().stream().filter(entry -> ids.contains(entry.id())).toList();
+  }
+
+  /// See [PeerUrls#checkFree].
+  @Nullable Objection checkFree(List<String> urls, long owner) {
+    return PeerUrls.checkFree(urls, staying(), owner, node.members());
+  }
+
+  /// The name of a node. A replacement has that of its predecessor until it has published its own.
+  String nameOf(NodeEntry entry) {
+    var seat = store.plan().seats().get(entry.id());
+    var known = node.members().nodes().get(entry.id());
+    if (!entry.name().isEmpty()) {
+      return entry.name();
+    } else if (seat != null && !seat.formerName().isEmpty()) {
+      return seat.formerName();
+    }
+    return known == null ? "" : known.name();
+  }
+
+  /// A random id for a new member.
+  long newId() {
+    long id = node.random().nextLong();
+    return id == 0 ? 1 : id;
+  }
+
+  /// Passes on which nodes are up. Needs no quorum.
+  void survey(Consumer<QuorumCheck> then) {
+    reports.collect(up -> then.accept(new QuorumCheck(plan(), store.groups(), node.members(), up)));
+  }
+
+  /// Finds out which nodes are up, and brings this node's directory up to date.
+  void consider(Result result, Intent intent) {
+    survey(check -> {
+      var objection = check.ofEra(Node.DEFAULT_GROUP, node.group().replica().era());
+      if (objection != null) {
+        result.onRefused(objection);
+      } else {
+        served.afterBarrier(
+            step(result, () -> {}),
+            () ->
+                intent.decide(new QuorumCheck(plan(), store.groups(), node.members(), check.up())));
+      }
+    });
+  }
+
+  /// Proposes a change, after all that the first change of a cluster needs.
+  void propose(PlanChange change, Result result) {
+    Runnable proposing =
+        () -> {
+          var call = step(result, result::onPlanned);
+          var command = Command.of(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(change));
+          served.authorize(
+              result.caller(), command, call, encoded -> served.group().propose(encoded, call));
+        };
+    if (store.plan().hasBegun()) {
+      proposing.run();
+      return;
+    }
+    served.whenSupported(
+        FeatureLevel.CHANGES,
+        Failure.NO_CHANGES_YET,
+        step(result, () -> {}),
+        () -> {
+          var addresses =
+              nodes().stream()
+                  .map(each -> new PlanChange.Update(each.id(), each.peerUrls()))
+                  .toList();
+          var begin = new PlanChange.Begin(plan().of(Node.DEFAULT_GROUP).confirmed(), addresses);
+          served.group().propose(begin.command(), step(result, proposing));
+        });
+  }
+
+  /// The same for a change that takes a node out, unless the others cannot go on without it. If
+  /// that node is down, it may run an earlier version and would block the feature level forever. So
+  /// the level is first published in its name.
+  void proposeWithout(long leaving, QuorumCheck check, PlanChange change, Result result) {
+    var objection = check.ofRemoval(leaving);
+    if (objection != null) {
+      result.onRefused(objection);
+      return;
+    }
+    var entry = store.directory().stream().filter(each -> each.id() == leaving).findAny();
+    if (FeatureLevel.CHANGES.isReachedAt(store.featureLevel())
+        || entry.isEmpty()
+        || check.isUp(leaving)) {
+      propose(change, result);
+      return;
+    }
+
+    served
+        .group()
+        .propose(
+            Publication.inNameOf(entry.get(), FeatureLevel.CHANGES.number()).command(),
+            step(result, () -> raiseLevel(check, () -> propose(change, result), result)));
+  }
+
+  /// The command has no effect unless all nodes have published the level.
+  private void raiseLevel(QuorumCheck check, Runnable then, Result result) {
+    if (check.up().keySet().stream()
+        .allMatch(each -> node.supports(each, FeatureLevel.CHANGES.number()))) {
+      served
+          .group()
+          .propose(
+              Command.ofNumber(Command.Type.RAISE_LEVEL, FeatureLevel.CHANGES.number()).encode(),
+              step(result, then));
+    } else {
+      result.onFailure(RpcError.of(Failure.NO_CHANGES_YET));
+    }
+  }
+
+  private static Callback<Outcome> step(Result result, Runnable then) {
+    return Callback.of(
+        outcome -> {
+          if (outcome instanceof Outcome.Failed(var why)) {
+            result.onFailure(RpcError.of(why));
+          } else {
+            then.run();
+          }
+        },
+        why -> result.onFailure(RpcError.of(why)));
+  }
+
+  /// The result of a call.
+  ///
+  /// @param refusal answers the call with an objection
+  Result replyTo(
+      Caller caller, Rpc.Reply reply, BiConsumer<Objection, Rpc.Reply> refusal, Runnable planned) {
+    return new Result() {
+      @Override
+      public Caller caller() {
+        return caller;
+      }
+
+      @Override
+      public void onPlanned() {
+        planned.run();
+      }
+
+      @Override
+      public void onRefused(Objection objection) {
+        node.log("refused a change: " + objection.reason());
+        refusal.accept(objection, reply);
+      }
+
+      @Override
+      public void onFailure(RpcError error) {
+        error.sendTo(reply);
+      }
+    };
+  }
+
+  // Waiting for the groups
+
+  /// Continues once a condition holds, or fails the call after some time. The change continues in
+  /// any case.
+  ///
+  /// @param what the change, for the message
+  void await(BooleanSupplier isDone, String what, Rpc.Reply reply, Runnable then) {
+    if (isDone.getAsBoolean()) {
+      then.run();
+      return;
+    }
+    var waiter = new Waiter(isDone, then);
+    waiters.add(waiter);
+    Runnable giveUp =
+        () -> {
+          if (waiters.remove(waiter)) {
+            reply.fail(
+                Code.UNAVAILABLE.number(),
+                "quorate: %s has not finished yet, and continues by itself: see quorate status"
+                    .formatted(what));
+          }
+        };
+    reply.whenCancelled(giveUp);
+    node.after(PATIENCE_NANOS, giveUp);
+  }
+
+  /// Something has changed that calls may wait for.
+  void onChange() {
+    for (var waiter : List.copyOf(waiters)) {
+      if (waiter.isDone.getAsBoolean() && waiters.remove(waiter)) {
+        waiter.then.run();
+      }
+    }
+  }
+}

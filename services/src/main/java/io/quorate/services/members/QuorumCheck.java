@@ -1,0 +1,144 @@
+package io.quorate.services.members;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.node.Node;
+import io.quorate.node.NodeReport;
+import io.quorate.node.peers.Members;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Placement;
+import io.quorate.store.directory.Seat;
+import io.quorate.store.request.Failure;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a change against the nodes that are up now. Each method returns null if the change may go
+/// on.
+///
+/// This view may be outdated at once, so safety does not depend on it. It spares the operator a
+/// change that would wait forever: [NextEra] never leaves a group without a quorum.
+///
+/// @param up the reports of the nodes that are up
+record QuorumCheck(
+    ClusterPlan plan, GroupDirectory groups, Members members, SortedMap<Long, NodeReport> up) {
+  boolean isUp(long node) {
+    return up.containsKey(node);
+  }
+
+  /// Whether a group can decide a stop-sign.
+  @Nullable Objection ofGroup(int number) {
+    return ofEra(number, plan.of(number).confirmed());
+  }
+
+  @Nullable Objection ofEra(int number, Era era) {
+    if (Quorum.ofElectedTerms(era).suffices(voter -> isUp(voter.node()))) {
+      return null;
+    }
+    var down = down(Placement.of(era).voters());
+    if (number == Node.DEFAULT_GROUP) {
+      return unhealthy(
+          "the cluster has no quorum, because %s did not answer: start what is down, and try again; only if their data are lost, see --force-new-cluster in docs/operations.md"
+              .formatted(down));
+    }
+    var name =
+        groups.groups().stream()
+            .filter(each -> each.number() == number)
+            .findAny()
+            .orElseThrow()
+            .name();
+    return unhealthy(
+        "group %s has no quorum, because %s did not answer: start what is down, and try again; only if that is impossible, use quorate group delete --force %s"
+            .formatted(name, down, name));
+  }
+
+  /// etcd's rules for a new member (etcd-C5 to C7).
+  @Nullable Objection ofAddition(boolean isLearner, int maxLearners) {
+    var learners = plan.nodes(seat -> seat.isLearner() && !seat.isLeaving());
+    var voters = plan.nodes(seat -> !seat.isLearner() && !seat.isLeaving());
+    var started = plan.nodes(Seat::isVoter);
+    int needed = (voters.size() + 1) / 2 + 1;
+    if (isLearner && learners.size() >= maxLearners) {
+      return new Objection(
+          Failure.TOO_MANY_LEARNERS,
+          "--max-learners is %s: raise it%s"
+              .formatted(
+                  maxLearners,
+                  learners.isEmpty() ? "" : ", or promote or remove " + members.labels(learners)));
+    } else if (voters.size() == 1) {
+      return null;
+    } else if (!isLearner && started.size() < needed) {
+      var waiting = new TreeSet<>(voters);
+      waiting.removeAll(started);
+      return new Objection(
+          Failure.NOT_ENOUGH_STARTED,
+          "%s was added and has not started: start or remove it before you add another voter"
+              .formatted(members.labels(waiting)));
+    } else if (voters.stream().filter(this::isUp).count() < needed) {
+      return unhealthy(
+          "a larger cluster would have no quorum without %s: start what is down, or use quorate member replace or quorate member remove first"
+              .formatted(down(voters)));
+    }
+    return null;
+  }
+
+  /// Whether all groups can go on without a node (etcd-C8).
+  @Nullable Objection ofRemoval(long node) {
+    var left = plan.nodes(Seat::isVoter);
+    boolean votes = left.remove(node) && hasVotes(node);
+    var stalled = left.stream().filter(each -> !isUp(each) && !plan.hasItsRole(each)).toList();
+    // A new node without a vote counts in no quorum while it is down.
+    left.removeIf(each -> !isUp(each) && !hasVotes(each));
+    if (votes && isUp(node) && !stalled.isEmpty()) {
+      return unhealthy(
+          "%s keeps its vote until all new nodes have theirs, and %s did not answer: start, replace or remove what is down first"
+              .formatted(members.label(node), members.labels(stalled)));
+    } else if (left.isEmpty()) {
+      return new Objection(
+          Failure.NOT_ENOUGH_STARTED,
+          "%s is the only voter: add another node first".formatted(members.label(node)));
+    } else if (votes && left.stream().filter(this::isUp).count() <= left.size() / 2) {
+      return unhealthy(
+          "the voters that remain after %s would have no quorum without %s: start, replace or remove what is down first"
+              .formatted(members.label(node), down(left)));
+    }
+    for (var each : plan.groups().entrySet()) {
+      var objection =
+          each.getValue().confirmed().memberOn(node) == null ? null : ofGroup(each.getKey());
+      if (objection != null) {
+        return objection;
+      }
+    }
+    return null;
+  }
+
+  private boolean hasVotes(long node) {
+    return plan.groups().values().stream().anyMatch(each -> each.confirmed().hasVoterOn(node));
+  }
+
+  /// Whether all replicas of a learner are in step (etcd-C13).
+  @Nullable Objection ofPromotion(long node) {
+    var report = up.get(node);
+    if (report == null) {
+      return new Objection(
+          Failure.LEARNER_NOT_READY, "%s is not running: start it".formatted(members.label(node)));
+    }
+    return report.currentGroups() >= plan.groups().size()
+        ? null
+        : new Objection(
+            Failure.LEARNER_NOT_READY,
+            "%s has caught up with %s of %s groups: try again later"
+                .formatted(members.label(node), report.currentGroups(), plan.groups().size()));
+  }
+
+  /// The names of those nodes that are down.
+  String down(Collection<Long> nodes) {
+    return members.labels(nodes.stream().filter(node -> !isUp(node)).toList());
+  }
+
+  private static Objection unhealthy(String reason) {
+    return new Objection(Failure.UNHEALTHY, reason);
+  }
+}

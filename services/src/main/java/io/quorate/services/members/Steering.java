@@ -1,0 +1,220 @@
+package io.quorate.services.members;
+
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Status;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.store.KvStore;
+import io.quorate.store.directory.GroupPlan;
+import io.quorate.store.directory.Placement;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Leads the groups whose leader is on this node to their plan, one era at a time.
+///
+/// A leader confirms its era in the directory once the era has decided an entry. It proposes a
+/// stop-sign only when its own directory shows that confirmation. Otherwise a leader whose
+/// directory lags could undo a later change. A group sleeps only when it has reached its plan, or
+/// waits for its turn or for a node that is down.
+final class Steering {
+  /// The time between two looks at groups that have not reached their plan. It doubles while none
+  /// of them moves, because a node may be down for days.
+  private static final long MIN_INTERVAL_NANOS = 10_000_000;
+
+  private static final long MAX_INTERVAL_NANOS = 160_000_000;
+
+  /// Stop-signs that a node has open at a time. Each era costs flushes of the journal, which the
+  /// clients share.
+  private static final int MAX_OPEN = 16;
+
+  /// Groups whose members a node changes at a time. The others sleep until their turn, because the
+  /// heartbeats of 1,000 groups would leave little time for catching up.
+  private static final int MAX_MOVING = 8;
+
+  /// After this time a group no longer counts as one of them, so that a slow one does not block the
+  /// others.
+  private static final long TURN_NANOS = 10_000_000_000L;
+
+  private static final int MAX_CONFIRMED_AT_ONCE = 256;
+
+  /// A stop-sign or a no-op that this node has proposed.
+  private record Proposal(long term, long at) {}
+
+  private final Node<Outcome> node;
+  private final KvStore store;
+
+  /// By the number of the group. They count as lost after an election timeout.
+  private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
+
+  /// When each group got its turn, by number, until it has reached its plan.
+  private final Map<Integer, Long> moving = new TreeMap<>();
+
+  private long intervalNanos = MIN_INTERVAL_NANOS;
+  private long plannedAt = Long.MAX_VALUE;
+  private boolean isConfirming;
+
+  /// @param store that of the group `default`
+  Steering(Node<Outcome> node, KvStore store) {
+    this.node = node;
+    this.store = store;
+  }
+
+  /// The plan or a leader has changed.
+  void onChange() {
+    if (store.plan().hasBegun()) {
+      planIn(MIN_INTERVAL_NANOS);
+    }
+  }
+
+  /// Of several planned looks, only the earliest takes place.
+  private void planIn(long delayNanos) {
+    intervalNanos = delayNanos;
+    long at = node.now() + delayNanos;
+    if (at < plannedAt) {
+      plannedAt = at;
+      node.after(
+          delayNanos,
+          () -> {
+            if (plannedAt == at) {
+              plannedAt = Long.MAX_VALUE;
+              steer();
+            }
+          });
+    }
+  }
+
+  private void steer() {
+    var plan = store.plan();
+    stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
+    var ofOthers = plan.placement(Node.DEFAULT_GROUP + 1);
+    var unconfirmed = new TreeMap<Integer, Era>();
+    moving.keySet().removeIf(number -> !leads(number));
+    boolean isUnderWay = false;
+    for (var group : node.groups()) {
+      var its = plan.groups().get(group.number());
+      if (its != null && group.isLeader()) {
+        var wanted =
+            group.number() == Node.DEFAULT_GROUP ? plan.placement(Node.DEFAULT_GROUP) : ofOthers;
+        isUnderWay |= steer(group, its, wanted, unconfirmed);
+      }
+    }
+    confirm(unconfirmed);
+    if (isUnderWay) {
+      boolean moves = !stopSigns.isEmpty() || !unconfirmed.isEmpty();
+      planIn(moves ? MIN_INTERVAL_NANOS : Math.min(2 * intervalNanos, MAX_INTERVAL_NANOS));
+    }
+  }
+
+  private boolean isOver(int number, Proposal proposal) {
+    var group = node.table().get(number);
+    return group == null
+        || group.leadership().term() != proposal.term
+        || node.now() - proposal.at > node.timing().electionNanos();
+  }
+
+  private boolean leads(int number) {
+    var group = node.table().get(number);
+    return group != null && group.isLeader();
+  }
+
+  /// @param unconfirmed takes the group's era if it is to be confirmed
+  /// @return whether the group has not reached its plan
+  private boolean steer(
+      Group<Outcome> group, GroupPlan plan, Placement wanted, Map<Integer, Era> unconfirmed) {
+    var replica = group.replica();
+    var era = replica.era();
+    if (era.number() == plan.confirmed().number()
+        && plan.target().isMetBy(era)
+        && Placement.of(era).equals(wanted)) {
+      moving.remove(group.number());
+      return false;
+    } else if (era.number() == plan.confirmed().number() && !mayMove(group, plan, wanted)) {
+      return true;
+    }
+    replica.wake();
+    if (replica.decided() == era.base()) {
+      // A leader of Zab appends no entry of its own accord.
+      if (replica.status().last() == era.base()
+          && replica.status().leadership().isLedBy(replica.id())) {
+        replica.proposeNoOp();
+      }
+    } else if (era.number() > plan.confirmed().number()) {
+      if (unconfirmed.size() < MAX_CONFIRMED_AT_ONCE) {
+        unconfirmed.put(group.number(), era);
+      }
+    } else if (era.number() == plan.confirmed().number()
+        && stopSigns.size() < MAX_OPEN
+        && !stopSigns.containsKey(group.number())) {
+      var next =
+          NextEra.after(
+              era,
+              plan.target(),
+              wanted,
+              replica.id(),
+              replica.membersInStep(),
+              node::isReachable,
+              voters -> mostComplete(group, voters));
+      if (next != null) {
+        stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
+        replica.proposeStopSign(next);
+      }
+    }
+    return true;
+  }
+
+  /// Whether it is the turn of a group. `default` and a switch of protocol never wait.
+  private boolean mayMove(Group<Outcome> group, GroupPlan plan, Placement wanted) {
+    long now = node.now();
+    boolean isUrgent =
+        group.number() == Node.DEFAULT_GROUP || !plan.target().isMetBy(plan.confirmed());
+    if (!isUrgent
+        && !moving.containsKey(group.number())
+        && moving.values().stream().filter(since -> now - since < TURN_NANOS).count()
+            >= MAX_MOVING) {
+      return false;
+    } else if (isBlocked(group, plan, wanted)) {
+      moving.remove(group.number());
+      return false;
+    }
+    moving.putIfAbsent(group.number(), now);
+    return true;
+  }
+
+  /// Whether there would be no next era even if all members that are up were in step.
+  private boolean isBlocked(Group<Outcome> group, GroupPlan plan, Placement wanted) {
+    var era = group.replica().era();
+    var up = new TreeSet<>(era.members());
+    up.removeIf(member -> !node.isReachable(member.node()));
+    return NextEra.after(
+            era, plan.target(), wanted, group.replica().id(), up, node::isReachable, List::getFirst)
+        == null;
+  }
+
+  /// Among equals, the groups take turns, so that one node does not get all of them.
+  private static ReplicaId mostComplete(Group<Outcome> group, List<ReplicaId> voters) {
+    var peers =
+        group.replica().status().peers().stream()
+            .filter(peer -> voters.contains(peer.id()))
+            .toList();
+    long most = peers.stream().mapToLong(Status.Peer::matched).max().orElseThrow();
+    var best = peers.stream().filter(peer -> peer.matched() == most).toList();
+    return best.get(group.number() % best.size()).id();
+  }
+
+  private void confirm(SortedMap<Integer, Era> eras) {
+    if (!eras.isEmpty() && !isConfirming) {
+      isConfirming = true;
+      node.group()
+          .propose(
+              new PlanChange.Confirm(eras).command(),
+              Callback.of(outcome -> isConfirming = false, why -> isConfirming = false));
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.quorate.services.members;
+
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.SwitchGroupRequest;
+import io.quorate.api.quorate.SwitchGroupResponse;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.paxos.MultiPaxos;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Target;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// Changes the protocol and the options of a group.
+final class SwitchService {
+  static final MethodTable<SwitchService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getSwitchMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .unary(SwitchService::call));
+
+  /// The clock drift of leader leases if the request names none, as for the flag.
+  private static final int DEFAULT_DRIFT_PPM = 10_000;
+
+  private final ServedGroup served;
+  private final Planner planner;
+
+  /// @param served that of the group `default`
+  SwitchService(ServedGroup served, Planner planner) {
+    this.served = served;
+    this.planner = planner;
+  }
+
+  private void call(Rpc.Metadata metadata, SwitchGroupRequest request, Rpc.Reply reply) {
+    planner.consider(
+        planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {}),
+        check -> decide(metadata, request, check, reply));
+  }
+
+  private void decide(
+      Rpc.Metadata metadata, SwitchGroupRequest request, QuorumCheck check, Rpc.Reply reply) {
+    var entry = check.groups().named(request.getName());
+    if (entry == null
+        && !request.getName().isEmpty()
+        && !request.getName().equals(GroupEntry.DEFAULT)) {
+      reply.fail(Failure.GROUP_NOT_FOUND);
+      return;
+    }
+    int number = entry == null ? Node.DEFAULT_GROUP : entry.number();
+    var present = check.plan().of(number);
+    var voters = check.plan().placement(number).voters();
+    Era wanted;
+    try {
+      wanted = eraFor(request, present.target(), voters);
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      return;
+    }
+    var target = Target.of(wanted);
+    boolean isChange = !target.isMetBy(present.confirmed());
+    var result =
+        planner.replyTo(
+            metadata.caller(),
+            reply,
+            Objection::sendTo,
+            () -> await(number, target, isChange, reply));
+    var objection = check.ofGroup(number);
+    if (present.target().isMetBy(wanted)) {
+      await(number, present.target(), isChange, reply);
+    } else if (objection != null) {
+      result.onRefused(objection);
+    } else if (!Quorum.ofElectedTerms(wanted).suffices(voter -> check.isUp(voter.node()))) {
+      result.onRefused(
+          new Objection(
+              Failure.UNHEALTHY,
+              "with these options, the group would have no quorum without %s: start what is down, or choose smaller quorums"
+                  .formatted(check.down(voters))));
+    } else {
+      planner.propose(new PlanChange.Retarget(number, target), result);
+    }
+  }
+
+  /// An era on these nodes with what the request asks for.
+  ///
+  /// @throws IllegalArgumentException with a sentence that says why it is not possible
+  private static Era eraFor(SwitchGroupRequest request, Target present, Set<Long> voters) {
+    var protocol =
+        Protocols.named(
+            request.getProtocol().isEmpty() ? present.protocol() : request.getProtocol());
+    var old = present.optionsFor(voters.size());
+    int lease = request.hasLeaderLeaseMillis() ? request.getLeaderLeaseMillis() : old.leaseMillis();
+    int oldDrift = old.leaseMillis() == 0 ? DEFAULT_DRIFT_PPM : old.leaseDriftPpm();
+    int drift = request.hasClockDriftPpm() ? request.getClockDriftPpm() : oldDrift;
+    if (lease == 0 && request.getClockDriftPpm() != 0) {
+      throw new IllegalArgumentException(
+          "a clock drift applies only to leader leases: add --leader-lease");
+    }
+    var options =
+        new Era.Options(
+            request.hasElectingQuorum() ? request.getElectingQuorum() : old.electing(),
+            request.hasDecidingQuorum() ? request.getDecidingQuorum() : old.deciding(),
+            lease,
+            lease == 0 ? 0 : drift,
+            request.hasLeaderlessReads() ? request.getLeaderlessReads() : old.leaderlessReads());
+    var era =
+        Era.first(
+            protocol.name(),
+            voters.stream().map(node -> new ReplicaId(node, 1)).toList(),
+            List.of(),
+            options);
+    try {
+      if (options.leaderlessReads() && !protocol.equals(MultiPaxos.PROTOCOL)) {
+        throw new IllegalArgumentException("only Multi-Paxos supports leaderless reads");
+      }
+      protocol.requireMayBegin(era);
+    } catch (IllegalArgumentException e) {
+      throw old.equals(Era.Options.DEFAULT)
+          ? e
+          : new IllegalArgumentException(
+              "%s; the group has options that stay unless the same command changes them: %s (0 or false turns an option off, as in --leader-lease 0)"
+                  .formatted(e.getMessage(), old.describe()),
+              e);
+    }
+    return era;
+  }
+
+  private void await(int number, Target target, boolean isChange, Rpc.Reply reply) {
+    BooleanSupplier isOver =
+        () -> {
+          var its = planner.plan().groups().get(number);
+          return its == null || !its.target().equals(target) || target.isMetBy(its.confirmed());
+        };
+    planner.await(isOver, "the switch", reply, () -> answer(number, target, isChange, reply));
+  }
+
+  private void answer(int number, Target target, boolean isChange, Rpc.Reply reply) {
+    var its = planner.plan().groups().get(number);
+    if (its == null) {
+      reply.fail(Failure.GROUP_NOT_FOUND);
+    } else if (!target.isMetBy(its.confirmed())) {
+      reply.fail(
+          Code.ABORTED.number(),
+          "quorate: a later switch has replaced this one: see quorate status");
+    } else {
+      var era = its.confirmed();
+      reply.complete(
+          SwitchGroupResponse.newBuilder()
+              .setHeader(served.header(0))
+              .setEra(era.number())
+              .setProtocol(era.protocol())
+              .setOptions(era.options().describe())
+              .setChanged(isChange));
+    }
+  }
+}

@@ -1,0 +1,18 @@
+/// The services that a node offers on its key-value stores. They run on the loop of the node, and
+/// reach their groups through `io.quorate.node.Group`.
+///
+/// | package | task | begin reading at |
+/// | --- | --- | --- |
+/// | `rpc` | declares methods, with their right, scope and reader | `ApiMethod`, `RpcMethods` |
+/// | `auth` | checks rights, and manages users and roles | `Gate` |
+/// | `groups` | starts the services of each group, and routes calls to them | `ServedGroups` |
+/// | `etcd` | etcd's services for one group | `ServedGroup`, `KeyValueService` |
+/// | `watch` | finds the watchers of each change | `WatchHub` |
+/// | `lease` | keeps the time of leases | `Lessor` |
+/// | `queue` | locks and elections | `OwnerQueue` |
+/// | `commit` | transactions across groups | `TransactionCommit` |
+/// | `contention` | lets calls wait for keys that a transaction holds | `LockWaits` |
+/// | `members` | changes of members and protocols | `Planner`, `Steering` |
+/// | `upkeep` | periodic tasks of a group | `GroupTasks` |
+/// | `recovery` | reads the data of a surviving node, to found a new cluster | `Survivor` |
+package io.quorate.services;

@@ -1,0 +1,205 @@
+package io.quorate.services.queue;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.base.Bytes;
+import io.quorate.services.watch.EventSink;
+import io.quorate.services.watch.WatchHub;
+import io.quorate.services.watch.Watcher;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.watch.Event;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of a queue by their age, kept up to date by a watch. All calls that wait in the queue
+/// at this node share them, so a deletion makes no call read the queue again.
+final class LiveQueue implements EventSink {
+  /// A queue with more keys is not followed, because it would need too much memory.
+  private static final int MAX_KEYS = 10_000;
+
+  /// A call that waits until its key has a certain place.
+  interface Waiter {
+    /// The place of the key may have changed.
+    void onChange();
+
+    /// The queue is no longer followed.
+    void onEnd();
+  }
+
+  enum Place {
+    /// This node has not applied the creation of the key yet.
+    UNKNOWN,
+    MISSING,
+    WAITING,
+    /// The queue has no older key.
+    FIRST
+  }
+
+  private record Aged(long created, Bytes key) implements Comparable<Aged> {
+    private static final Comparator<Aged> ORDER =
+        Comparator.comparingLong(Aged::created).thenComparing(Aged::key);
+
+    @Override
+    public int compareTo(Aged other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  private final KeyRange range;
+  private final WatchHub hub;
+  private final Runnable onEnd;
+  private final Map<Bytes, Long> created = new TreeMap<>();
+  private final TreeSet<Aged> byAge = new TreeSet<>();
+
+  /// The waiting calls, by the create revisions of their keys.
+  private final TreeMap<Long, Set<Waiter>> waiters = new TreeMap<>();
+
+  /// The keys are those of this revision; 0 until they are read.
+  private long revision;
+
+  private @Nullable Watcher watcher;
+  private boolean isOver;
+  private boolean isUsed;
+
+  /// @param onEnd is called when the queue is no longer followed
+  LiveQueue(KeyRange range, WatchHub hub, Runnable onEnd) {
+    this.range = range;
+    this.hub = hub;
+    this.onEnd = onEnd;
+  }
+
+  /// Reads the queue, and follows it from then on.
+  void begin(LocalCalls calls) {
+    var all =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(range.from().asByteBuffer()))
+            .setRangeEnd(
+                range.to() == null
+                    ? ByteString.copyFrom(new byte[1])
+                    : ByteString.copyFrom(range.to().asByteBuffer()))
+            .setSerializable(true)
+            .setKeysOnly(true)
+            .setLimit(MAX_KEYS);
+    calls.range(all.build(), _ -> end(), this::onRead);
+  }
+
+  private void onRead(RangeResponse read) {
+    if (isOver) {
+      return;
+    } else if (read.getMore()) {
+      end();
+      return;
+    }
+    for (var each : read.getKvsList()) {
+      add(Bytes.of(each.getKey().toByteArray()), each.getCreateRevision());
+    }
+    revision = read.getHeader().getRevision();
+    watcher = hub.watch(new Watcher.Filter(range, true, true, false), revision + 1, this);
+    tellAll(Waiter::onChange);
+  }
+
+  private void add(Bytes key, long revision) {
+    if (created.put(key, revision) == null) {
+      byAge.add(new Aged(revision, key));
+    }
+  }
+
+  /// The revision of the places, after the keys were read.
+  long revision() {
+    return revision;
+  }
+
+  Place placeOf(Bytes key, long since) {
+    if (revision < since) {
+      return Place.UNKNOWN;
+    } else if (!Long.valueOf(since).equals(created.get(key))) {
+      return Place.MISSING;
+    }
+    return byAge.first().created < since ? Place.WAITING : Place.FIRST;
+  }
+
+  /// @param since the create revision of the key for which the call waits
+  void join(long since, Waiter waiter) {
+    isUsed = true;
+    waiters.computeIfAbsent(since, _ -> new LinkedHashSet<>()).add(waiter);
+  }
+
+  void leave(long since, Waiter waiter) {
+    var same = waiters.get(since);
+    if (same != null && same.remove(waiter) && same.isEmpty()) {
+      waiters.remove(since);
+    }
+  }
+
+  /// Ends this object unless it was used since the last call.
+  void endIfUnused() {
+    if (!isUsed && waiters.isEmpty()) {
+      end();
+    }
+    isUsed = false;
+  }
+
+  private void end() {
+    if (isOver) {
+      return;
+    }
+    isOver = true;
+    if (watcher != null) {
+      hub.close(watcher);
+    }
+    onEnd.run();
+    tellAll(Waiter::onEnd);
+  }
+
+  /// A waiter may leave the queue meanwhile.
+  private void tellAll(Consumer<Waiter> what) {
+    List.copyOf(waiters.values()).forEach(each -> List.copyOf(each).forEach(what));
+  }
+
+  // Events
+
+  @Override
+  public boolean isReady() {
+    return true;
+  }
+
+  @Override
+  public void onEvents(Watcher its, List<Event> events, long storeRevision) {
+    var concerned = new LinkedHashSet<Waiter>();
+    for (var event : events) {
+      if (event.isDelete()) {
+        var since = created.remove(event.key());
+        if (since != null) {
+          byAge.remove(new Aged(since, event.key()));
+          concerned.addAll(waiters.getOrDefault(since, Collections.emptySet()));
+        }
+      } else {
+        add(event.key().compact(), event.createRevision());
+      }
+    }
+    long before = revision;
+    revision = events.getLast().revision();
+    if (created.size() > MAX_KEYS) {
+      end();
+      return;
+    }
+    long oldest = byAge.isEmpty() ? revision : byAge.first().created;
+    waiters.headMap(oldest, true).values().forEach(concerned::addAll);
+    waiters.subMap(before, false, revision, true).values().forEach(concerned::addAll);
+    concerned.forEach(Waiter::onChange);
+  }
+
+  @Override
+  public void onCompacted(Watcher its, long compacted) {
+    end();
+  }
+}

@@ -1,0 +1,130 @@
+package io.quorate.services.queue;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.grpc.MethodDescriptor;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.LeaseRevokeResponse;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Calls the node's own services for services that are built on them. These calls have the same
+/// limits and errors as those of clients. Their rights follow from those of the call that causes
+/// them.
+final class LocalCalls {
+  private final Map<String, Rpc> rpcs;
+  private final Caller caller;
+
+  /// The calls of the node itself.
+  ///
+  /// @param rpcs the node's unary methods, by full name
+  LocalCalls(Map<String, Rpc> rpcs) {
+    this(rpcs, Caller.NODE);
+  }
+
+  private LocalCalls(Map<String, Rpc> rpcs, Caller caller) {
+    this.rpcs = rpcs;
+    this.caller = caller;
+  }
+
+  /// The calls in the name of a client.
+  LocalCalls of(Rpc.Metadata metadata) {
+    return new LocalCalls(rpcs, metadata.caller());
+  }
+
+  void txn(TxnRequest request, Consumer<RpcError> failed, Consumer<TxnResponse> then) {
+    call(KVGrpc.getTxnMethod(), request, TxnResponse.parser(), failed, then);
+  }
+
+  void range(RangeRequest request, Consumer<RpcError> failed, Consumer<RangeResponse> then) {
+    call(KVGrpc.getRangeMethod(), request, RangeResponse.parser(), failed, then);
+  }
+
+  void delete(
+      DeleteRangeRequest request, Consumer<RpcError> failed, Consumer<DeleteRangeResponse> then) {
+    call(KVGrpc.getDeleteRangeMethod(), request, DeleteRangeResponse.parser(), failed, then);
+  }
+
+  void grant(
+      LeaseGrantRequest request, Consumer<RpcError> failed, Consumer<LeaseGrantResponse> then) {
+    call(LeaseGrpc.getLeaseGrantMethod(), request, LeaseGrantResponse.parser(), failed, then);
+  }
+
+  void revoke(
+      LeaseRevokeRequest request, Consumer<RpcError> failed, Consumer<LeaseRevokeResponse> then) {
+    call(LeaseGrpc.getLeaseRevokeMethod(), request, LeaseRevokeResponse.parser(), failed, then);
+  }
+
+  private <Q extends MessageLite, T> void call(
+      MethodDescriptor<Q, T> method,
+      Q request,
+      Parser<T> parser,
+      Consumer<RpcError> failed,
+      Consumer<T> then) {
+    var rpc = rpcs.get(method.getFullMethodName());
+    if (rpc == null) {
+      throw new IllegalStateException("the node does not provide " + method.getFullMethodName());
+    }
+    rpc.call(
+        Rpc.Metadata.NONE.by(caller),
+        Bytes.of(request.toByteArray()),
+        new Rpc.Reply() {
+          @Override
+          public void complete(Bytes response) {
+            then.accept(parsed(parser, response));
+          }
+
+          @Override
+          public void fail(int code, String text) {
+            var error = new RpcError(code, text);
+            if (error.is(Failure.POLICY_CHANGED)) {
+              caller.checkAgain(
+                  () -> call(method, request, parser, failed, then),
+                  (refusal, why) -> failed.accept(new RpcError(refusal, why)));
+            } else {
+              failed.accept(error);
+            }
+          }
+        });
+  }
+
+  private static <T> T parsed(Parser<T> parser, Bytes response) {
+    try {
+      return parser.parseFrom(response.asByteBuffer());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the node does not understand its own response", e);
+    }
+  }
+
+  /// Whether a call has failed only for now, and may have taken effect.
+  static boolean isTransient(RpcError why) {
+    return isUnanswered(why) || why.code() == Code.RESOURCE_EXHAUSTED.number();
+  }
+
+  private static boolean isUnanswered(RpcError why) {
+    return why.code() == Code.UNAVAILABLE.number() || why.code() == Code.DEADLINE_EXCEEDED.number();
+  }
+
+  /// The error that the client gets if a local call has failed. As in etcd, its code is UNKNOWN,
+  /// and clients recognize it by its text (etcd-L3).
+  static RpcError forClient(RpcError why) {
+    return isUnanswered(why) ? why : new RpcError(Code.UNKNOWN.number(), why.text());
+  }
+}

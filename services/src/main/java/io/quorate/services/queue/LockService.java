@@ -1,0 +1,60 @@
+package io.quorate.services.queue;
+
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.lock.LockGrpc;
+import io.quorate.api.lock.LockRequest;
+import io.quorate.api.lock.LockResponse;
+import io.quorate.api.lock.UnlockRequest;
+import io.quorate.api.lock.UnlockResponse;
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.KeyUses;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+
+/// etcd's `Lock`. The oldest key in the queue of a name holds the lock (etcd-L4, L5).
+final class LockService {
+  static final MethodTable<LockService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(
+                  LockGrpc.getLockMethod(),
+                  Scope.GROUP,
+                  call -> OwnerQueue.toEnter(call.keys(), call.request().getName()))
+              .at("lock/lock")
+              .unary(LockService::lock),
+          ApiMethod.of(
+                  LockGrpc.getUnlockMethod(),
+                  Scope.GROUP,
+                  call -> call.keys().write(KeyUses.key(call.request().getKey())).demand())
+              .at("lock/unlock")
+              .unary(LockService::unlock));
+
+  private final LocalCalls calls;
+  private final OwnerQueue queue;
+
+  LockService(LocalCalls calls, OwnerQueue queue) {
+    this.calls = calls;
+    this.queue = queue;
+  }
+
+  private void lock(Rpc.Metadata metadata, LockRequest lock, Rpc.Reply reply) {
+    queue.enter(
+        metadata,
+        new OwnerQueue.Request(lock.getName(), lock.getLease(), null, "mutex: session is expired"),
+        reply,
+        owned -> LockResponse.newBuilder().setHeader(owned.latest()).setKey(owned.key()).build());
+  }
+
+  private void unlock(Rpc.Metadata metadata, UnlockRequest unlock, Rpc.Reply reply) {
+    calls
+        .of(metadata)
+        .delete(
+            DeleteRangeRequest.newBuilder().setKey(unlock.getKey()).build(),
+            why -> LocalCalls.forClient(why).sendTo(reply),
+            done -> {
+              var response = UnlockResponse.newBuilder().setHeader(done.getHeader()).build();
+              reply.complete(Bytes.of(response.toByteArray()));
+            });
+  }
+}

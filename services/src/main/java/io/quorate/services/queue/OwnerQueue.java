@@ -1,0 +1,358 @@
+package io.quorate.services.queue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.quorate.api.Compare;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.PutRequest;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeRequest.SortOrder;
+import io.quorate.api.RangeRequest.SortTarget;
+import io.quorate.api.RequestOp;
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.TxnResponse;
+import io.quorate.base.Bytes;
+import io.quorate.services.etcd.LeaderlessStreams;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.KeyUses;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.watch.WatchHub;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.KeyRange;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Queues of clients that want to own a name: a lock, or the leadership of an election. Each client
+/// has a key `NAME/LEASE`, and the oldest key owns the name (etcd-L1).
+///
+/// A client that is not the first waits until the key before its own is deleted, and then reads the
+/// queue again.
+final class OwnerQueue {
+  /// The TTL of the lease that a client without one gets (etcd-L2).
+  private static final long TTL_SECONDS = 60;
+
+  /// A key that could not be deleted is deleted again after this time.
+  private static final long RETRY_NANOS = 500_000_000;
+
+  /// A client's request for a name.
+  ///
+  /// @param lease 0: the node grants one
+  /// @param value the value of the key; null for an empty one, which does not replace another value
+  /// @param whenLost the error if the key is deleted while the client waits
+  record Request(ByteString name, long lease, @Nullable ByteString value, String whenLost) {}
+
+  /// A name that a client owns now.
+  ///
+  /// @param entered the header of the transaction that put the client into the queue
+  /// @param latest the header of the last read of the queue; `entered` if the client did not wait
+  /// @param revision the create revision of the key
+  record Owned(
+      ResponseHeader entered, ResponseHeader latest, ByteString key, long revision, long lease) {}
+
+  private final ServedGroup served;
+  private final LocalCalls calls;
+  private final WatchHub hub;
+  private final LeaderlessStreams streams;
+
+  /// The calls that watch the key before their own.
+  private final Set<Place> waiting = new LinkedHashSet<>();
+
+  OwnerQueue(ServedGroup served, LocalCalls calls, WatchHub hub, LeaderlessStreams streams) {
+    this.served = served;
+    this.calls = calls;
+    this.hub = hub;
+    this.streams = streams;
+    streams.whenAllEnd(this::failWaiting);
+  }
+
+  /// Answers when the client owns the name. If it stops waiting, its key is deleted.
+  void enter(
+      Rpc.Metadata metadata,
+      Request request,
+      Rpc.Reply reply,
+      Function<Owned, MessageLite> response) {
+    new Place(calls.of(metadata), request, reply, response).begin();
+  }
+
+  /// Why this node may miss a deletion in the group, so that no call may wait; null if it will not.
+  private @Nullable RpcError obstacle() {
+    var why = served.node().outOfService();
+    return why == null ? streams.end() : RpcError.outOfService(why);
+  }
+
+  private void failWaiting(RpcError why) {
+    for (var place : List.copyOf(waiting)) {
+      place.stopWaiting();
+      place.answer(why);
+    }
+  }
+
+  /// All keys of a name.
+  static RangeRequest.Builder keysOf(ByteString name) {
+    return RangeRequest.newBuilder()
+        .setKey(name.concat(ByteString.copyFromUtf8("/")))
+        .setRangeEnd(name.concat(ByteString.copyFromUtf8("0"))); // the byte after the slash
+  }
+
+  /// The same keys, for the check of rights.
+  static KeyRange rangeOf(ByteString name) {
+    var keys = keysOf(name);
+    return KeyUses.range(keys.getKey(), keys.getRangeEnd());
+  }
+
+  /// What it needs to enter the queue of a name.
+  static Demand toEnter(KeyUses keys, ByteString name) {
+    return keys.readAndWrite(rangeOf(name)).demand().checked();
+  }
+
+  /// The key of the owner.
+  static RangeRequest.Builder first(ByteString name) {
+    return keysOf(name).setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND).setLimit(1);
+  }
+
+  static Compare isCreatedAt(ByteString key, long revision) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.CREATE)
+        .setCreateRevision(revision)
+        .build();
+  }
+
+  static RequestOp delete(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+        .build();
+  }
+
+  /// One call's place in a queue.
+  ///
+  /// Several calls may share a key, for example because a client repeats a call at another node.
+  /// The last one that wrote the key deletes it if it is cancelled. So the end of an abandoned call
+  /// never takes a lock away from its successor.
+  private final class Place {
+    private final LocalCalls ofClient;
+    private final Request request;
+    private final Rpc.Reply reply;
+    private final Function<Owned, MessageLite> response;
+
+    private long lease;
+    private boolean isLeaseOurs;
+    private ByteString key = ByteString.EMPTY;
+    private ResponseHeader entered = ResponseHeader.getDefaultInstance();
+
+    /// The create revision of the key.
+    private long created;
+
+    /// The revision at which this call wrote the key; 0 if it did not.
+    private long written;
+
+    private final QueueReader reader = new QueueReader(calls, hub);
+
+    private boolean hasWaited;
+    private boolean isCancelled;
+    private boolean isAnswered;
+
+    Place(
+        LocalCalls ofClient,
+        Request request,
+        Rpc.Reply reply,
+        Function<Owned, MessageLite> response) {
+      this.ofClient = ofClient;
+      this.request = request;
+      this.reply = reply;
+      this.response = response;
+      this.lease = request.lease;
+    }
+
+    void begin() {
+      reply.whenCancelled(this::cancel);
+      if (lease == 0) {
+        var grant = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
+        ofClient.grant(grant, this::fail, this::onGranted);
+      } else {
+        enter();
+      }
+    }
+
+    private void onGranted(LeaseGrantResponse granted) {
+      isLeaseOurs = true;
+      lease = granted.getID();
+      unlessCancelled(this::enter);
+    }
+
+    /// Creates the key, or finds the one that the lease already has in this queue.
+    private void enter() {
+      key = request.name.concat(ByteString.copyFromUtf8("/" + Long.toString(lease, 16)));
+      var txn =
+          TxnRequest.newBuilder()
+              .addCompare(isCreatedAt(key, 0))
+              .addSuccess(put(false))
+              .addFailure(QueueReader.operation(RangeRequest.newBuilder().setKey(key)));
+      ofClient.txn(txn.build(), this::fail, this::onEntered);
+    }
+
+    private RequestOp put(boolean exists) {
+      var put = PutRequest.newBuilder().setKey(key).setLease(lease);
+      if (request.value != null) {
+        put.setValue(request.value);
+      } else {
+        put.setIgnoreValue(exists);
+      }
+      return RequestOp.newBuilder().setRequestPut(put).build();
+    }
+
+    private void onEntered(TxnResponse txn) {
+      entered = txn.getHeader();
+      if (txn.getSucceeded()) {
+        created = entered.getRevision();
+        written = created;
+      } else {
+        created = txn.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
+      }
+      // This node has applied the transaction, so its own state is recent enough.
+      unlessCancelled(() -> readQueue(true));
+    }
+
+    private void readQueue(boolean isLocal) {
+      reader.read(
+          key,
+          created,
+          keysOf(request.name),
+          isLocal,
+          this::fail,
+          place -> unlessCancelled(() -> onPlace(place)));
+    }
+
+    private void onPlace(QueueReader.Place place) {
+      var before = place.before();
+      var obstacle = obstacle();
+      if (!place.exists()) {
+        lose();
+      } else if (written == 0) {
+        takeOver(before == null);
+      } else if (before == null) {
+        own(hasWaited ? place.header() : entered);
+      } else if (obstacle != null) {
+        answer(obstacle);
+      } else {
+        hasWaited = true;
+        waiting.add(this);
+        reader.watch(
+            before,
+            place.header().getRevision(),
+            _ -> {
+              waiting.remove(this);
+              readQueue(false);
+            });
+      }
+    }
+
+    /// Writes a key that an earlier call has created, so that the end of that call does not delete
+    /// it.
+    ///
+    /// @param isFirst whether the name is owned already. Then the key stays even if this call is
+    ///   cancelled, because the client may know that it owns the name
+    private void takeOver(boolean isFirst) {
+      var txn = TxnRequest.newBuilder().addCompare(isCreatedAt(key, created)).addSuccess(put(true));
+      ofClient.txn(
+          txn.build(),
+          this::fail,
+          done -> {
+            boolean exists = done.getSucceeded();
+            written = exists && !isFirst ? done.getHeader().getRevision() : 0;
+            unlessCancelled(() -> {
+              if (!exists) {
+                lose();
+              } else if (isFirst) {
+                own(entered);
+              } else {
+                readQueue(true);
+              }
+            });
+          });
+    }
+
+    private void own(ResponseHeader latest) {
+      isAnswered = true;
+      var owned = new Owned(entered, latest, key, created, lease);
+      reply.complete(Bytes.of(response.apply(owned).toByteArray()));
+    }
+
+    // The end without success
+
+    private void unlessCancelled(Runnable next) {
+      if (isCancelled) {
+        leave();
+      } else {
+        next.run();
+      }
+    }
+
+    /// While a local call is under way, its result ends this call.
+    private void cancel() {
+      isCancelled = true;
+      if (reader.isWatching()) {
+        stopWaiting();
+        leave();
+      }
+    }
+
+    private void stopWaiting() {
+      waiting.remove(this);
+      reader.stopWatching();
+    }
+
+    private void lose() {
+      written = 0;
+      fail(new RpcError(Code.UNKNOWN.number(), request.whenLost));
+    }
+
+    private void fail(RpcError why) {
+      answer(why);
+      leave();
+    }
+
+    private void answer(RpcError why) {
+      if (!isAnswered) {
+        isAnswered = true;
+        LocalCalls.forClient(why).sendTo(reply);
+      }
+    }
+
+    /// Deletes what this call has created, and repeats that until it is certain. If it is unknown
+    /// whether the key was created, it stays until the client repeats its call or its lease ends.
+    /// The node does this in its own name, because the client may have lost its rights.
+    private void leave() {
+      if (isLeaseOurs) {
+        var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+        calls.revoke(revoke, this::onLeaveFailed, done -> answer(RpcError.STOPPED));
+      } else if (written != 0) {
+        var isUnchanged =
+            Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.MOD)
+                .setModRevision(written);
+        var txn = TxnRequest.newBuilder().addCompare(isUnchanged).addSuccess(delete(key)).build();
+        calls.txn(txn, this::onLeaveFailed, done -> answer(RpcError.STOPPED));
+      } else {
+        answer(RpcError.STOPPED);
+      }
+    }
+
+    private void onLeaveFailed(RpcError why) {
+      answer(RpcError.STOPPED);
+      if (LocalCalls.isTransient(why) && !why.equals(RpcError.STOPPED)) {
+        served.node().after(RETRY_NANOS, this::leave);
+      }
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package io.quorate.services.rpc;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.node.Group;
+import io.quorate.store.auth.Policy;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The declaration of a method of the client API. The gate, the routing, the audit log and the JSON
+/// gateway know a method only through it.
+///
+/// A declaration begins with a descriptor, a scope and a right, and ends with a handler:
+///
+/// ```
+/// ApiMethod.of(LockGrpc.getUnlockMethod(), Scope.GROUP, call -> ...)
+///     .at("lock/unlock")
+///     .unary(LockService::unlock)
+/// ```
+///
+/// @param <Q> the decoded request
+public final class ApiMethod<Q> {
+  /// Answers a call whose request is well-formed.
+  public interface Handler<S, Q> {
+    void handle(S service, Rpc.Metadata metadata, Q request, Rpc.Reply reply);
+  }
+
+  /// A [Handler] that also gets the encoded request, to propose it as it is.
+  public interface EncodedHandler<S, Q> {
+    void handle(S service, Rpc.Metadata metadata, Q request, Bytes bytes, Rpc.Reply reply);
+  }
+
+  /// Opens a stream, which decodes its requests itself.
+  public interface StreamHandler<S> {
+    StreamRpc.Requests open(S service, Rpc.Metadata metadata, StreamRpc.Responses responses);
+  }
+
+  private final MethodDescriptor<?, ?> descriptor;
+  private final Reader<Q> reader;
+  private final Scope scope;
+  private final Right<? super Q> right;
+  private Right.@Nullable ToOpen toOpen;
+  private List<String> paths = List.of();
+  private boolean heedsLeader = true;
+  private @Nullable BiFunction<Q, Policy, String> target;
+  private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
+
+  private ApiMethod(
+      MethodDescriptor<?, ?> descriptor, Reader<Q> reader, Scope scope, Right<? super Q> right) {
+    this.descriptor = descriptor;
+    this.reader = reader;
+    this.scope = scope;
+    this.right = right;
+  }
+
+  /// A method whose requests are decoded by their generated class.
+  public static <Q extends MessageLite> ApiMethod<Q> of(
+      MethodDescriptor<Q, ?> descriptor, Scope scope, Right<? super Q> right) {
+    var type = (MethodDescriptor.PrototypeMarshaller<Q>) descriptor.getRequestMarshaller();
+    var parser = Objects.requireNonNull(type.getMessagePrototype()).getParserForType();
+    Reader<Q> reader = bytes -> type.getMessageClass().cast(parser.parseFrom(bytes.asByteBuffer()));
+    return of(descriptor, reader, scope, right);
+  }
+
+  /// A method with a reader of its own, such as one that copies no keys and values.
+  public static <Q> ApiMethod<Q> of(
+      MethodDescriptor<?, ?> descriptor, Reader<Q> reader, Scope scope, Right<? super Q> right) {
+    return new ApiMethod<>(descriptor, reader, scope, right);
+  }
+
+  /// Sets etcd's JSON paths, below `/v3/`. Those of Quorate's own methods follow from their names.
+  public ApiMethod<Q> at(String... etcdPaths) {
+    paths = List.of(etcdPaths);
+    return this;
+  }
+
+  /// The handler also gets calls that require a leader while none is known.
+  public ApiMethod<Q> withoutLeader() {
+    heedsLeader = false;
+    return this;
+  }
+
+  /// Sets the users and roles that the audit log names for a request.
+  public ApiMethod<Q> auditTarget(BiFunction<Q, Policy, String> ofRequest) {
+    target = ofRequest;
+    return this;
+  }
+
+  /// Sets the groups that the audit log names for a request, in place of that of the scope.
+  public ApiMethod<Q> auditGroups(BiFunction<Q, GroupDirectory, List<String>> ofRequest) {
+    groups = ofRequest;
+    return this;
+  }
+
+  public <S> MethodTable.Row<S> unary(Handler<S, Q> handler) {
+    return unaryWithBytes((service, metadata, request, _, reply) ->
+        handler.handle(service, metadata, request, reply));
+  }
+
+  public <S> MethodTable.Row<S> unaryWithBytes(EncodedHandler<S, Q> handler) {
+    requireUnary(true);
+    return new MethodTable.Row<>(
+        this, (service, group, rpcs) -> rpcs.unary().put(name(), bind(handler, service, group)));
+  }
+
+  public <S> MethodTable.Row<S> stream(Right.ToOpen rightToOpen, StreamHandler<S> handler) {
+    requireUnary(false);
+    toOpen = rightToOpen;
+    return new MethodTable.Row<>(
+        this,
+        (service, _, rpcs) ->
+            rpcs.streams()
+                .put(name(), (metadata, responses) -> handler.open(service, metadata, responses)));
+  }
+
+  private void requireUnary(boolean isUnary) {
+    if (isUnary != (descriptor.getType() == MethodDescriptor.MethodType.UNARY)) {
+      throw new IllegalArgumentException("the handler of %s has the wrong kind".formatted(name()));
+    }
+  }
+
+  private <S> Rpc bind(EncodedHandler<S, Q> handler, S service, Group<?> group) {
+    return (metadata, bytes, reply) -> {
+      if (heedsLeader && metadata.requiresLeader() && group.leadership().leader() == null) {
+        RpcError.NO_LEADER.sendTo(reply);
+        return;
+      }
+      var request = decoded(bytes);
+      if (request == null) {
+        reply.fail(Failure.MALFORMED_REQUEST);
+      } else {
+        handler.handle(service, metadata, request, bytes, reply);
+      }
+    };
+  }
+
+  /// Returns null if the request is malformed.
+  private @Nullable Q decoded(Bytes request) {
+    try {
+      return reader.read(request);
+    } catch (MalformedException | InvalidProtocolBufferException e) {
+      return null;
+    }
+  }
+
+  public MethodDescriptor<?, ?> descriptor() {
+    return descriptor;
+  }
+
+  /// The full name, such as `etcdserverpb.KV/Put`.
+  public String name() {
+    return descriptor.getFullMethodName();
+  }
+
+  public Scope scope() {
+    return scope;
+  }
+
+  /// See [#at].
+  public List<String> paths() {
+    return paths;
+  }
+
+  /// Whether all requests need a user.
+  public boolean needsUser() {
+    return !right.equals(Right.OPEN);
+  }
+
+  /// What a request needs.
+  public Demand demand(Rpc.Metadata metadata, Bytes request, int maxTxnOps) {
+    try {
+      return right.of(new Right.Call<>(metadata, request, reader, maxTxnOps));
+    } catch (MalformedException | InvalidProtocolBufferException e) {
+      return Demand.invalid(Failure.MALFORMED_REQUEST);
+    }
+  }
+
+  /// What a stream needs before its first request.
+  public Demand demandToOpen(Rpc.Metadata metadata) {
+    return Objects.requireNonNull(toOpen, "the method is unary").of(metadata);
+  }
+
+  /// The status of a denial. etcd's locks and elections have no codes of their own (etcd-L3).
+  public RpcError errorOf(Failure denial) {
+    boolean hasCode = !name().startsWith("v3");
+    return hasCode ? RpcError.of(denial) : new RpcError(Code.UNKNOWN.number(), denial.text());
+  }
+
+  /// The users and roles that a call concerns; empty if there are none.
+  public String targetOf(Bytes bytes, Policy policy) {
+    if (target == null) {
+      return "";
+    }
+    var request = decoded(bytes);
+    return request == null ? "" : target.apply(request, policy);
+  }
+
+  /// The groups that a call concerns: at least one name. It is empty if the request should name a
+  /// group, but does not.
+  public List<String> groupsOf(Rpc.Metadata metadata, Bytes bytes, GroupDirectory directory) {
+    if (groups == null) {
+      return List.of(scope == Scope.CLUSTER ? GroupEntry.DEFAULT : metadata.groupName());
+    }
+    var request = decoded(bytes);
+    var named = request == null ? List.<String>of() : groups.apply(request, directory);
+    return named.isEmpty() ? List.of("") : named;
+  }
+}

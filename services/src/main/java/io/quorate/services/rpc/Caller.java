@@ -1,0 +1,33 @@
+package io.quorate.services.rpc;
+
+import io.quorate.store.auth.Authority;
+import io.quorate.store.auth.Permit;
+import io.quorate.store.command.Command;
+
+/// The client of one call, as the node has checked it.
+public interface Caller {
+  /// A client that has not passed the gate. Its commands fail once the cluster has had users.
+  Caller UNCHECKED = new FixedCaller(Authority.ANONYMOUS);
+
+  /// The node itself.
+  Caller NODE = new FixedCaller(Authority.NODE);
+
+  /// What the last check has allowed.
+  Permit permit();
+
+  /// Whether this node's policy has changed since the last check.
+  boolean isOutdated();
+
+  /// Checks the call against the newest policy.
+  ///
+  /// @param refused takes the status with which the call has to fail
+  void checkAgain(Runnable allowed, Refusal refused);
+
+  /// The authority for a command in a group.
+  Authority authority(int group, Command command);
+
+  /// Takes a gRPC status.
+  interface Refusal {
+    void fail(int code, String text);
+  }
+}

@@ -1,0 +1,81 @@
+package io.quorate.services.rpc;
+
+import io.quorate.store.auth.Rights;
+import io.quorate.store.auth.User;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.KeySet;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What a request needs while authentication is on.
+///
+/// @param suffices returns whether a user without the role `root` may make such a request at all;
+///   null if it needs no user
+/// @param uses the groups and keys that it touches
+/// @param answer what its answer needs
+/// @param invalid why the request fails for every caller; null if it is valid
+public record Demand(
+    @Nullable Predicate<User> suffices, List<Use> uses, Answer answer, @Nullable Failure invalid) {
+
+  public static final Demand NOTHING = new Demand(null, List.of(), Answer.UNCHECKED, null);
+  public static final Demand ROOT = ofUser(_ -> false);
+  public static final Demand ANY_USER = ofUser(_ -> true);
+
+  /// What happens to an answer if the policy has changed since the check of its request.
+  public enum Answer {
+    /// It is sent. It shows no data, or the group has checked the command when it applied it.
+    UNCHECKED,
+
+    /// It is sent if the request is still allowed.
+    CHECKED,
+
+    /// The call is repeated, because its service has used the caller's rights.
+    REPEATED
+  }
+
+  /// The use of a group. It needs some permission there, even without keys.
+  public record Use(String group, List<KeyRange> read, List<KeyRange> written) {
+    public boolean isAllowed(Rights rights, int number) {
+      return rights.mayUse(number)
+          && covers(rights.readable(number), read)
+          && covers(rights.writable(number), written);
+    }
+  }
+
+  /// An empty range needs the right to its first key.
+  static boolean covers(KeySet allowed, List<KeyRange> ranges) {
+    for (var range : ranges) {
+      if (range.isEmpty() ? !allowed.contains(range.from()) : !allowed.covers(range)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public static Demand ofUser(Predicate<User> suffices) {
+    return new Demand(suffices, List.of(), Answer.UNCHECKED, null);
+  }
+
+  public static Demand of(List<Use> uses) {
+    return new Demand(ANY_USER.suffices, uses, Answer.UNCHECKED, null);
+  }
+
+  public static Demand invalid(Failure why) {
+    return new Demand(null, List.of(), Answer.UNCHECKED, why);
+  }
+
+  public Demand checked() {
+    return new Demand(suffices, uses, Answer.CHECKED, invalid);
+  }
+
+  public Demand repeated() {
+    return new Demand(suffices, uses, Answer.REPEATED, invalid);
+  }
+
+  /// Whether the request names keys. Only then a signed token needs the newest revision (etcd-A6).
+  public boolean hasKeys() {
+    return uses.stream().anyMatch(use -> !use.read.isEmpty() || !use.written.isEmpty());
+  }
+}

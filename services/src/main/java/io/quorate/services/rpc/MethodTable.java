@@ -1,0 +1,24 @@
+package io.quorate.services.rpc;
+
+import io.quorate.node.Group;
+import java.util.List;
+
+/// The methods that one class serves.
+///
+/// @param <S> that class
+public record MethodTable<S>(List<Row<S>> rows) {
+  /// A method with its handler.
+  public record Row<S>(ApiMethod<?> method, Binder<S> binder) {}
+
+  /// Adds a method to an API.
+  public interface Binder<S> {
+    /// @param group the one whose leader a call may require
+    void bind(S service, Group<?> group, RpcMethods rpcs);
+  }
+
+  @SafeVarargs
+  @SuppressWarnings("varargs") // the list is a copy
+  public static <S> MethodTable<S> of(Row<S>... rows) {
+    return new MethodTable<>(List.of(rows));
+  }
+}

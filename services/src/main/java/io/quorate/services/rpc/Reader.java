@@ -1,0 +1,13 @@
+package io.quorate.services.rpc;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+
+/// Decodes a request.
+public interface Reader<Q> {
+  /// For the methods that accept any bytes, because their request has no fields.
+  Reader<Bytes> UNREAD = request -> request;
+
+  Q read(Bytes request) throws MalformedException, InvalidProtocolBufferException;
+}

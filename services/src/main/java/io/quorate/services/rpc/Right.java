@@ -1,0 +1,65 @@
+package io.quorate.services.rpc;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.request.Request;
+import io.quorate.store.request.Validation;
+
+/// Computes what a request needs while authentication is on (etcd-A8 to A14; etcd-L10).
+///
+/// Rights to sessions and leases are not here. They depend on the state of the group, which checks
+/// them when it applies the command.
+///
+/// @param <Q> the decoded request
+public interface Right<Q> {
+  Right<Object> OPEN = _ -> Demand.NOTHING;
+  Right<Object> ROOT = _ -> Demand.ROOT;
+  Right<Object> ROOT_READS = _ -> Demand.ROOT.checked();
+
+  /// Some permission in the group that the metadata name.
+  Right<Object> USER = call -> call.keys().demand();
+
+  /// Like [#USER]. The service limits its answer to what the caller may read.
+  Right<Object> FILTERED = call -> call.keys().demand().repeated();
+
+  /// Any user. The service limits its answer to the groups that the caller may use.
+  Right<Object> OWN_GROUPS = _ -> Demand.ANY_USER.repeated();
+
+  /// The keys of an operation. As in etcd, an invalid one gets its own error, even without a user
+  /// (etcd-8).
+  Right<Request.Op> KEYS =
+      call -> {
+        Request.Op op = call.request();
+        var invalid = Validation.check(op, call.maxTxnOps());
+        if (invalid != null) {
+          return Demand.invalid(invalid);
+        }
+        var demand = call.keys().add(op).demand();
+        boolean isRead =
+            op instanceof Request.Range || (op instanceof Request.Txn txn && txn.isReadOnly());
+        return isRead ? demand.checked() : demand;
+      };
+
+  Demand of(Call<? extends Q> call) throws MalformedException, InvalidProtocolBufferException;
+
+  /// A call to check. Its request is decoded only if the right depends on it.
+  record Call<Q>(Rpc.Metadata metadata, Bytes bytes, Reader<Q> reader, int maxTxnOps) {
+    public Q request() throws MalformedException, InvalidProtocolBufferException {
+      return reader.read(bytes);
+    }
+
+    /// Begins to collect keys, in the group that the metadata name.
+    public KeyUses keys() {
+      return new KeyUses(metadata.groupName());
+    }
+  }
+
+  /// Computes what a stream needs before its first request.
+  interface ToOpen {
+    ToOpen ROOT = _ -> Demand.ROOT;
+    ToOpen USER = metadata -> new KeyUses(metadata.groupName()).demand();
+
+    Demand of(Rpc.Metadata metadata);
+  }
+}

@@ -1,0 +1,132 @@
+package io.quorate.services.rpc;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.api.connection.Headers;
+import io.quorate.base.Bytes;
+import io.quorate.node.CallFailure;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Failure;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One unary method of the client API: takes an encoded request, and answers with an encoded
+/// response or a status. Called in the node's loop. Never blocks, and throws for no request,
+/// however malformed.
+public interface Rpc {
+  void call(Metadata metadata, Bytes request, Reply reply);
+
+  /// The request's metadata.
+  ///
+  /// @param requiresLeader whether the call fails at once if no leader is known (`hasleader: true`)
+  /// @param consistency the consistency level of reads; null if the request itself says it
+  /// @param sequence the place of a write in its session; null if it has none
+  /// @param group the name of the group; null for the default one
+  /// @param credentials who the client claims to be
+  /// @param caller the result of the check of its rights
+  record Metadata(
+      boolean requiresLeader,
+      @Nullable Consistency consistency,
+      SessionId.@Nullable Sequence sequence,
+      @Nullable String group,
+      Credentials credentials,
+      Caller caller) {
+
+    public static final Metadata NONE = new Metadata(false, null);
+
+    public Metadata(boolean requiresLeader, @Nullable Consistency consistency) {
+      this(requiresLeader, consistency, null, null);
+    }
+
+    public Metadata(
+        boolean requiresLeader,
+        @Nullable Consistency consistency,
+        SessionId.@Nullable Sequence sequence,
+        @Nullable String group) {
+      this(requiresLeader, consistency, sequence, group, Credentials.NONE, Caller.UNCHECKED);
+    }
+
+    /// Adds what the transport knows about the client.
+    ///
+    /// @param address the client's IP address, without a port
+    /// @param commonName the CN of its verified certificate; null if it is not to name a user
+    public Metadata from(String address, @Nullable String commonName) {
+      return with(new Credentials(credentials.token(), commonName, address));
+    }
+
+    public Metadata with(Credentials shown) {
+      return new Metadata(requiresLeader, consistency, sequence, group, shown, caller);
+    }
+
+    public Metadata by(Caller checked) {
+      return new Metadata(requiresLeader, consistency, sequence, group, credentials, checked);
+    }
+
+    /// The same for another group.
+    public Metadata in(@Nullable String name) {
+      return new Metadata(requiresLeader, consistency, sequence, name, credentials, caller);
+    }
+
+    /// The name of the group, also if it is the default one.
+    public String groupName() {
+      return group == null ? GroupEntry.DEFAULT : group;
+    }
+
+    /// Parses the headers of a request.
+    ///
+    /// @param headers gives the value of a key; null if the request has none
+    /// @throws IllegalArgumentException with a message for the client if a value is not valid
+    public static Metadata parse(Function<String, @Nullable String> headers) {
+      boolean requiresLeader = "true".equals(headers.apply(Headers.HAS_LEADER));
+      var consistency =
+          Consistency.parse(
+              headers.apply(Headers.CONSISTENCY),
+              headers.apply(Headers.MIN_REVISION),
+              headers.apply(Headers.MAX_STALENESS));
+      var session = headers.apply(Headers.SESSION);
+      var sequence = session == null ? null : SessionId.Sequence.parse(session);
+      return new Metadata(
+          requiresLeader,
+          consistency,
+          sequence,
+          headers.apply(Headers.GROUP),
+          Credentials.parse(headers),
+          Caller.UNCHECKED);
+    }
+  }
+
+  /// Takes the answer, once, in the node's loop. It is dropped if the client has cancelled the
+  /// call.
+  interface Reply {
+    /// Adds metadata to the response. Call it before [#complete].
+    default void metadata(String key, String value) {}
+
+    /// Runs an action in the node's loop if the client cancels the call or disconnects, or if the
+    /// node stops. Only calls that may wait for long need it. They must still answer, so that a
+    /// stopping node can wait for what they clean up.
+    default void whenCancelled(Runnable action) {}
+
+    /// Whether the client has cancelled the call or has disconnected. Any thread may ask.
+    default boolean isCancelled() {
+      return false;
+    }
+
+    void complete(Bytes response);
+
+    /// Answers with a response that did not come from the store.
+    default void complete(MessageLite.Builder response) {
+      complete(Bytes.of(response.build().toByteArray()));
+    }
+
+    default void fail(Failure why) {
+      RpcError.of(why).sendTo(this);
+    }
+
+    default void fail(CallFailure why) {
+      RpcError.of(why).sendTo(this);
+    }
+
+    /// @param code the gRPC status code
+    /// @param text the status message; clients match on its exact text
+    void fail(int code, String text);
+  }
+}

@@ -1,0 +1,33 @@
+package io.quorate.services.rpc;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// The client API of a node: methods by full name, such as `etcdserverpb.KV/Put`.
+///
+/// @param unary methods with one request and one response
+/// @param streams methods that stream requests, responses or both
+public record RpcMethods(Map<String, Rpc> unary, Map<String, StreamRpc> streams) {
+  /// An empty API.
+  public RpcMethods() {
+    this(new TreeMap<>(), new TreeMap<>());
+  }
+
+  /// The same methods, each behind a step that knows its declaration.
+  public RpcMethods map(
+      Function<String, ApiMethod<?>> declared,
+      BiFunction<ApiMethod<?>, Rpc, Rpc> ofUnary,
+      BiFunction<ApiMethod<?>, StreamRpc, StreamRpc> ofStream) {
+    var all = new RpcMethods();
+    unary.forEach((name, rpc) -> all.unary.put(name, ofUnary.apply(declared.apply(name), rpc)));
+    streams.forEach(
+        (name, rpc) -> all.streams.put(name, ofStream.apply(declared.apply(name), rpc)));
+    return all;
+  }
+
+  public boolean offers(String method) {
+    return unary.containsKey(method) || streams.containsKey(method);
+  }
+}

@@ -1,0 +1,21 @@
+package io.quorate.services.rpc;
+
+/// Who serves a method, and which group its calls concern.
+public enum Scope {
+  /// The group that the metadata name.
+  GROUP,
+  /// Like [#GROUP]. A node that is out of service still answers, in the group `default`.
+  DIAGNOSTIC,
+  /// The group `default`, whatever the metadata name.
+  CLUSTER,
+  /// Like [#CLUSTER], but the call is about the group that the metadata name.
+  ABOUT_GROUP;
+
+  /// Whether the metadata choose the group that serves a call.
+  public boolean isRouted() {
+    return switch (this) {
+      case GROUP, DIAGNOSTIC -> true;
+      case CLUSTER, ABOUT_GROUP -> false;
+    };
+  }
+}

@@ -1,0 +1,63 @@
+package io.quorate.services.rpc;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeyRange;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One method of the client API that streams requests, responses or both. Everything happens in the
+/// node's loop. Never blocks, and throws for no request, however malformed.
+public interface StreamRpc {
+  /// Opens a call for a client. The first request comes after [Responses#requestNext()].
+  ///
+  /// @return takes the client's requests
+  Requests open(Rpc.Metadata metadata, Responses responses);
+
+  /// The client's side of a call. No method is called after the call has ended.
+  interface Requests {
+    void onRequest(Bytes request);
+
+    /// The client sends no more requests, but still reads responses.
+    void onEnd();
+
+    /// The call has ended: the client has gone, or the node has ended it.
+    void onCancel();
+
+    /// The client reads again, after [Responses#isReady()] was false.
+    void onReady();
+  }
+
+  /// A stream of watchers. Each of them needs a right of its own.
+  interface Watchers extends Requests {
+    /// Replaces [#onRequest] for a watcher that the client may not create.
+    void onRefused(Failure why);
+
+    /// Cancels the watchers that have lost their right.
+    ///
+    /// @param refusal why the client may not read a range; null if it may
+    void cancelRefused(Function<KeyRange, @Nullable Failure> refusal);
+  }
+
+  /// The node's side of a call. Responses are dropped after the call has ended.
+  interface Responses {
+    /// Allows one more request.
+    void requestNext();
+
+    /// Whether the client keeps up. Responses that are sent although it does not are buffered
+    /// outside the heap, so there should be few.
+    boolean isReady();
+
+    void send(Bytes response);
+
+    /// Adds metadata that the client gets at the end of the call.
+    default void metadata(String key, String value) {}
+
+    /// Ends the call successfully.
+    void complete();
+
+    /// @param code the gRPC status code
+    /// @param text the status message; clients match on its exact text
+    void fail(int code, String text);
+  }
+}

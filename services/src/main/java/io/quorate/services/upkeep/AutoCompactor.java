@@ -1,0 +1,105 @@
+package io.quorate.services.upkeep;
+
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+import java.util.ArrayDeque;
+
+/// Compacts old revisions automatically (etcd-F13). Every node tracks the revisions over time, but
+/// only the leader compacts. So a new leader continues at once.
+public final class AutoCompactor {
+  /// What is retained.
+  public sealed interface Retention {
+    /// Revisions written within this time.
+    record Time(long nanos) implements Retention {}
+
+    /// The latest revisions, by number.
+    record Revisions(long count) implements Retention {}
+  }
+
+  private static final long MINUTE = 60_000_000_000L;
+  private static final long HOUR = 60 * MINUTE;
+  private static final long MIN_TICK = 1_000_000;
+
+  /// Checks between two compactions. A failed compaction is retried at the next check.
+  private static final int TICKS = 10;
+
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final Retention retention;
+  private final long tick;
+
+  /// The store's revision at each of the last ticks. The oldest one is as old as the retention
+  /// time.
+  private final ArrayDeque<Long> revisions = new ArrayDeque<>();
+
+  private long ticks;
+  private long compactedAt = -TICKS;
+  private boolean underWay;
+
+  public AutoCompactor(Group<Outcome> group, KvStore store, Retention retention) {
+    this.group = group;
+    this.store = store;
+    this.retention = retention;
+    this.tick =
+        switch (retention) {
+          case Retention.Time(long nanos) -> Math.max(Math.min(nanos, HOUR) / TICKS, MIN_TICK);
+          case Retention.Revisions _ -> 5 * MINUTE;
+        };
+  }
+
+  public void addTo(GroupTasks tasks) {
+    noteRevision();
+    tasks.every(tick, () -> true, this::check);
+  }
+
+  private void noteRevision() {
+    if (retention instanceof Retention.Time) {
+      revisions.addLast(store.revision());
+    }
+  }
+
+  /// The latest revision that may be compacted at this tick. With a retention by time, this is 0
+  /// until that time has passed once.
+  private long takeCompactable() {
+    return switch (retention) {
+      case Retention.Time(long nanos) ->
+          revisions.size() >= Math.ceilDiv(nanos, tick) ? revisions.removeFirst() : 0;
+      case Retention.Revisions(long count) -> store.revision() - count;
+    };
+  }
+
+  private void check() {
+    long revision = takeCompactable();
+    ticks++;
+    boolean isDue = retention instanceof Retention.Revisions || ticks - compactedAt >= TICKS;
+    boolean isNews = revision > Math.max(store.compacted(), 0);
+    if (isDue && isNews && !underWay && group.isLeader()) {
+      compact(revision);
+    }
+    noteRevision();
+  }
+
+  private void compact(long revision) {
+    underWay = true;
+    var request = new Request.Compact(revision, false).encode();
+    group.propose(
+        Command.ofNode(Command.Type.COMPACT, request).encode(),
+        Callback.of(
+            outcome -> {
+              underWay = false;
+              if (outcome instanceof Outcome.Done || isCompacted(outcome)) {
+                compactedAt = ticks;
+              }
+            },
+            _ -> underWay = false));
+  }
+
+  private static boolean isCompacted(Outcome outcome) {
+    return outcome instanceof Outcome.Failed(var why) && why == Failure.COMPACTED;
+  }
+}

@@ -1,0 +1,94 @@
+package io.quorate.services.upkeep;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.NodeEntry;
+import io.quorate.store.command.Publication;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the directory of nodes up to date. The first leader publishes the initial members. Each
+/// node publishes its name and client URLs once clients can reach it.
+public final class DirectoryPublisher {
+  private final Node<Outcome> node;
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final Publication own;
+
+  /// @param own the entry of this node
+  public DirectoryPublisher(
+      Node<Outcome> node, Group<Outcome> group, KvStore store, Publication own) {
+    this.node = node;
+    this.group = group;
+    this.store = store;
+    this.own = own;
+  }
+
+  public void addTo(GroupTasks tasks) {
+    tasks.whenever(
+        () -> next() != null,
+        done ->
+            group.propose(
+                Objects.requireNonNull(next()).encode(),
+                Callback.of(_ -> done.after(0), _ -> done.after(GroupTasks.RETRY_NANOS))));
+  }
+
+  /// Returns null if this node has nothing to publish now.
+  private @Nullable Command next() {
+    if (group.leadership().leader() == null) {
+      return null;
+    } else if (store.directory().isEmpty()) {
+      return group.isLeader()
+          ? Command.ofNode(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(initialNodes()))
+          : null;
+    }
+    var entry = entry();
+    if (entry != null && !isPublished(entry)) {
+      return Command.ofNode(Command.Type.PUBLISH, Publication.CODEC.encode(own));
+    } else if (entry != null
+        && !entry.hasDisk()
+        && group.number() == Node.DEFAULT_GROUP
+        && FeatureLevel.CHANGES.isReachedAt(store.featureLevel())) {
+      var disk = new PlanChange.PublishDisk(own.node(), node.disk().bytes());
+      return Command.ofNode(Command.Type.CHANGE_PLAN, PlanChange.CODEC.encode(disk));
+    }
+    return null;
+  }
+
+  private @Nullable NodeEntry entry() {
+    for (var entry : store.directory()) {
+      if (entry.id() == own.node()) {
+        return entry;
+      }
+    }
+    return null;
+  }
+
+  private boolean isPublished(NodeEntry entry) {
+    return entry.name().equals(own.name())
+        && entry.clientUrls().equals(own.clientUrls())
+        && entry.version().equals(own.version())
+        && entry.understands() == own.understands();
+  }
+
+  private List<NodeEntry> initialNodes() {
+    // All nodes support the level of the group `default`, also those that are down now.
+    long understands = node.group().replica().featureLevel();
+    var entries = new ArrayList<NodeEntry>();
+    for (var member : node.members().nodes().values()) {
+      var disk = member.id() == node.id() ? node.disk() : node.disks().get(member.id());
+      var id = disk == null ? NodeEntry.NO_DISK : disk.bytes();
+      entries.add(
+          new NodeEntry(member.id(), id, "", member.peerUrls(), List.of(), "", understands));
+    }
+    return entries;
+  }
+}

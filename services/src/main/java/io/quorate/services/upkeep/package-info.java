@@ -1,0 +1,17 @@
+/// What a node does for its groups without a request of a client.
+///
+/// | class | task |
+/// | --- | --- |
+/// | [DirectoryPublisher] | keeps the directory of nodes up to date |
+/// | [FeatureLevelRaiser] | raises the feature level when all nodes support it |
+/// | [AutoCompactor] | compacts old revisions |
+/// | [CorruptionCheck] | compares the data of the replicas |
+///
+/// [GroupTasks] runs them, and also the tasks that end transactions and deletions.
+///
+/// All of them run on every node, but only the leader raises the level, compacts and compares. So a
+/// new leader can continue at once.
+@NullMarked
+package io.quorate.services.upkeep;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,480 @@
+package io.quorate.services.watch;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.KvStore;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.watch.Event;
+import io.quorate.store.watch.WriteEvent;
+import io.quorate.store.watch.WriteObserver;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Sends each change to the watchers of its key, exactly once and in order.
+///
+/// A *synced* watcher gets the changes of a turn at the end of that turn. A watcher that starts at
+/// an old revision, or whose client does not keep up, is *unsynced*: only its next revision is
+/// stored, and the missed events are replayed from the history as fast as the client reads. During
+/// a replay, new changes are recorded, so that the watcher can become synced without a gap.
+///
+/// Belongs to the node's loop.
+public final class WatchHub {
+  /// Maximum number of watchers in one replay (etcd-129).
+  private static final int MAX_WATCHERS_PER_REPLAY = 512;
+
+  /// Maximum distance between the next revisions of the watchers in one replay. So a watcher that
+  /// is far behind does not delay others.
+  private static final long MAX_REVISIONS_APART = 1_000;
+
+  /// A write that changes more keys is not sent directly: its watchers read it from the history.
+  /// The same applies to a write with more than [#MAX_PENDING_BYTES].
+  private static final int MAX_KEYS_PER_WRITE = 1_000;
+
+  /// Maximum size of the changes that wait for the end of the turn, and of those recorded during a
+  /// replay.
+  private static final long MAX_PENDING_BYTES = 4 << 20;
+
+  /// Estimated heap overhead of an event, rather too high.
+  private static final int EVENT_OVERHEAD_BYTES = 100;
+
+  /// Leaves room for keys beside all previous values of a revision. A heap of 128 MiB holds these
+  /// events three times: packed, as a response, and in an earlier response that is not read yet.
+  private static final long MIN_REVISION_BYTES = 24 << 20;
+
+  /// A write that gives all its watchers together more events is read from the history too.
+  private static final int MAX_EVENTS_PER_WRITE = 200_000;
+
+  /// Estimated heap use of a watcher, without its keys.
+  private static final int WATCHER_BYTES = 300;
+
+  private final KvStore store;
+  private final long maxRevisionBytes;
+
+  private final KeyIndex<Watcher> synced = new KeyIndex<>();
+  private final Set<Watcher> all = new LinkedHashSet<>();
+  private final List<Watcher> touched = new ArrayList<>();
+  private final List<Watcher> found = new ArrayList<>();
+
+  /// Unsynced watchers whose clients keep up.
+  private final SequencedSet<Watcher> waiting = new LinkedHashSet<>();
+
+  private final Recording recording = new Recording();
+
+  /// Number of watchers that request previous values.
+  private int withPrevious;
+
+  /// Events up to this revision were sent to all synced watchers, or wait for the end of the turn.
+  private long complete;
+
+  private long pendingBytes;
+  private long watcherBytes;
+  private boolean isReplaying;
+  private int unsynced;
+  private long sentEvents;
+
+  /// @param store the store to observe
+  public WatchHub(KvStore store) {
+    this(store, Math.max(MIN_REVISION_BYTES, store.responseBytes()));
+  }
+
+  /// @param maxRevisionBytes a watch ends at a revision with more bytes of events for it
+  WatchHub(KvStore store, long maxRevisionBytes) {
+    this.maxRevisionBytes = maxRevisionBytes;
+    this.store = store;
+    this.complete = store.revision();
+    store.observe(new Observer());
+  }
+
+  /// Whether the watchers take up so much memory that clients must not add any.
+  public boolean isFull() {
+    return watcherBytes >= store.heldBytes();
+  }
+
+  private static long sizeOf(Watcher watcher) {
+    var keys = watcher.filter().keys();
+    return (long) WATCHER_BYTES
+        + keys.from().length()
+        + (keys.to() == null ? 0 : keys.to().length());
+  }
+
+  /// Adds a watcher.
+  ///
+  /// @param from the first revision of interest, which may be an old or a future one; 0: the next
+  ///   one
+  public Watcher watch(Watcher.Filter filter, long from, EventSink sink) {
+    var watcher = new Watcher(filter, from, from == 0 ? complete + 1 : from, sink);
+    all.add(watcher);
+    watcherBytes += sizeOf(watcher);
+    withPrevious += filter.withPrevious() ? 1 : 0;
+    unsynced++;
+    if (watcher.next > complete) {
+      sync(watcher);
+    } else {
+      enqueue(watcher);
+    }
+    return watcher;
+  }
+
+  /// Removes a watcher. Pending events are dropped.
+  public void close(Watcher watcher) {
+    if (!all.remove(watcher)) {
+      return;
+    }
+    watcherBytes -= sizeOf(watcher);
+    withPrevious -= watcher.filter().withPrevious() ? 1 : 0;
+    if (watcher.state == Watcher.State.SYNCED) {
+      synced.remove(watcher.filter().keys(), watcher);
+    } else {
+      unsynced--;
+      waiting.remove(watcher);
+    }
+    watcher.state = Watcher.State.CLOSED;
+  }
+
+  /// Sends all pending events. Afterwards, synced watchers are complete up to [#revision()].
+  public void flush() {
+    pendingBytes = 0;
+    // A sink may close watchers and streams in return.
+    var due = List.copyOf(touched);
+    touched.clear();
+    due.forEach(watcher -> flush(watcher, watcher.takePending()));
+    replay();
+  }
+
+  private void flush(Watcher watcher, List<Event> events) {
+    if (watcher.state == Watcher.State.SYNCED) {
+      if (watcher.sink().isReady()) {
+        watcher.next = events.getLast().revision() + 1;
+        send(watcher, events, events.getLast().revision());
+      } else {
+        unsync(watcher, events.getFirst().revision());
+      }
+    }
+  }
+
+  /// A sink is ready again.
+  public void onReady(Iterable<Watcher> itsWatchers) {
+    for (var watcher : itsWatchers) {
+      if (watcher.state == Watcher.State.UNSYNCED) {
+        enqueue(watcher);
+      }
+    }
+  }
+
+  /// The revision up to which synced watchers are complete after [#flush()].
+  public long revision() {
+    return complete;
+  }
+
+  /// Whether a watcher is complete up to [#revision()] and does not start after it.
+  public boolean isSynced(Watcher watcher) {
+    return watcher.state == Watcher.State.SYNCED
+        && watcher.next <= complete + 1
+        && watcher.from() <= complete;
+  }
+
+  // For metrics
+
+  public int watchers() {
+    return all.size();
+  }
+
+  /// The number of unsynced watchers.
+  public int unsyncedWatchers() {
+    return unsynced;
+  }
+
+  /// The number of sent events.
+  public long sentEvents() {
+    return sentEvents;
+  }
+
+  // Writes
+
+  private final class Observer implements WriteObserver {
+    @Override
+    public boolean needsPrevious(Bytes key) {
+      if (withPrevious == 0) {
+        return false;
+      } else if (recording.isOn()) {
+        return true;
+      }
+      find(key);
+      boolean asked = found.stream().anyMatch(watcher -> watcher.filter().withPrevious());
+      found.clear();
+      return asked;
+    }
+
+    @Override
+    public boolean needsPrevious() {
+      return withPrevious > 0;
+    }
+
+    @Override
+    public void onWrite(WriteEvent write) {
+      complete = write.revision();
+      if (isLarge(write)) {
+        readBack(write.revision(), write::mayChange);
+      } else if (!synced.isEmpty() || recording.isOn()) {
+        for (int i = 0; i < write.size(); i++) {
+          onChange(write, i);
+        }
+        if (pendingBytes > MAX_PENDING_BYTES) {
+          flush();
+        }
+      }
+    }
+
+    private boolean isLarge(WriteEvent write) {
+      return !write.isComplete()
+          || write.size() > MAX_KEYS_PER_WRITE
+          || (withPrevious > 0 && write.previousSize() > MAX_PENDING_BYTES)
+          || hasTooManyEvents(write);
+    }
+
+    private boolean hasTooManyEvents(WriteEvent write) {
+      if (write.size() == 1 || (long) write.size() * all.size() <= MAX_EVENTS_PER_WRITE) {
+        return false;
+      }
+      long events = 0;
+      for (int i = 0; i < write.size() && events <= MAX_EVENTS_PER_WRITE; i++) {
+        find(write.key(i));
+        events += found.size();
+        found.clear();
+      }
+      return events > MAX_EVENTS_PER_WRITE;
+    }
+
+    @Override
+    public void onReplace() {
+      long seen = complete;
+      complete = store.revision();
+      readBack(seen + 1, keys -> true);
+    }
+  }
+
+  private void onChange(WriteEvent write, int index) {
+    var key = write.key(index);
+    find(key);
+    boolean previousToo = found.stream().anyMatch(watcher -> watcher.filter().withPrevious());
+    if (found.isEmpty() && !recording.isOn()) {
+      return;
+    }
+    var event = write.event(index, previousToo || (recording.isOn() && withPrevious > 0));
+    long size = (long) EVENT_OVERHEAD_BYTES + event.size();
+    recording.add(key, event, size);
+    for (var watcher : found) {
+      if (watcher.next <= event.revision() && watcher.matches(event)) {
+        pendingBytes += size;
+        if (watcher.add(event)) {
+          touched.add(watcher);
+        }
+      }
+    }
+    found.clear();
+  }
+
+  private void find(Bytes key) {
+    synced.forEach(key, found::add);
+  }
+
+  private void send(Watcher watcher, List<Event> events, long revision) {
+    sentEvents += events.size();
+    watcher.sink().onEvents(watcher, events, revision);
+  }
+
+  // Unsynced watchers
+
+  /// Changes from a revision on are neither sent directly nor recorded. The watchers that they may
+  /// concern read them from the history.
+  private void readBack(long from, Predicate<KeyRange> concerns) {
+    flush();
+    var concerned = all.stream().filter(each -> concerns.test(each.filter().keys())).toList();
+    for (var watcher : concerned) {
+      watcher.readsBack = complete;
+      if (watcher.state == Watcher.State.SYNCED) {
+        unsync(watcher, from);
+      }
+    }
+  }
+
+  private void unsync(Watcher watcher, long from) {
+    synced.remove(watcher.filter().keys(), watcher);
+    watcher.state = Watcher.State.UNSYNCED;
+    watcher.next = Math.max(watcher.next, from);
+    unsynced++;
+    watcher.sink().onUnsynced(watcher);
+    if (watcher.next > complete) {
+      sync(watcher);
+    } else {
+      enqueue(watcher);
+    }
+  }
+
+  private void sync(Watcher watcher) {
+    watcher.state = Watcher.State.SYNCED;
+    unsynced--;
+    synced.add(watcher.filter().keys(), watcher);
+  }
+
+  private void enqueue(Watcher watcher) {
+    if (watcher.sink().isReady()) {
+      waiting.add(watcher);
+      replay();
+    }
+  }
+
+  private void replay() {
+    if (isReplaying) {
+      return;
+    }
+    // A large response may have gone out since they were queued. They return with `onReady`.
+    while (!waiting.isEmpty() && !waiting.getFirst().sink().isReady()) {
+      waiting.removeFirst();
+    }
+    if (waiting.isEmpty()) {
+      return;
+    }
+    isReplaying = true;
+    long next = waiting.getFirst().next;
+    var watchers =
+        waiting.stream()
+            .filter(watcher -> Math.abs(watcher.next - next) <= MAX_REVISIONS_APART)
+            .limit(MAX_WATCHERS_PER_REPLAY)
+            .toList();
+    for (var watcher : watchers) {
+      waiting.remove(watcher);
+      watcher.state = Watcher.State.REPLAYING;
+    }
+    var round = new Replay(watchers, maxRevisionBytes);
+    recording.begin();
+    store.history(round.from(), round::read, this::onReplayed);
+  }
+
+  private void onReplayed(Replay round) {
+    // Synced watchers get the recorded changes as well, and get them first.
+    flush();
+    for (var part : round.batches()) {
+      onReplayed(part, round.compacted());
+    }
+    recording.end();
+    // Not earlier, because a replay that began above would have no recording.
+    isReplaying = false;
+    replay();
+  }
+
+  private void onReplayed(Replay.Batch part, long compacted) {
+    var watcher = part.watcher;
+    if (watcher.state != Watcher.State.REPLAYING) {
+      return; // closed meanwhile
+    }
+    watcher.state = Watcher.State.UNSYNCED;
+    if (watcher.next < compacted) {
+      close(watcher);
+      watcher.sink().onCompacted(watcher, compacted);
+      return;
+    } else if (!watcher.sink().isReady()) {
+      return; // the events are read again when the sink is ready
+    }
+    watcher.next = part.next;
+    var events = part.events();
+    if (!events.isEmpty()) {
+      send(watcher, events, complete);
+    }
+    if (watcher.state != Watcher.State.UNSYNCED) {
+      return; // the sink closed it
+    } else if (part.isTooLarge) {
+      close(watcher);
+      watcher.sink().onTooManyEvents(watcher, part.next);
+    } else {
+      continueFrom(watcher);
+    }
+  }
+
+  private void continueFrom(Watcher watcher) {
+    if (watcher.next <= complete
+        && watcher.next > watcher.readsBack
+        && recording.covers(watcher.next)) {
+      var missed = recording.seenBy(watcher);
+      watcher.next = complete + 1;
+      if (!missed.isEmpty()) {
+        send(watcher, missed, complete);
+      }
+    }
+    if (watcher.state != Watcher.State.UNSYNCED) {
+      return; // the sink closed it
+    } else if (watcher.next > complete) {
+      sync(watcher);
+    } else {
+      enqueue(watcher);
+    }
+  }
+
+  /// The changes that are applied during a replay.
+  private final class Recording {
+    private record Recorded(Bytes key, Event event) {}
+
+    private final List<Recorded> events = new ArrayList<>();
+    private long bytes;
+    private boolean on;
+
+    /// The recording is complete from this revision on.
+    private long from;
+
+    boolean isOn() {
+      return on;
+    }
+
+    void begin() {
+      on = true;
+      from = complete + 1;
+    }
+
+    void end() {
+      on = false;
+      clear();
+    }
+
+    private void clear() {
+      events.clear();
+      bytes = 0;
+    }
+
+    void add(Bytes key, Event event, long size) {
+      if (!on) {
+        return;
+      }
+      events.add(new Recorded(key, event));
+      bytes += size;
+      if (bytes > MAX_PENDING_BYTES) {
+        miss();
+      }
+    }
+
+    /// Drops all changes up to the current revision.
+    void miss() {
+      clear();
+      from = complete + 1;
+    }
+
+    boolean covers(long revision) {
+      return on && revision >= from;
+    }
+
+    List<Event> seenBy(Watcher watcher) {
+      var seen = new ArrayList<Event>();
+      for (var recorded : events) {
+        var event = recorded.event;
+        if (event.revision() >= watcher.next
+            && watcher.filter().keys().contains(recorded.key)
+            && watcher.matches(event)) {
+          seen.add(event);
+        }
+      }
+      return seen;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.quorate.services.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.Rpc;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PasswordQueueTest implements Rpc.Reply {
+  private final ArrayDeque<Runnable> running = new ArrayDeque<>();
+  private final PasswordQueue queue =
+      new PasswordQueue((task, then) -> running.addAll(List.of(task, then)));
+  private final List<Integer> done = new ArrayList<>();
+
+  /// Checks a password, and then signs a token.
+  private void logIn(int number) {
+    queue.submit(
+        Rpc.Metadata.NONE,
+        this,
+        () -> number,
+        checked -> queue.continueWith(() -> checked, done::add));
+  }
+
+  private void run(int jobs) {
+    for (int i = 0; i < 2 * jobs; i++) {
+      running.removeFirst().run();
+    }
+  }
+
+  @Test
+  void fewLoginsKeepTheirOrder() {
+    IntStream.range(0, 5).forEach(this::logIn);
+    run(10);
+    assertThat(done).containsExactly(0, 1, 2, 3, 4);
+  }
+
+  @Test
+  void ofManyLoginsTheNewestFinishFirst() {
+    IntStream.range(0, 200).forEach(this::logIn);
+    run(6);
+    assertThat(done).containsExactly(0, 199, 198);
+    run(394);
+    assertThat(done).hasSize(200).doesNotHaveDuplicates();
+  }
+
+  @Override
+  public void complete(Bytes response) {
+    throw new AssertionError("the queue answers no call");
+  }
+
+  @Override
+  public void fail(int code, String text) {
+    throw new AssertionError(text);
+  }
+}
