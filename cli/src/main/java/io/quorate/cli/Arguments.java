@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.cli.options.TypedText;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

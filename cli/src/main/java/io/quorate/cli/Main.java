@@ -1,5 +1,40 @@
 package io.quorate.cli;
 
+import io.quorate.cli.admin.AlarmCommand;
+import io.quorate.cli.admin.AuthCommand;
+import io.quorate.cli.admin.CertsCommand;
+import io.quorate.cli.admin.DefragCommand;
+import io.quorate.cli.admin.EndpointCommand;
+import io.quorate.cli.admin.GroupCommand;
+import io.quorate.cli.admin.HashKvCommand;
+import io.quorate.cli.admin.MemberCommand;
+import io.quorate.cli.admin.MoveLeaderCommand;
+import io.quorate.cli.admin.ProtocolCommand;
+import io.quorate.cli.admin.RoleCommand;
+import io.quorate.cli.admin.SnapshotCommand;
+import io.quorate.cli.admin.StatusCommand;
+import io.quorate.cli.admin.UserCommand;
+import io.quorate.cli.compare.CompareCommand;
+import io.quorate.cli.data.CompactCommand;
+import io.quorate.cli.data.DelCommand;
+import io.quorate.cli.data.ElectCommand;
+import io.quorate.cli.data.GetCommand;
+import io.quorate.cli.data.LeaseCommand;
+import io.quorate.cli.data.LockCommand;
+import io.quorate.cli.data.LocksCommand;
+import io.quorate.cli.data.PutCommand;
+import io.quorate.cli.data.TxnCommand;
+import io.quorate.cli.data.WatchCommand;
+import io.quorate.cli.demo.DemoCommand;
+import io.quorate.cli.lab.LabCommand;
+import io.quorate.cli.local.DevCommand;
+import io.quorate.cli.options.CommandGroup;
+import io.quorate.cli.options.SecurityOptions;
+import io.quorate.cli.output.Failures;
+import io.quorate.cli.output.Messages;
+import io.quorate.cli.output.Results;
+import io.quorate.cli.process.Logging;
+import io.quorate.cli.sim.SimCommand;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.FilePath;
 import io.quorate.server.config.UsageException;
@@ -72,7 +107,7 @@ public final class Main extends CommandGroup {
           "(--(endpoints|timeout|group|output|cacert|cert|key|user|password|insecure-skip-tls-verify)|-o)(=.*)?",
           Pattern.DOTALL);
 
-  private static final int FAILURE = 1;
+  private static final int FAILURE = Failures.EXIT_CODE;
   private static final int USAGE = 2;
 
   public static void main(String[] arguments) {
@@ -124,7 +159,7 @@ public final class Main extends CommandGroup {
 
   /// Sets up only the command that these arguments run, if they begin with its name. Setting up all
   /// takes longer than many commands run.
-  static CommandLine commandLine(String... arguments) {
+  public static CommandLine commandLine(String... arguments) {
     var commandLine = new CommandLine(new Main());
     commands(arguments).forEach(commandLine::addSubcommand);
     provideVersion(commandLine);
@@ -164,7 +199,7 @@ public final class Main extends CommandGroup {
 
   /// Moves the options that all client commands have from before the command or its subcommand to
   /// behind them, because etcdctl accepts both.
-  static String[] commandFirst(String... arguments) {
+  public static String[] commandFirst(String... arguments) {
     int command = afterOptions(0, arguments);
     if (command >= arguments.length) {
       return arguments;
@@ -243,48 +278,6 @@ public final class Main extends CommandGroup {
     }
   }
 
-  /// Where to look further. `quorate status` covers all groups.
-  private static String remedy(String message) {
-    if (message.startsWith("cannot connect to ")) {
-      return ". Is a node running there? See --endpoints.";
-    } else if (message.endsWith(" did not answer in time")) {
-      return ". Does the cluster have a leader? See quorate status.";
-    } else if (message.startsWith("no secure connection to ")) {
-      return message.contains("unknown CA")
-          ? ". See --cacert."
-          : message.contains("client certificate") ? ". See --cert and --key." : "";
-    } else if (message.equals("etcdserver: user name is empty")) {
-      return ". Authentication is on: log in with --user.";
-    } else if (message.equals("etcdserver: permission denied")) {
-      return ". See the user's roles with quorate user get NAME --detail.";
-    } else if (message.startsWith("Method not found")) {
-      return ". The node may run an older version: see quorate status.";
-    } else if (message.endsWith("request is too large")
-        || message.contains("exceeds maximum size")) {
-      return ". The limit is the flag --max-request-bytes of quorate server.";
-    }
-    boolean isAlarm =
-        message.endsWith("database space exceeded") || message.endsWith("corrupt cluster");
-    return isAlarm ? ". What to do: see quorate status." : "";
-  }
-
-  private static String describe(QuorateException failure) {
-    // Errors that etcd does not have begin with the name of the program already.
-    var message = String.valueOf(failure.getMessage()).replaceFirst("^quorate: ", "");
-    return "quorate: " + message + remedy(message);
-  }
-
-  /// Prints why a command has stopped waiting for a change of members or protocols.
-  ///
-  /// @return the exit code
-  static int unfinished(QuorateException.Unknown failure, Output output) {
-    output.note(describe(failure));
-    output.note(
-        "If the change has begun, it finishes by itself. See quorate status, or repeat the"
-            + " command.");
-    return FAILURE;
-  }
-
   /// Prints why a command failed.
   ///
   /// @return the exit code
@@ -295,7 +288,7 @@ public final class Main extends CommandGroup {
         yield USAGE;
       }
       case QuorateException failed -> {
-        err.println(describe(failed));
+        err.println(Failures.describe(failed));
         if (failed instanceof QuorateException.Unknown) {
           err.println("The write may or may not have taken effect.");
         }

@@ -1,6 +1,12 @@
 package io.quorate.cli;
 
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.process.CompilerPriority;
+import io.quorate.cli.process.FirstFailure;
+import io.quorate.cli.process.HeapTrimmer;
+import io.quorate.cli.process.Logging;
 import io.quorate.cli.process.ServiceManager;
+import io.quorate.cli.process.ShutdownHook;
 import io.quorate.journal.DiskException;
 import io.quorate.server.Claim;
 import io.quorate.server.Server;

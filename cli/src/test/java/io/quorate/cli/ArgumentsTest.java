@@ -3,6 +3,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.options.TypedText;
 import io.quorate.client.ByteSequence;
 import io.quorate.server.config.UsageException;
 import java.io.ByteArrayOutputStream;

@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.options.CommandGroup;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;

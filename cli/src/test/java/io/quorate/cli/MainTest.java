@@ -2,6 +2,9 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.options.ClusterOptions;
+import io.quorate.cli.output.Messages;
+import io.quorate.cli.output.Results;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-/// What the demonstrations do.
+/// `quorate demo`, and what its demonstrations do.
 @NullMarked
 package io.quorate.cli.demo;
 

@@ -1,4 +1,5 @@
-/// Clusters of separate processes on this machine, for measurements and demonstrations.
+/// Clusters on this machine: `quorate dev`, and separate processes for measurements and
+/// demonstrations.
 @NullMarked
 package io.quorate.cli.local;
 

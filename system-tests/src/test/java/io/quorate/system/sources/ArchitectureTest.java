@@ -224,7 +224,8 @@ class ArchitectureTest {
         }
       }
     }
-    assertThat(users).containsExactly("io.quorate.cli.Logging", "io.quorate.server.rpc.FirstBytes");
+    assertThat(users)
+        .containsExactly("io.quorate.cli.process.Logging", "io.quorate.server.rpc.FirstBytes");
   }
 
   private static boolean isInternal(JavaClass type) {

@@ -1,0 +1,41 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.output.Text;
+import io.quorate.client.Member;
+import io.quorate.server.config.UsageException;
+import java.util.List;
+
+/// Members as users name them: by name, or by hexadecimal ID.
+final class MemberNames {
+  private MemberNames() {}
+
+  /// @throws UsageException unless exactly one member is meant
+  static Member find(List<Member> members, String typed) {
+    var id = typed.replaceFirst("^(0[xX])?0*", "");
+    var found =
+        members.stream()
+            .filter(each ->
+                (!typed.isEmpty() && each.name().equals(typed))
+                    || Text.id(each.nodeId()).equalsIgnoreCase(id))
+            .toList();
+    if (found.isEmpty()) {
+      boolean hasNameless = members.stream().anyMatch(each -> each.name().isEmpty());
+      throw new UsageException(
+          "no member has the name or ID \"%s\": see quorate member list%s"
+              .formatted(
+                  typed, hasNameless ? "; a member that has never started has only an ID" : ""));
+    } else if (found.size() > 1) {
+      var ids = found.stream().map(each -> Text.id(each.nodeId())).toList();
+      throw new UsageException(
+          "%s members are called \"%s\": use one of the IDs %s"
+              .formatted(found.size(), typed, String.join(", ", ids)));
+    }
+    return found.getFirst();
+  }
+
+  /// Such as `n1 (8e9e05c52164694d)`; only the ID for a member that has never started.
+  static String describe(Member member) {
+    var id = Text.id(member.nodeId());
+    return member.name().isEmpty() ? id : "%s (%s)".formatted(member.name(), id);
+  }
+}

@@ -1,0 +1,52 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.output.Output;
+import io.quorate.server.restore.ClusterSnapshot;
+import io.quorate.server.restore.Progress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The arguments of the commands that read a snapshot.
+final class SnapshotOptions {
+  @Parameters(index = "0", paramLabel = "FILE")
+  Path file = Path.of("");
+
+  @Option(
+      names = "--skip-hash-check",
+      description =
+          "Do not verify the SHA-256 of a file of etcd. A copy of member/snap/db has none.")
+  boolean skipHashCheck;
+
+  /// @param output shows the progress on stderr
+  ClusterSnapshot snapshot(Output output) {
+    return new ClusterSnapshot(file, skipHashCheck, new ProgressLines(output));
+  }
+
+  /// Prints nothing for a small file.
+  private static final class ProgressLines implements Progress {
+    private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
+
+    private final Output output;
+    private long shown = System.nanoTime();
+
+    ProgressLines(Output output) {
+      this.output = output;
+    }
+
+    @Override
+    public void onProgress(Step step, long done, long total) {
+      long now = System.nanoTime();
+      if (now - shown >= INTERVAL) {
+        shown = now;
+        output.note(
+            "%s: %s %%"
+                .formatted(
+                    step.name().toLowerCase(Locale.ROOT),
+                    Math.min(100, 100 * done / Math.max(1, total))));
+      }
+    }
+  }
+}

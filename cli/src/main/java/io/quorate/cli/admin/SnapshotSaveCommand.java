@@ -1,0 +1,197 @@
+package io.quorate.cli.admin;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Table;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.Snapshot;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.ClusterSnapshot;
+import io.quorate.store.command.GroupEntry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "save",
+    description = {
+      "Saves the state of a node to a file. Name the node with --endpoints.",
+      "The snapshot contains one group. With --all-groups, FILE is a new directory that gets a"
+          + " snapshot of each group. They all show the same moment; writes pause briefly for it.",
+      "A node without a leader saves what it has, with a warning.",
+      "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified"
+          + " and it is durable."
+    },
+    exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"})
+final class SnapshotSaveCommand extends ClusterCommand {
+
+  @Parameters(index = "0", paramLabel = "FILE")
+  Path file = Path.of("");
+
+  @Option(names = "--all-groups", description = "Save the snapshots of all groups to a directory.")
+  boolean allGroups;
+
+  @Override
+  public Integer call() throws IOException {
+    if (file.toString().equals("-")) {
+      throw new UsageException("a snapshot cannot be written to stdout: give the name of a file");
+    }
+    try (var client = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
+      if (client.addresses().size() != 1) {
+        throw new UsageException(
+            "a snapshot is taken from one node: give a single address in --endpoints");
+      }
+      if (!allGroups && Files.exists(file) && !Files.isRegularFile(file)) {
+        throw new UsageException(
+            "FILE must be a new or a regular file, and \"%s\" is neither".formatted(file));
+      }
+      int others = otherGroups(client.inGroup(GroupEntry.DEFAULT));
+      if (allGroups) {
+        saveAll(client);
+        return 0;
+      }
+      saveOne(client);
+      if (others > 0 && cluster.coversAll()) {
+        output.note(
+            "This snapshot contains only the group default, and not the other %s. To save all, use --all-groups."
+                .formatted(others));
+      }
+      return 0;
+    }
+  }
+
+  /// Counts the groups beside `default`. This also fails soon if the node does not respond, while
+  /// the first piece of a snapshot may take minutes.
+  private static int otherGroups(QuorateClient client) {
+    try {
+      return client.groups().listSerializable().size() - 1;
+    } catch (QuorateException e) {
+      if (e.code().equals("UNIMPLEMENTED")) {
+        return 0; // etcd and version 0.1.0 have no groups
+      }
+      throw e;
+    }
+  }
+
+  // All groups
+
+  private void saveAll(QuorateClient client) throws IOException {
+    try (var backup = new BackupDownload(file, output)) {
+      boolean isConsistent = saveOneMoment(client, backup);
+      if (!isConsistent) {
+        saveInTurn(client, backup);
+      }
+      printAll(backup.complete(), isConsistent);
+    }
+  }
+
+  /// @return false if the node cannot do that. Its data may be all that is left of the cluster, so
+  ///   they are still worth saving
+  private boolean saveOneMoment(QuorateClient client, BackupDownload backup) throws IOException {
+    try {
+      client.maintenance().backup(backup);
+      return true;
+    } catch (QuorateException e) {
+      var why =
+          switch (e.code()) {
+            case "UNIMPLEMENTED" -> "the node runs a version before 0.3.0";
+            case "FAILED_PRECONDITION" -> e.getMessage();
+            default -> throw e;
+          };
+      output.note(
+          "Warning: each group is saved at another moment. The backup may lack recent writes, and"
+              + " may contain parts of transactions. Cause: "
+              + why);
+      return false;
+    }
+  }
+
+  private void saveInTurn(QuorateClient client, BackupDownload backup) throws IOException {
+    save(client, GroupEntry.DEFAULT, backup);
+    for (var group : backup.otherGroups()) {
+      try {
+        save(client, group.name(), backup);
+      } catch (QuorateException e) {
+        if (!e.code().equals("NOT_FOUND")) {
+          throw e;
+        }
+        output.note(
+            "The group %s is not saved, because it was deleted meanwhile.".formatted(group.name()));
+      }
+    }
+  }
+
+  private static void save(QuorateClient client, String group, BackupDownload backup)
+      throws IOException {
+    backup.end(group, client.inGroup(group).maintenance().snapshot(backup.begin(group)));
+  }
+
+  private void printAll(Map<String, BackupDownload.Saved> saved, boolean isConsistent) {
+    var groups = new JsonArray();
+    var table = new Table("GROUP", "FILE", "SIZE", "SHA-256");
+    saved.forEach((group, each) -> {
+      var object = new JsonObject();
+      object.addProperty("group", group);
+      describe(each.file(), each.snapshot(), object);
+      groups.add(object);
+      table.row(group, each.file(), Table.bytes(each.snapshot().bytes()), each.snapshot().sha256());
+    });
+    if (output.isJson()) {
+      output.json(Json.object("groups", groups, "consistent", isConsistent));
+    } else {
+      output.table(table);
+    }
+  }
+
+  // One group
+
+  private void saveOne(QuorateClient client) throws IOException {
+    try (var download = new SnapshotDownload(file, output)) {
+      boolean isCurrent = catchUp(client);
+      var snapshot = client.maintenance().snapshot(download);
+      ClusterSnapshot.forceEntry(download.complete());
+      print(file, snapshot);
+      if (!isCurrent) {
+        output.note(
+            "Warning: the snapshot may lack recent writes, because the node did not reach a leader."
+                + " See quorate status.");
+      }
+    }
+  }
+
+  /// After a linearizable read of any key, the node has all writes that were acknowledged before.
+  private static boolean catchUp(QuorateClient client) {
+    try {
+      client.get("\0");
+      return true;
+    } catch (QuorateException e) {
+      return false;
+    }
+  }
+
+  private void print(Path saved, Snapshot snapshot) {
+    if (output.isJson()) {
+      var object = new JsonObject();
+      describe(saved, snapshot, object);
+      output.json(object);
+    } else {
+      output.line(
+          "saved %s, %s, SHA-256 %s"
+              .formatted(saved, Table.bytes(snapshot.bytes()), snapshot.sha256()));
+    }
+  }
+
+  private static void describe(Path saved, Snapshot snapshot, JsonObject object) {
+    object.addProperty("file", saved.toString());
+    object.addProperty("bytes", snapshot.bytes());
+    object.addProperty("sha256", snapshot.sha256());
+    object.addProperty("version", snapshot.version());
+  }
+}

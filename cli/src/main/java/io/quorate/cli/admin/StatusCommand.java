@@ -1,0 +1,269 @@
+package io.quorate.cli.admin;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.options.ClusterOptions;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.output.Terminal;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Changes;
+import io.quorate.client.GroupStatus;
+import io.quorate.client.NodeStatus;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "status",
+    description = {
+      "Shows the role, progress and version of each node, the changes under way, and the problems"
+          + " of all groups. Asks all members unless --endpoints is given.",
+      "Warnings, such as for certificates that expire soon, do not change the exit code.",
+      "With --group, it shows only the replicas and problems of that group."
+    },
+    exitCodeList = {
+      "0:every endpoint answered without problems",
+      "1:an endpoint did not answer, or a group has an alarm or no leader",
+      "2:wrong usage"
+    })
+public final class StatusCommand extends ClusterCommand {
+  private static final long REFRESH_MILLIS = 1_000;
+  private static final String GREEN = "\u001b[32m";
+  private static final String RED = "\u001b[31m";
+  private static final String PLAIN = "\u001b[0m";
+  private static final Changes NO_CHANGES = new Changes(List.of(), List.of(), 0);
+
+  private record Row(String endpoint, NodeStatus node, NodeStatus.Replica replica) {
+    boolean leads() {
+      return replica.leaderNodeId() == node.nodeId();
+    }
+  }
+
+  @Option(names = "--watch", description = "Refresh every second until interrupted.")
+  boolean watch;
+
+  /// What all nodes said at one time.
+  private record View(
+      List<Row> rows,
+      GroupHealth groups,
+      List<String> problems,
+      List<String> warnings,
+      Changes changes) {}
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (var client = cluster.connectToEachNode()) {
+      if (watch) {
+        return watch(client);
+      }
+      var view = ask(client);
+      if (output.isJson()) {
+        output.json(json(view));
+      } else {
+        if (!view.rows.isEmpty()) {
+          output.table(table(view.rows));
+        }
+        changeLines(view).forEach(output::line);
+        warningLines(view).forEach(output::note);
+        view.problems.forEach(output::note);
+      }
+      return view.problems.isEmpty() ? 0 : 1;
+    }
+  }
+
+  /// On a terminal, each view replaces the last one.
+  private int watch(QuorateClient client) throws InterruptedException {
+    var screen = output.screen();
+    while (true) {
+      var view = ask(client);
+      if (output.isJson()) {
+        output.json(json(view));
+      } else if (Terminal.isInteractive()) {
+        screen.show(colored(view));
+      } else {
+        output.table(table(view.rows));
+        changeLines(view).forEach(output::line);
+        warningLines(view).forEach(output::line);
+        view.problems.forEach(output::line);
+      }
+      if (output.isClosed()) {
+        return 0;
+      }
+      Thread.sleep(REFRESH_MILLIS);
+    }
+  }
+
+  /// Leaders are green, and problems are red.
+  private List<String> colored(View view) {
+    boolean hasColor = System.getenv("NO_COLOR") == null;
+    var lines = new ArrayList<String>();
+    var table = table(view.rows).lines();
+    for (int i = 0; i < table.size(); i++) {
+      boolean leads = i > 0 && view.rows.get(i - 1).leads();
+      lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));
+    }
+    lines.addAll(changeLines(view));
+    lines.addAll(warningLines(view));
+    view.problems.forEach(each -> lines.add(hasColor ? RED + each + PLAIN : each));
+    return lines;
+  }
+
+  private View ask(QuorateClient client) {
+    var view =
+        new View(
+            new ArrayList<>(), new GroupHealth(), new ArrayList<>(), new ArrayList<>(), NO_CHANGES);
+    for (int i = 0; i < client.addresses().size(); i++) {
+      ask(client.only(i), view);
+    }
+    view.problems.addAll(view.groups.describeAlarms(id -> nameOf(id, view.rows)));
+    return new View(
+        view.rows, view.groups, view.problems, view.warnings, changes(client, view.rows));
+  }
+
+  /// Asks the node that has applied the most entries, because the others may miss changes.
+  private static Changes changes(QuorateClient client, List<Row> rows) {
+    var furthestFirst = Comparator.comparingLong((Row row) -> row.replica.applied()).reversed();
+    for (var row : rows.stream().sorted(furthestFirst).toList()) {
+      try {
+        return client.only(client.addresses().indexOf(row.endpoint)).membership().changes();
+      } catch (QuorateException e) {
+        // Nodes before version 0.3.0 lack the call. Another one may have it.
+      }
+    }
+    return NO_CHANGES;
+  }
+
+  private List<String> changeLines(View view) {
+    return ChangeReport.lines(view.changes, cluster::covers).stream()
+        .map(line -> "under way: " + line)
+        .toList();
+  }
+
+  private static List<String> warningLines(View view) {
+    return view.warnings.stream().map(line -> "warning: " + line).toList();
+  }
+
+  private void ask(QuorateClient client, View view) {
+    var endpoint = client.addresses().getFirst();
+    try {
+      var node = client.status();
+      node.replicas().forEach(replica -> view.rows.add(new Row(endpoint, node, replica)));
+      client.warnings().forEach(warning -> view.warnings.add(endpoint + ": " + warning));
+      view.problems.addAll(view.groups.add(endpoint, groups(client, node)));
+      node.refusals().stream()
+          .distinct()
+          .forEach(
+              refusal -> view.problems.add(endpoint + ": rejected by another node: " + refusal));
+    } catch (QuorateException e) {
+      view.problems.add(ClusterOptions.problem(endpoint, e));
+    }
+  }
+
+  /// What a node knows about the groups that this command covers. One request, however many they
+  /// are.
+  private List<GroupStatus> groups(QuorateClient client, NodeStatus node) {
+    try {
+      return client.groups().listSerializable().stream()
+          .filter(group -> cluster.covers(group.name()))
+          .toList();
+    } catch (QuorateException e) {
+      if (!GroupAlarm.hasNoGroups(e)) {
+        throw e;
+      }
+      return node.replicas().stream().map(replica -> withAlarms(client, replica)).toList();
+    }
+  }
+
+  private static GroupStatus withAlarms(QuorateClient client, NodeStatus.Replica replica) {
+    boolean hasLeader = replica.leaderNodeId() != 0;
+    return new GroupStatus(
+        replica.group(),
+        replica.protocol(),
+        replica.leaderNodeId(),
+        replica.revision(),
+        replica.sizeOnDisk(),
+        replica.applied(),
+        hasLeader ? client.maintenance().alarms() : List.of());
+  }
+
+  private static String nameOf(long id, List<Row> rows) {
+    return rows.stream()
+        .filter(row -> row.node.nodeId() == id)
+        .map(row -> row.node.name())
+        .findFirst()
+        .orElseGet(() -> Text.id(id));
+  }
+
+  private static Table table(List<Row> rows) {
+    long furthest = rows.stream().mapToLong(row -> row.replica.decided()).max().orElse(0);
+    var table =
+        new Table(
+            "ENDPOINT",
+            "NODE",
+            "ID",
+            "PROTOCOL",
+            "ROLE",
+            "TERM",
+            "INDEX",
+            "REVISION",
+            "SIZE",
+            "LAG",
+            "VERSION");
+    for (var row : rows) {
+      var replica = row.replica;
+      table.row(
+          row.endpoint,
+          row.node.name(),
+          Text.id(row.node.nodeId()),
+          replica.protocol(),
+          replica.phase().isEmpty() ? replica.role() : replica.role() + ", " + replica.phase(),
+          replica.term(),
+          replica.applied(),
+          replica.revision(),
+          Table.bytes(replica.sizeOnDisk()),
+          furthest - replica.applied(),
+          row.node.version());
+    }
+    return table;
+  }
+
+  private JsonObject json(View view) {
+    var changing = view.changes.groups().stream().filter(each -> cluster.covers(each.name()));
+    var object = new JsonObject();
+    object.add("replicas", Json.array(view.rows, StatusCommand::json));
+    object.add("alarms", Json.array(view.groups.alarms(), GroupAlarm::json));
+    object.add("leaderless", Json.array(view.groups.leaderless(), JsonPrimitive::new));
+    object.add("members", Json.array(view.changes.nodes(), ChangeReport::json));
+    object.add("changes", Json.array(changing.toList(), ChangeReport::json));
+    object.add("problems", Json.array(view.problems, JsonPrimitive::new));
+    object.add("warnings", Json.array(view.warnings, JsonPrimitive::new));
+    return object;
+  }
+
+  private static JsonObject json(Row row) {
+    var replica = row.replica;
+    var object = new JsonObject();
+    object.addProperty("endpoint", row.endpoint);
+    object.addProperty("name", row.node.name());
+    object.addProperty("node", Text.id(row.node.nodeId()));
+    object.addProperty("cluster", Text.id(row.node.clusterId()));
+    object.addProperty("version", row.node.version());
+    object.addProperty("group", replica.group());
+    object.addProperty("protocol", replica.protocol());
+    object.addProperty("role", replica.role());
+    object.addProperty("phase", replica.phase());
+    object.addProperty("leader", Text.id(replica.leaderNodeId()));
+    object.addProperty("term", replica.term());
+    object.addProperty("decided", replica.decided());
+    object.addProperty("applied", replica.applied());
+    object.addProperty("revision", replica.revision());
+    object.addProperty("sizeOnDisk", replica.sizeOnDisk());
+    return object;
+  }
+}

@@ -1,0 +1,240 @@
+package io.quorate.cli.local;
+
+import io.quorate.cli.options.BaseCommand;
+import io.quorate.cli.options.ProtocolNames;
+import io.quorate.cli.output.Terminal;
+import io.quorate.cli.process.FirstFailure;
+import io.quorate.cli.process.ShutdownHook;
+import io.quorate.journal.DiskException;
+import io.quorate.node.ForeignDiskException;
+import io.quorate.server.Server;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
+import io.quorate.server.local.Servers;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `quorate dev`: a cluster in one process, with real sockets and files.
+@Command(
+    name = "dev",
+    description = {
+      "Runs a cluster on this machine until Ctrl-C. The data are kept for the next start.",
+      "QUORATE_JAVA_OPTS sets JVM options."
+    },
+    exitCodeList = {"0:ended by Ctrl-C", "1:failed", "2:wrong usage"})
+public final class DevCommand extends BaseCommand {
+  private static final Logger LOG = LoggerFactory.getLogger(DevCommand.class);
+  private static final int PORTS_PER_NODE = 2;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Number of nodes, 1 to 9 (default: ${DEFAULT-VALUE}).")
+  int nodes;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      defaultValue = "./quorate-data",
+      description = "Directory of the data (default: ${DEFAULT-VALUE}).")
+  Path dataDir = Path.of("quorate-data");
+
+  @Option(
+      names = "--client-port",
+      paramLabel = "PORT",
+      defaultValue = "2379",
+      description = {
+        "Client port of the first node (default: ${DEFAULT-VALUE}). Each node takes two"
+            + " successive ports, for clients and for other nodes."
+      })
+  int clientPort;
+
+  @Option(
+      names = "--protocol",
+      paramLabel = "NAME",
+      description =
+          "Consensus protocol of a new cluster: ${COMPLETION-CANDIDATES} (default: raft).",
+      completionCandidates = ProtocolNames.class)
+  @Nullable String protocol;
+
+  @Parameters(
+      paramLabel = "FLAG",
+      description = "After --: flags of quorate server, for every node.")
+  List<String> serverFlags = List.of();
+
+  @Option(names = "--fresh", description = "Delete the data first, after asking.")
+  boolean fresh;
+
+  @Override
+  public Integer call() throws Exception {
+    if (nodes < 1 || nodes > 9) {
+      throw new UsageException("--nodes must be from 1 to 9, not " + nodes);
+    }
+    if (clientPort < 1 || clientPort + PORTS_PER_NODE * nodes > 65_536) {
+      throw new UsageException(
+          "--client-port %s is too high for %s nodes, which need two ports each"
+              .formatted(clientPort, nodes));
+    }
+    if (fresh && !deleteData()) {
+      return 0;
+    }
+    requireSameNodeCount();
+    requireFreePorts();
+    return run();
+  }
+
+  private boolean deleteData() throws IOException {
+    if (!Files.exists(dataDir)) {
+      return true;
+    }
+    if (!Terminal.isInteractive()) {
+      throw new UsageException(
+          "--fresh needs a terminal to confirm that %s may be deleted: delete it yourself"
+              .formatted(dataDir));
+    }
+    if (!Terminal.confirm("Delete everything in %s?".formatted(dataDir))) {
+      return false;
+    }
+    Trees.delete(dataDir);
+    return true;
+  }
+
+  private List<String> names() {
+    return IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
+  }
+
+  /// Node IDs are derived from the addresses of all nodes, so the number of nodes cannot change.
+  private void requireSameNodeCount() throws IOException {
+    if (!Files.isDirectory(dataDir)) {
+      return;
+    }
+    try (var directories = Files.list(dataDir)) {
+      long found =
+          directories.filter(path -> path.getFileName().toString().matches("n[0-9]+")).count();
+      if (found != 0 && found != nodes) {
+        throw new UsageException(
+            "%s holds a cluster of %s nodes: start it with --nodes %s, choose another --data-dir, or"
+                    .formatted(dataDir, found, found)
+                + " delete the data with --fresh");
+      }
+    }
+  }
+
+  private int clientPortOf(int node) {
+    return clientPort + PORTS_PER_NODE * node;
+  }
+
+  private void requireFreePorts() {
+    for (int port = clientPort; port < clientPort + PORTS_PER_NODE * nodes; port++) {
+      try (var probe = new ServerSocket()) {
+        probe.setReuseAddress(true);
+        probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      } catch (IOException e) {
+        throw new UsageException(
+            "port %s is in use: stop the process that listens there, or choose another --client-port"
+                .formatted(port));
+      }
+    }
+  }
+
+  private ServerConfig config(int node) {
+    var members =
+        IntStream.range(0, nodes)
+            .mapToObj(i -> LocalMember.onLoopback(i + 1, clientPortOf(i), clientPortOf(i) + 1))
+            .toList();
+    var flags = members.get(node).flags(members, "quorate-dev", dataDir.resolve(names().get(node)));
+    if (protocol != null) {
+      flags.add("--protocol=" + protocol);
+    }
+    flags.addAll(serverFlags);
+    return ServerConfig.parse(flags, Map.of(), nodes);
+  }
+
+  private int run() throws InterruptedException {
+    var out = spec.commandLine().getOut();
+    var end = new CountDownLatch(1);
+    var failure = new FirstFailure(end);
+    var servers = new ArrayList<Server>();
+    config(0).warnings().forEach(LOG::warn);
+    var starting = ShutdownHook.installForStart();
+    try {
+      for (int i = 0; i < nodes; i++) {
+        servers.add(start(config(i), failure));
+      }
+    } finally {
+      starting.remove();
+    }
+    var table =
+        new LiveTable(
+            servers.stream().map(server -> (LiveTable.Source) server::summary).toList(), out);
+    ShutdownHook.install(
+        () -> {
+          table.end();
+          Servers.stopAll(servers);
+        },
+        () -> servers.stream().allMatch(Server::isSafe));
+    var ready =
+        CompletableFuture.allOf(
+            servers.stream()
+                .filter(server -> server.outOfService() == null)
+                .map(Server::ready)
+                .toArray(CompletableFuture<?>[]::new));
+    while (!ready.isDone() && end.getCount() > 0) {
+      end.await(10, TimeUnit.MILLISECONDS);
+    }
+    if (end.getCount() > 0) {
+      greet(out);
+      table.showUntil(end);
+    }
+    return failure.exit();
+  }
+
+  private Server start(ServerConfig config, FirstFailure failure) throws InterruptedException {
+    try {
+      return Server.start(config, failure.of(config.name()));
+    } catch (IOException e) {
+      throw new UsageException(
+          "%s; all nodes get the same flags after --".formatted(e.getMessage()));
+    } catch (ForeignDiskException e) {
+      throw new UsageException(
+          "%s was created with another --client-port: use that port, choose another --data-dir, or delete the data with --fresh"
+              .formatted(dataDir));
+    } catch (DiskException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void greet(PrintWriter out) {
+    var endpoints =
+        String.join(
+            ",", IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + clientPortOf(i)).toList());
+    var options = clientPort == 2379 ? "" : " --endpoints " + endpoints;
+    out.printf("%s node%s ready, data in %s%n", nodes, nodes == 1 ? "" : "s", dataDir);
+    out.printf(
+        "  %s put greeting hello%s%n", System.getProperty("quorate.command", "quorate"), options);
+    out.printf("  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello%n", endpoints);
+    out.printf("Console: http://127.0.0.1:%s/console/%n", clientPortOf(0));
+    out.printf("Press Ctrl-C to stop.%n%n");
+    out.flush();
+  }
+}

@@ -1,0 +1,17 @@
+package io.quorate.cli.options;
+
+import io.quorate.cli.output.Output;
+import picocli.CommandLine.Mixin;
+
+/// A command that calls a cluster, and prints the result as a table or as JSON.
+public abstract class ClusterCommand extends BaseCommand {
+  @Mixin protected ClusterOptions cluster = new ClusterOptions();
+  @Mixin protected Output output = new Output();
+
+  /// Gives another command the options of this one, so that it can run in its place.
+  protected <C extends ClusterCommand> C withSameOptions(C other) {
+    other.cluster = cluster;
+    other.output = output;
+    return other;
+  }
+}

@@ -1,0 +1,174 @@
+package io.quorate.cli.options;
+
+import io.quorate.cli.process.Logging;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.server.config.UsageException;
+import io.quorate.store.command.GroupEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options shared by all commands that connect to a cluster.
+public final class ClusterOptions {
+  private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
+  private static final String HTTPS = "https://";
+  private static final double MIN_TIMEOUT_SECONDS = 0.001;
+
+  private static final List<String> VARIABLES = List.of("QUORATE_ENDPOINTS", "ETCDCTL_ENDPOINTS");
+
+  @Option(
+      names = "--endpoints",
+      split = ",",
+      paramLabel = "ADDRESS",
+      description =
+          "Nodes of the cluster, comma-separated (default: QUORATE_ENDPOINTS or ETCDCTL_ENDPOINTS,"
+              + " else "
+              + DEFAULT_ENDPOINT
+              + ").")
+  List<String> endpoints = List.of();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "5",
+      description = "Time limit of each call (default: ${DEFAULT-VALUE}).")
+  double timeout;
+
+  @Option(
+      names = "--group",
+      paramLabel = "NAME",
+      description =
+          "The group whose data to use (default: QUORATE_GROUP, else default). See quorate group"
+              + " --help.")
+  public String group = "";
+
+  @Mixin SecurityOptions security = new SecurityOptions();
+
+  /// The group whose data to use.
+  public String groupName() {
+    return coversAll() ? GroupEntry.DEFAULT : namedGroup(group, System.getenv());
+  }
+
+  /// Whether no group is named. Some commands then show all of them.
+  public boolean coversAll() {
+    return namedGroup(group, System.getenv()).isEmpty();
+  }
+
+  /// Whether a command that shows all groups by default has to show this one.
+  public boolean covers(String name) {
+    return coversAll() || groupName().equals(name);
+  }
+
+  /// The group of the option, or else of the variable; empty if there is none.
+  public static String namedGroup(String option, Map<String, String> environment) {
+    return option.isEmpty() ? environment.getOrDefault("QUORATE_GROUP", "").strip() : option;
+  }
+
+  public QuorateClient connect() {
+    return connect(givenEndpoints(), groupName());
+  }
+
+  /// Connects for a command that concerns all groups.
+  public QuorateClient connectToAllGroups() {
+    requireNoGroup();
+    return connectToDefaultGroup();
+  }
+
+  /// Connects to the group that holds the directory, whichever group the command names.
+  public QuorateClient connectToDefaultGroup() {
+    return connect(givenEndpoints(), GroupEntry.DEFAULT);
+  }
+
+  /// Connects for a change of members. By default it can call all of them, because the change may
+  /// stop the node at the default endpoint.
+  public QuorateClient connectToAnyMember() {
+    requireNoGroup();
+    var addresses = new ArrayList<>(givenEndpoints());
+    if (addresses.isEmpty()) {
+      addresses.add(DEFAULT_ENDPOINT);
+      addresses.addAll(memberAddresses());
+    }
+    return connect(addresses, GroupEntry.DEFAULT);
+  }
+
+  private void requireNoGroup() {
+    if (!group.isEmpty()) {
+      throw new UsageException("this command concerns all groups: leave out --group");
+    }
+  }
+
+  /// Connects to each node: to the given endpoints, or by default to all members that have started.
+  public QuorateClient connectToEachNode() {
+    return givenEndpoints().isEmpty() ? connect(memberAddresses(), groupName()) : connect();
+  }
+
+  /// Empty until a new cluster has a quorum.
+  private List<String> memberAddresses() {
+    try (var one = connect(List.of(), GroupEntry.DEFAULT)) {
+      boolean isSecure = one.addresses().getFirst().startsWith(HTTPS);
+      return one.maintenance().members().stream()
+          .flatMap(member -> address(member.clientUrls(), isSecure).stream())
+          .toList();
+    }
+  }
+
+  /// Prefers a member's URL with the scheme of the command. A command with TLS never changes to
+  /// plaintext, where its password could be read.
+  static Optional<String> address(List<String> urls, boolean isSecure) {
+    return urls.stream()
+        .min(Comparator.comparing(url -> url.startsWith(HTTPS) != isSecure))
+        .map(url -> isSecure ? url.replaceFirst("^http://", HTTPS) : url);
+  }
+
+  private List<String> givenEndpoints() {
+    return givenEndpoints(endpoints, System.getenv());
+  }
+
+  /// The endpoints of the option, or else of the first variable that has any. Ignores empty names,
+  /// as after a trailing comma.
+  ///
+  /// @throws UsageException if the option is empty, as from a script's unset variable: the default
+  ///   may be another cluster
+  public static List<String> givenEndpoints(List<String> option, Map<String, String> environment) {
+    if (!option.isEmpty() && option.stream().allMatch(String::isBlank)) {
+      throw new UsageException(
+          "--endpoints is empty: name a node, such as %s, or leave the option out"
+              .formatted(DEFAULT_ENDPOINT));
+    }
+    var lists = new ArrayList<>(List.of(option));
+    VARIABLES.forEach(each -> lists.add(List.of(environment.getOrDefault(each, "").split(","))));
+    return lists.stream()
+        .map(list -> list.stream().map(String::strip).filter(each -> !each.isEmpty()).toList())
+        .filter(list -> !list.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /// The error message of a node, prefixed by its endpoint unless it contains it.
+  public static String problem(String endpoint, QuorateException failure) {
+    var message = String.valueOf(failure.getMessage());
+    return message.contains(endpoint) ? message : endpoint + ": " + message;
+  }
+
+  /// @param addresses if there are none, the default endpoint is called
+  private QuorateClient connect(List<String> addresses, String name) {
+    Logging.silenceClient();
+    var client =
+        QuorateClient.builder()
+            .endpoints(addresses.isEmpty() ? List.of(DEFAULT_ENDPOINT) : addresses)
+            .timeout(timeout());
+    security.applyTo(client, System.getenv());
+    return name.equals(GroupEntry.DEFAULT) ? client.build() : client.group(name).build();
+  }
+
+  private Duration timeout() {
+    Seconds.check("--timeout", timeout, MIN_TIMEOUT_SECONDS);
+    return Duration.ofMillis((long) (timeout * 1000));
+  }
+}

@@ -1,0 +1,125 @@
+package io.quorate.cli.options;
+
+import io.quorate.cli.output.Terminal;
+import io.quorate.client.ClientBuilder;
+import io.quorate.server.config.FilePath;
+import io.quorate.server.config.UsageException;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// etcdctl's options for TLS and users. An option wins over its variable.
+public final class SecurityOptions {
+  public static final String INSECURE = "--insecure-skip-tls-verify";
+
+  @Option(
+      names = "--cacert",
+      paramLabel = "FILE",
+      description =
+          "The CAs that sign the nodes' certificates (default: ETCDCTL_CACERT, else the JDK's).")
+  @Nullable String authorities;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "The client certificate (default: ETCDCTL_CERT).")
+  @Nullable String certificate;
+
+  @Option(names = "--key", paramLabel = "FILE", description = "Its key (default: ETCDCTL_KEY).")
+  @Nullable String key;
+
+  @Option(
+      names = INSECURE,
+      description = "Accept any certificate of a node (default: ETCDCTL_INSECURE_SKIP_TLS_VERIFY).")
+  @Nullable Boolean skipsVerification;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME[:PASSWORD]",
+      description = "The user to log in as (default: ETCDCTL_USER).")
+  @Nullable String user;
+
+  @Option(
+      names = "--password",
+      paramLabel = "PASSWORD",
+      description = "The user's password (default: ETCDCTL_PASSWORD, else a prompt).")
+  @Nullable String password;
+
+  /// A command may connect twice, but asks only once.
+  private @Nullable String typedPassword;
+
+  record User(String name, String password) {}
+
+  /// @throws UsageException if the options are incomplete
+  void applyTo(ClientBuilder client, Map<String, String> environment) {
+    var caFile = given(authorities, "CACERT", environment);
+    var certificateFile = given(certificate, "CERT", environment);
+    var keyFile = given(key, "KEY", environment);
+    if (certificateFile.isEmpty() != keyFile.isEmpty()) {
+      throw new UsageException("--cert and --key need each other: use both or none");
+    }
+    if (!caFile.isEmpty()) {
+      client.caCertificate(FilePath.parse(caFile));
+    }
+    if (!keyFile.isEmpty()) {
+      client.clientCertificate(FilePath.parse(certificateFile), FilePath.parse(keyFile));
+    }
+    if (skipsVerification(environment)) {
+      client.insecureSkipTlsVerify();
+    }
+    var login = user(environment);
+    if (login != null) {
+      client.user(login.name, login.password);
+    }
+  }
+
+  private static String given(
+      @Nullable String option, String variable, Map<String, String> environment) {
+    return option != null ? option : environment.getOrDefault("ETCDCTL_" + variable, "");
+  }
+
+  private boolean skipsVerification(Map<String, String> environment) {
+    var option = skipsVerification == null ? null : skipsVerification.toString();
+    var text = given(option, "INSECURE_SKIP_TLS_VERIFY", environment);
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "true", "t", "1" -> true;
+      case "false", "f", "0", "" -> false;
+      default ->
+          throw new UsageException(
+              "ETCDCTL_INSECURE_SKIP_TLS_VERIFY must be true or false, not \"%s\"".formatted(text));
+    };
+  }
+
+  /// With a separate password, a colon belongs to the name. But the variable for the password does
+  /// not override `--user NAME:PASSWORD`.
+  ///
+  /// @return null if no user is named
+  @Nullable User user(Map<String, String> environment) {
+    var name = given(user, "USER", environment);
+    var secret = given(password, "PASSWORD", environment);
+    if (name.isEmpty()) {
+      if (password != null && !password.isEmpty()) {
+        throw new UsageException("--password needs --user");
+      }
+      return null;
+    }
+    int colon = name.indexOf(':');
+    if (colon >= 0 && (secret.isEmpty() || (user != null && password == null))) {
+      return new User(name.substring(0, colon), name.substring(colon + 1));
+    }
+    return new User(name, secret.isEmpty() && password == null ? askForPassword(name) : secret);
+  }
+
+  private String askForPassword(String name) {
+    if (typedPassword == null) {
+      typedPassword =
+          Terminal.password("Password of " + name)
+              .orElseThrow(() ->
+                  new UsageException(
+                      "the password of %s is missing: set ETCDCTL_PASSWORD, or use --password"
+                          .formatted(name)));
+    }
+    return typedPassword;
+  }
+}

@@ -1,0 +1,89 @@
+package io.quorate.cli.output;
+
+import com.google.gson.JsonObject;
+import io.quorate.client.ByteSequence;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/// Prints results, as a table or as JSON. Results go to stdout, everything else to stderr.
+public final class Output {
+  enum Form {
+    TABLE,
+    JSON;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
+  CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORM",
+      defaultValue = "table",
+      description =
+          "Output format: table or json. Streams print one object per line (default:"
+              + " ${DEFAULT-VALUE}).")
+  Form form = Form.TABLE;
+
+  public boolean isJson() {
+    return form == Form.JSON;
+  }
+
+  public void line(String text) {
+    spec.commandLine().getOut().println(text);
+  }
+
+  /// Prints a value as it is. On a terminal, a value that is not text is printed in base 64.
+  public void value(ByteSequence value) {
+    var out = spec.commandLine().getOut();
+    if (out instanceof Results.Writer results && !Terminal.isInteractive()) {
+      results.bytes(value.toByteArray());
+      results.println();
+    } else {
+      out.println(Text.plain(value));
+    }
+  }
+
+  /// Prints a value byte for byte, without a line end.
+  public void raw(ByteSequence value) {
+    var out = spec.commandLine().getOut();
+    if (out instanceof Results.Writer results) {
+      results.bytes(value.toByteArray());
+    } else {
+      out.print(Text.plain(value));
+    }
+  }
+
+  public void json(JsonObject object) {
+    line(object.toString());
+  }
+
+  /// Prints the object as JSON, or else the line.
+  public void result(JsonObject object, String line) {
+    line(isJson() ? object.toString() : line);
+  }
+
+  public void table(Table table) {
+    table.lines().forEach(this::line);
+  }
+
+  /// Lines that replace each other on the terminal.
+  public Screen screen() {
+    return new Screen(spec.commandLine().getOut());
+  }
+
+  /// Prints a message to stderr.
+  public void note(String text) {
+    spec.commandLine().getErr().println(text);
+  }
+
+  /// Whether the reader of stdout has gone, as with `| head`.
+  public boolean isClosed() {
+    return spec.commandLine().getOut().checkError();
+  }
+}

@@ -1,0 +1,33 @@
+package io.quorate.cli.output;
+
+import java.io.PrintWriter;
+import java.util.List;
+
+/// Lines on a terminal that replace each other.
+public final class Screen {
+  private static final String CLEAR_LINE = "\u001b[2K";
+  private static final String CLEAR_BELOW = "\u001b[J";
+
+  /// A line that wraps would move the following ones. A narrow terminal shows its beginning.
+  private static final String WRAP_OFF = "\u001b[?7l";
+
+  private static final String WRAP_ON = "\u001b[?7h";
+
+  private final PrintWriter out;
+  private int shown;
+
+  public Screen(PrintWriter out) {
+    this.out = out;
+  }
+
+  public void show(List<String> lines) {
+    if (shown > 0) {
+      out.printf("\u001b[%sA", shown);
+    }
+    out.print(WRAP_OFF);
+    lines.forEach(line -> out.println(CLEAR_LINE + line));
+    out.print(CLEAR_BELOW + WRAP_ON);
+    out.flush();
+    shown = lines.size();
+  }
+}

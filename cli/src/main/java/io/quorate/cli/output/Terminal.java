@@ -1,0 +1,34 @@
+package io.quorate.cli.output;
+
+import java.io.Console;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The terminal, if the command runs on one.
+public final class Terminal {
+  private Terminal() {}
+
+  @SuppressWarnings("SystemConsoleNull") // depends on the property jdk.console
+  private static @Nullable Console console() {
+    var console = System.console();
+    return console != null && console.isTerminal() ? console : null;
+  }
+
+  public static boolean isInteractive() {
+    return console() != null;
+  }
+
+  /// Asks for a password without showing it; empty without a terminal, or at the end of the input.
+  public static Optional<String> password(String question) {
+    return Optional.ofNullable(console())
+        .map(console -> console.readPassword("%s: ", question))
+        .map(String::new);
+  }
+
+  /// Asks a yes-or-no question; the default is no.
+  public static boolean confirm(String question) {
+    var console = console();
+    var answer = console == null ? null : console.readLine("%s [y/N] ", question);
+    return answer != null && answer.strip().equalsIgnoreCase("y");
+  }
+}

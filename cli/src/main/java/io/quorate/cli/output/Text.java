@@ -1,0 +1,75 @@
+package io.quorate.cli.output;
+
+import io.quorate.client.ByteSequence;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Formats keys and values for display.
+public final class Text {
+  private static final String BASE64 = "base64:";
+
+  private Text() {}
+
+  /// Decodes UTF-8; empty if the bytes are not valid.
+  static Optional<String> utf8(ByteSequence bytes) {
+    try {
+      var decoder = StandardCharsets.UTF_8.newDecoder();
+      return Optional.of(decoder.decode(ByteBuffer.wrap(bytes.toByteArray())).toString());
+    } catch (CharacterCodingException e) {
+      return Optional.empty();
+    }
+  }
+
+  static String base64(ByteSequence bytes) {
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  /// The text, or `base64:…` if the bytes are not UTF-8.
+  static String plain(ByteSequence bytes) {
+    return utf8(bytes).orElseGet(() -> BASE64 + base64(bytes));
+  }
+
+  /// Like [#plain], but with control characters escaped, so that it fits on one line.
+  public static String cell(ByteSequence bytes) {
+    return escaped(plain(bytes));
+  }
+
+  /// Escapes control characters, except the ends of lines.
+  public static String lines(String text) {
+    return text.chars().noneMatch(each -> Character.isISOControl(each) && each != '\n')
+        ? text
+        : text.lines().map(Text::escaped).collect(Collectors.joining(System.lineSeparator()));
+  }
+
+  private static String escaped(String line) {
+    var text = new StringBuilder();
+    line.codePoints().forEach(each -> append(text, each));
+    return text.toString();
+  }
+
+  private static void append(StringBuilder text, int codePoint) {
+    switch (codePoint) {
+      case '\n' -> text.append("\\n");
+      case '\r' -> text.append("\\r");
+      case '\t' -> text.append("\\t");
+      default -> {
+        if (Character.isISOControl(codePoint)) {
+          text.append("\\x")
+              .append(Character.forDigit(codePoint >> 4 & 15, 16))
+              .append(Character.forDigit(codePoint & 15, 16));
+        } else {
+          text.appendCodePoint(codePoint);
+        }
+      }
+    }
+  }
+
+  /// Formats the ID of a node or lease as etcd's tools do.
+  public static String id(long id) {
+    return Long.toHexString(id);
+  }
+}

@@ -1,0 +1,150 @@
+package io.quorate.cli.sim;
+
+import io.quorate.cli.options.ProtocolNames;
+import io.quorate.node.Protocols;
+import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Plan.Part;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that, with a seed, determine a run of the simulator.
+public final class PlanOptions {
+  @Option(
+      names = "--protocol",
+      paramLabel = "NAME",
+      description =
+          "Consensus protocol of the main group at the start: ${COMPLETION-CANDIDATES} (default:"
+              + " drawn by each seed; raft in the scenes of the lab).",
+      completionCandidates = ProtocolNames.class)
+  public @Nullable String protocol;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "PROFILE",
+      description = {
+        "calm: no faults;",
+        "swarm: each seed draws its own mix of faults (default: ${DEFAULT-VALUE})."
+      },
+      defaultValue = "swarm")
+  String faults = "swarm";
+
+  @Option(
+      names = "--keep",
+      paramLabel = "NUMBER",
+      split = ",",
+      description = "Inject only these of the seed's faults, by number; none: no faults.")
+  @Nullable List<String> keep;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes at the start, 1 to 9 (default: drawn by each seed).")
+  int nodes;
+
+  @Option(
+      names = "--minutes",
+      paramLabel = "M",
+      description = "Virtual minutes with faults in each run (default: 13 seconds).")
+  double minutes;
+
+  @Option(
+      names = "--changes",
+      description = "Change members, protocols and options in each run (default: in some).")
+  boolean changes;
+
+  @Option(
+      names = "--transactions",
+      description = "Commit transactions across groups in each run (default: in some).")
+  boolean transactions;
+
+  @Option(
+      names = "--users",
+      description = "Give users rights and take them away in each run (default: in some).")
+  boolean users;
+
+  public void check() {
+    if (protocol != null && !Protocols.names().contains(protocol)) {
+      throw new IllegalArgumentException(
+          "--protocol must be one of %s, not %s"
+              .formatted(String.join(", ", Protocols.names()), protocol));
+    }
+    if (nodes < 0 || nodes > 9) {
+      throw new IllegalArgumentException("--nodes must be from 1 to 9, not " + nodes);
+    }
+    if (minutes < 0 || minutes > 600) {
+      throw new IllegalArgumentException("--minutes must be from 0 to 600, not " + minutes);
+    }
+    profile();
+    kept();
+  }
+
+  private List<Part> required() {
+    return Stream.of(Part.values())
+        .filter(part ->
+            switch (part) {
+              case CHANGES -> changes;
+              case TRANSACTIONS -> transactions;
+              case USERS -> users;
+            })
+        .toList();
+  }
+
+  private Profile profile() {
+    return switch (faults) {
+      case "calm" -> Profile.CALM;
+      case "swarm" -> Profile.SWARM;
+      default ->
+          throw new IllegalArgumentException("--faults must be calm or swarm, not " + faults);
+    };
+  }
+
+  private IntPredicate kept() {
+    var numbers = keep;
+    if (numbers == null) {
+      return number -> true;
+    }
+    if (numbers.equals(List.of("none"))) {
+      return number -> false;
+    }
+    try {
+      var kept = numbers.stream().map(Integer::valueOf).toList();
+      return kept::contains;
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("--keep must be a list of numbers such as 3,17, or none");
+    }
+  }
+
+  public Plan plan(long number) {
+    var first = protocol == null ? Plan.protocolOf(number) : Protocols.named(protocol);
+    long length = minutes == 0 ? Plan.USUAL_FAULTS : (long) (minutes * 60e9);
+    return new Plan(number, first, nodes, profile(), length, kept(), required());
+  }
+
+  /// The options that give this plan.
+  ///
+  /// @param left the faults to keep; null for those of `--keep`
+  public String describe(Plan plan, @Nullable List<Integer> left) {
+    var text =
+        new StringBuilder(
+            "--seed %s --protocol %s --faults %s"
+                .formatted(plan.seed(), plan.protocol().name(), faults));
+    plan.required().forEach(part -> text.append(' ').append(part.option()));
+    if (nodes != 0) {
+      text.append(" --nodes ").append(nodes);
+    }
+    if (minutes != 0) {
+      text.append(" --minutes ").append(minutes);
+    }
+    if (left != null) {
+      var numbers = left.stream().map(String::valueOf).toList();
+      text.append(" --keep ").append(numbers.isEmpty() ? "none" : String.join(",", numbers));
+    } else if (keep != null) {
+      text.append(" --keep ").append(String.join(",", keep));
+    }
+    return text.toString();
+  }
+}
