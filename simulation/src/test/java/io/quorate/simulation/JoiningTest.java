@@ -260,7 +260,8 @@ class JoiningTest {
     scenario.verify();
   }
 
-  /// The first time, the cluster knows the founder's id. The second time, it expects a successor.
+  /// The first time, the cluster knows the founder's id. The second time, it expects a successor,
+  /// and the founder ends if it hears that its id is removed.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void wipedSoleFounderStopsServingItsSecondCluster(boolean isReplaced) {
@@ -287,6 +288,10 @@ class JoiningTest {
 
     scenario.site(2).host.start();
     scenario.world.run(5 * SECOND);
-    assertThat(Scenario.nodeOf(founder.host).outOfService()).contains("empty the data directory");
+    if (isReplaced && !founder.host.isUp()) {
+      assertThat(scenario.world.coverage().counts()).containsKey("node hears that it is removed");
+    } else {
+      assertThat(Scenario.nodeOf(founder.host).outOfService()).contains("empty the data directory");
+    }
   }
 }

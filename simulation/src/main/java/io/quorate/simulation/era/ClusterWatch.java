@@ -118,6 +118,9 @@ public final class ClusterWatch implements Watch {
 
   @Override
   public void onDataLost(long node) {
+    if (groups.values().stream().allMatch(group -> group.eras().isEmpty())) {
+      return; // no node has begun, so the disk held nothing that matters
+    }
     lost.add(node);
     released.add(node);
     groups.values().forEach(group -> group.onDataLost(node));
