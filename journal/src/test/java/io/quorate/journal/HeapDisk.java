@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// Files on the heap that a test can inspect and damage. Background work runs only on request.
-final class HeapDisk implements Disk {
+public final class HeapDisk implements Disk {
   final TreeMap<String, HeapFile> files = new TreeMap<>();
   private final ArrayDeque<Runnable> background = new ArrayDeque<>();
 
@@ -66,7 +66,7 @@ final class HeapDisk implements Disk {
   @Override
   public void close() {}
 
-  static final class HeapFile implements Disk.File {
+  public static final class HeapFile implements Disk.File {
     byte[] content = new byte[0];
     boolean closed;
 

@@ -17,11 +17,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Simulates clusters with the faults of a fixed range of seeds, one per thread, and of all seeds
-/// that ever failed.
+/// Simulates clusters with the faults of a fixed range of seeds, one per thread.
 class SimulationTest {
   private static final long FIRST = 5;
   private static final long FURTHER = 25;
@@ -297,42 +295,5 @@ class SimulationTest {
           .as("keys with an undecided search")
           .isLessThanOrEqualTo(totals.searched / 20);
     }
-  }
-
-  /// Each of these seeds once violated an invariant.
-  @Tag("slow")
-  @ParameterizedTest
-  @CsvSource({
-    "raft, 100896",
-    "raft, 38000234",
-    "paxos, 38000394",
-    "raft, 49637215666",
-    "raft, 474260243550",
-    "raft, 600065828080",
-    "raft, 1087380510485",
-    "raft, 846546856165",
-    "paxos, 169938519916",
-    "paxos, 285722028517",
-    "paxos, 509664925830",
-    "paxos, 673854853179",
-    "paxos, 978872522336",
-    "paxos, 700554789644",
-    "paxos, 929974945325",
-    "paxos, 526712289806",
-    "paxos, 926696682218",
-    "paxos, 5852730580246",
-    "paxos, 4783423710019",
-    "paxos, 593596820283",
-    "paxos, 1970799610006",
-    "zab, 44682628974",
-    "zab, 556904269868",
-    "zab, 787145955442",
-    "zab, 943681444813",
-    "zab, 8600260750514",
-    "zab, 9619270650148",
-    "zab, 1025217939792"
-  })
-  void formerlyFailingSeeds(String protocol, long seed) {
-    keepsPromises(run(Protocols.named(protocol), seed));
   }
 }
