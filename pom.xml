@@ -17,20 +17,20 @@
 
   <modules>
     <module>api</module>
-    <module>base</module>
-    <module>journal</module>
-    <module>consensus</module>
-    <module>replica</module>
-    <module>node</module>
-    <module>store</module>
-    <module>services</module>
+    <module>core/base</module>
+    <module>core/journal</module>
+    <module>core/consensus</module>
+    <module>core/replica</module>
+    <module>core/node</module>
+    <module>core/store</module>
+    <module>core/services</module>
     <module>simulation</module>
     <module>server</module>
-    <module>client</module>
-    <module>client-jar</module>
-    <module>embedded</module>
-    <module>junit</module>
-    <module>spring</module>
+    <module>java/client</module>
+    <module>java/client-jar</module>
+    <module>java/embedded</module>
+    <module>java/junit</module>
+    <module>java/spring</module>
     <module>cli</module>
     <module>bench</module>
     <module>examples/bank</module>

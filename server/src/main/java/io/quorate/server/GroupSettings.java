@@ -1,11 +1,11 @@
 package io.quorate.server;
 
-import io.quorate.services.etcd.EtcdServices;
-import io.quorate.services.groups.ServedGroups;
-import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.upkeep.AutoCompactor;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the flags of a server into the settings of its groups.

@@ -11,7 +11,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.AutoCompactor.Retention;
 import io.quorate.services.upkeep.GroupTasks;
-import io.quorate.store.request.Outcome;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.Test;

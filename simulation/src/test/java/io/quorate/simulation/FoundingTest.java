@@ -7,7 +7,6 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Members;
-import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.Site;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.upkeep.GroupTasks;
-import io.quorate.store.request.Outcome;
+import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -18,10 +18,10 @@ public final class Built {
               : "cli/target/lib");
 
   /// The client for applications, with its libraries inside.
-  public static final Path CLIENT_JAR = jar("client-jar/target", "client");
+  public static final Path CLIENT_JAR = jar("java/client-jar/target", "client");
 
   /// Embedded clusters, with the server and its libraries inside.
-  public static final Path EMBEDDED_JAR = jar("embedded/target", "embedded");
+  public static final Path EMBEDDED_JAR = jar("java/embedded/target", "embedded");
 
   /// The name of the `tar.gz`, and of the directory in it.
   public static final String PACKAGE = "quorate-" + Version.QUORATE;

@@ -2,10 +2,10 @@ package io.quorate.server.auth;
 
 import com.google.gson.stream.JsonWriter;
 import io.grpc.Status;
-import io.quorate.services.auth.AuthPorts.AuditRecord;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.OwnerOnly;
+import io.quorate.services.auth.AuthPorts.AuditRecord;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

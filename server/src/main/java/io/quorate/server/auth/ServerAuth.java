@@ -1,9 +1,9 @@
 package io.quorate.server.auth;
 
-import io.quorate.services.auth.AuthPorts;
 import io.quorate.replica.Worker;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.services.auth.AuthPorts;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

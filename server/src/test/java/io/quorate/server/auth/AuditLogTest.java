@@ -3,8 +3,8 @@ package io.quorate.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.services.auth.AuthPorts;
 import io.quorate.server.config.UsageException;
+import io.quorate.services.auth.AuthPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -9,7 +9,6 @@ import io.quorate.api.quorate.NodeState;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
-import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.ViolationException;

@@ -16,7 +16,6 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
-import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.Coverage;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.Watch;

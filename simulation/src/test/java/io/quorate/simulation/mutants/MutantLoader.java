@@ -57,7 +57,7 @@ final class MutantLoader extends ClassLoader {
       }
     }
     for (var module : TESTED) {
-      var test = root.resolve(module).resolve("target/test-classes").resolve(file);
+      var test = root.resolve("core", module).resolve("target/test-classes").resolve(file);
       if (Files.exists(test)) {
         return Files.readAllBytes(test);
       }

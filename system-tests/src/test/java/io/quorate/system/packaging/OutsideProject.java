@@ -26,15 +26,17 @@ record OutsideProject(Path directory, Path java) {
   static void installQuorate() throws IOException {
     Trees.delete(REPOSITORY.resolve("io/quorate"));
     install("quorate", "pom", Built.ROOT.resolve("pom.xml"));
-    install("quorate-client", "pom", Built.ROOT.resolve("client-jar/target/reduced-pom.xml"));
+    install("quorate-client", "pom", Built.ROOT.resolve("java/client-jar/target/reduced-pom.xml"));
     install("quorate-client", "jar", Built.CLIENT_JAR);
-    install("quorate-embedded", "pom", Built.ROOT.resolve("embedded/target/reduced-pom.xml"));
+    install("quorate-embedded", "pom", Built.ROOT.resolve("java/embedded/target/reduced-pom.xml"));
     install("quorate-embedded", "jar", Built.EMBEDDED_JAR);
-    install("quorate-junit", "pom", Built.ROOT.resolve("junit/pom.xml"));
-    install("quorate-junit", "jar", Built.jar("junit/target", "junit"));
-    install("quorate-spring-boot-starter", "pom", Built.ROOT.resolve("spring/pom.xml"));
+    install("quorate-junit", "pom", Built.ROOT.resolve("java/junit/pom.xml"));
+    install("quorate-junit", "jar", Built.jar("java/junit/target", "junit"));
+    install("quorate-spring-boot-starter", "pom", Built.ROOT.resolve("java/spring/pom.xml"));
     install(
-        "quorate-spring-boot-starter", "jar", Built.jar("spring/target", "spring-boot-starter"));
+        "quorate-spring-boot-starter",
+        "jar",
+        Built.jar("java/spring/target", "spring-boot-starter"));
   }
 
   private static void install(String artifact, String type, Path file) throws IOException {

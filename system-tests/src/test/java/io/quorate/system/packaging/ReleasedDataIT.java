@@ -252,7 +252,7 @@ class ReleasedDataIT {
 
   @Test
   void artifactsKeepTheirPublicApi() throws Exception {
-    var starter = Built.jar("spring/target", "spring-boot-starter");
+    var starter = Built.jar("java/spring/target", "spring-boot-starter");
     var today =
         run(
             JAVA,
@@ -261,9 +261,9 @@ class ReleasedDataIT {
                 + ":%s:%s"
                     .formatted(starter, Files.readString(starter.resolveSibling("libraries"))),
             SCRIPTS.resolve("PublicApi.java").toString(),
-            Built.jar("client/target", "client-core").toString(),
-            Built.jar("embedded/target", "embedded").toString(),
-            Built.jar("junit/target", "junit").toString(),
+            Built.jar("java/client/target", "client-core").toString(),
+            Built.jar("java/embedded/target", "embedded").toString(),
+            Built.jar("java/junit/target", "junit").toString(),
             starter.toString());
     for (var released : files("public-api.txt")) {
       var missing = new ArrayList<>(Files.readAllLines(released));

@@ -131,7 +131,8 @@ class SpringStarterIT {
     for (var source : blocks("java")) {
       writeClass(project, source);
     }
-    try (var tests = Files.list(Built.ROOT.resolve("spring/src/test/java/io/quorate/spring"))) {
+    try (var tests =
+        Files.list(Built.ROOT.resolve("java/spring/src/test/java/io/quorate/spring"))) {
       for (var each : tests.toList()) {
         project.write(
             "src/test/java/io/quorate/spring/" + each.getFileName(), Files.readString(each));

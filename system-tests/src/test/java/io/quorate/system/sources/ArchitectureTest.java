@@ -9,12 +9,14 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks the class files against the rules for modules in `docs/ARCHITECTURE.md`.
@@ -97,7 +99,13 @@ class ArchitectureTest {
   }
 
   private static JavaClasses importClasses(String module) {
-    var classes = new ClassFileImporter().importPath(Path.of("..", module, "target", "classes"));
+    var folder =
+        Stream.of("core", "java", ".")
+            .map(parent -> Path.of("..", parent, module))
+            .filter(each -> Files.exists(each.resolve("pom.xml")))
+            .findFirst()
+            .orElseThrow();
+    var classes = new ClassFileImporter().importPath(folder.resolve("target", "classes"));
     assertThat(classes).as("classes of module %s", module).isNotEmpty();
     return classes;
   }

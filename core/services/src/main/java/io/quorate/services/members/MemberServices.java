@@ -1,0 +1,120 @@
+package io.quorate.services.members;
+
+import io.quorate.journal.DiskId;
+import io.quorate.node.Node;
+import io.quorate.node.peers.Members;
+import io.quorate.node.peers.Roster;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.NodeEntry;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Seat;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Assembles the parts of a node that change members and protocols, and passes each change of the
+/// directory on to them.
+public final class MemberServices {
+  public static final List<MethodTable<?>> TABLES =
+      List.of(ClusterService.METHODS, MembersService.METHODS, SwitchService.METHODS);
+
+  private final Node<Outcome> node;
+  private final ServedGroup ofDefault;
+  private final KvStore store;
+  private final EtcdServices.Settings settings;
+  private final Consumer<String> info;
+  private final Planner planner;
+  private final Steering steering;
+
+  private ClusterPlan plan = ClusterPlan.NONE;
+  private List<NodeEntry> nodes = List.of();
+  private boolean isRemoved;
+  private boolean hadItsRole;
+
+  /// @param ofDefault that of the group `default`
+  /// @param storedBytes gives the size of the node's data
+  /// @param info takes log lines about normal operation
+  public MemberServices(
+      ServedGroup ofDefault,
+      LongSupplier storedBytes,
+      EtcdServices.Settings settings,
+      Consumer<String> info) {
+    this.node = ofDefault.node();
+    this.ofDefault = ofDefault;
+    this.store = ofDefault.store();
+    this.settings = settings;
+    this.info = info;
+    this.planner = new Planner(ofDefault, new Reports(node, storedBytes));
+    this.steering = new Steering(node, store);
+    var joins = new JoinService(node, store, planner, settings.autoJoin());
+    ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins));
+    ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));
+    node.handleJoins(joins);
+    node.onEnd(why -> {
+      isRemoved = why == Node.End.REMOVED;
+      planner.onChange();
+    });
+    node.group().onProgress(this::follow);
+    follow();
+  }
+
+  /// Steers a group whenever this node leads it, and adds etcd's `Cluster` to its methods.
+  public void serve(GroupServices services) {
+    services
+        .served()
+        .offer(
+            ClusterService.METHODS,
+            new ClusterService(
+                services.served(), ofDefault, planner, settings.maxLearners(), () -> isRemoved));
+    services.group().onLeadership(now -> steering.onChange());
+    services
+        .group()
+        .onEra(era ->
+            info.accept(
+                GroupEntry.logLine(services.name(), EraWords.beginning(era, node.members()))));
+    steering.onChange();
+  }
+
+  /// Whether this node has, or has had since its start, its role in all groups.
+  public boolean hasItsRole() {
+    hadItsRole =
+        hadItsRole
+            || (plan.hasBegun()
+                ? plan.hasItsRole(node.id())
+                : node.group().replica().id().era() == 1);
+    return hadItsRole;
+  }
+
+  private void follow() {
+    if (!store.plan().hasBegun()
+        || (store.plan().equals(plan) && store.directory().equals(nodes))) {
+      return;
+    }
+    plan = store.plan();
+    nodes = store.directory();
+    node.follow(roster());
+    steering.onChange();
+    planner.onChange();
+  }
+
+  private Roster roster() {
+    var listed = new ArrayList<Members.Member>();
+    var disks = new TreeMap<Long, DiskId>();
+    for (var entry : nodes) {
+      listed.add(new Members.Member(entry.id(), planner.nameOf(entry), entry.peerUrls()));
+      if (entry.hasDisk()) {
+        disks.put(entry.id(), DiskId.of(entry.disk()));
+      }
+    }
+    return new Roster(
+        listed, disks, plan.nodes(Seat::isLearner), plan.nodes(Seat::isLeaving), plan.removed());
+  }
+}

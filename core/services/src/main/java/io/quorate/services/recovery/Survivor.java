@@ -1,0 +1,204 @@
+package io.quorate.services.recovery;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.raft.RaftRecord;
+import io.quorate.consensus.zab.ZabRecord;
+import io.quorate.journal.DamageException;
+import io.quorate.journal.Disk;
+import io.quorate.journal.Identity;
+import io.quorate.journal.Journal;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.replica.JournalHistory;
+import io.quorate.replica.LogReplay;
+import io.quorate.replica.StateMachine;
+import io.quorate.replica.WorkQueue;
+import io.quorate.services.groups.KvStores;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.TransactionCommands.Finish;
+import io.quorate.store.commit.SurvivingDecisions;
+import io.quorate.store.commit.Transactions;
+import io.quorate.store.snapshot.SnapshotFormat;
+import io.quorate.store.snapshot.SnapshotReader;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The last state of all groups that one node knows.
+///
+/// The replay changes the stores, so they must be copies. It adds no item to the journal.
+public final class Survivor {
+  private static final int PIECE_BYTES = 1 << 20;
+
+  /// No group runs, so nothing waits for the journal.
+  private static final Journal.Owner NO_OWNER =
+      new Journal.Owner() {
+        @Override
+        public void onNewSegment() {}
+
+        @Override
+        public void onDurable() {}
+      };
+
+  /// @param era the last era that is known to be decided
+  private record Replayed(Era era, KvStore store, LogReplay replay) {}
+
+  private final Identity identity;
+  private final KvStores stores;
+  private final WorkQueue work;
+  private final Map<Integer, JournalHistory> histories = new TreeMap<>();
+  private final Map<Integer, Replayed> groups = new TreeMap<>();
+  private int committed;
+  private int dropped;
+
+  /// Applies the log of each group, and ends the prepared transactions across groups.
+  ///
+  /// @param disk the node's data directory
+  /// @param stores opens copies of the node's stores
+  /// @param work the workers of these stores
+  /// @throws DamageException if journal or stores are damaged
+  public Survivor(
+      Disk disk, Identity identity, Journal.Options options, KvStores stores, WorkQueue work)
+      throws DamageException, MissingReplicaException {
+    this.identity = identity;
+    this.stores = stores;
+    this.work = work;
+    var journal = Journal.open(disk, identity.disk(), options, this::add, NO_OWNER);
+    try {
+      var ports = new LogReplay.Ports(journal, Protocols::named, Survivor::keptBy, work);
+      replay(ports, Node.DEFAULT_GROUP, GroupEntry.DEFAULT, null);
+      var directory = group(Node.DEFAULT_GROUP).store;
+      for (var entry : directory.plan().withConfirmedEras(directory.groups()).groups()) {
+        replay(ports, entry.number(), entry.name(), entry.firstEra());
+      }
+    } finally {
+      journal.close();
+    }
+    finishTransactions();
+  }
+
+  /// Begins the group `default` in the empty journal of a node that is its only member. So the
+  /// node's flags cannot choose another protocol, or make it join a cluster.
+  ///
+  /// @throws DamageException if the journal is damaged
+  public static void found(Disk disk, Identity identity, Journal.Options options, Era first)
+      throws DamageException {
+    var journal = Journal.open(disk, identity.disk(), options, (_, _, _, _) -> {}, NO_OWNER);
+    LogReplay.begin(journal, Node.DEFAULT_GROUP, first);
+    journal.close();
+  }
+
+  private void add(long frame, int group, int type, Bytes content) throws MalformedException {
+    if (group >= Node.DEFAULT_GROUP) {
+      historyOf(group).add(frame, type, content);
+    }
+  }
+
+  private JournalHistory historyOf(int group) {
+    return histories.computeIfAbsent(group, _ -> new JournalHistory(Protocols::named));
+  }
+
+  /// See [LogReplay.Ports#keptBy]. Paxos never cuts its log.
+  private static long keptBy(JournalRecord record) {
+    return switch (record) {
+      case RaftRecord.Log(long from, _) -> from - 1;
+      case ZabRecord.History(long from, _) -> from - 1;
+      case ZabRecord.Truncated(long last) -> last;
+      default -> Long.MAX_VALUE;
+    };
+  }
+
+  /// @param confirmed the group's era in the directory; null for `default`
+  private void replay(LogReplay.Ports ports, int number, String name, @Nullable Era confirmed)
+      throws DamageException, MissingReplicaException {
+    var history = historyOf(number);
+    var era = history.era();
+    if (era == null
+        && confirmed != null
+        && confirmed.number() == 1
+        && confirmed.memberOn(identity.node()) != null) {
+      era = confirmed; // the node stopped before it opened the new group, so its log is empty
+    }
+    if (era == null) {
+      throw new MissingReplicaException(name);
+    }
+    var store = stores.open(number, history.directory());
+    if (store.origin() != era.origin()) {
+      throw new DamageException(
+          "store", 0, "it lacks the snapshot with which the group %s began".formatted(name));
+    }
+    var replay = new LogReplay(ports, store);
+    groups.put(number, new Replayed(replay.run(number, history, era), store, replay));
+    histories.remove(number);
+    store.flush();
+    work.drain();
+  }
+
+  private void finishTransactions() {
+    var all = new TreeMap<Integer, Transactions>();
+    groups.forEach((number, group) -> all.put(number, group.store.transactions()));
+    groups.forEach((number, group) -> {
+      for (var finish : SurvivingDecisions.finishes(number, all)) {
+        group.replay.append(
+            Command.of(Command.Type.TXN_FINISH, Finish.CODEC.encode(finish)).encode());
+        committed += finish.position() == 0 ? 0 : 1;
+        dropped += finish.position() == 0 ? 1 : 0;
+      }
+    });
+  }
+
+  private Replayed group(int number) {
+    return requireNonNull(groups.get(number));
+  }
+
+  /// The last era of the group `default`.
+  public Era era() {
+    return group(Node.DEFAULT_GROUP).era;
+  }
+
+  /// The other groups, each with its last era in place of its first one.
+  public GroupDirectory others() {
+    var known = group(Node.DEFAULT_GROUP).store.groups();
+    var entries = new ArrayList<GroupEntry>();
+    for (var entry : known.groups()) {
+      entries.add(new GroupEntry(entry.number(), entry.name(), group(entry.number()).era));
+    }
+    return new GroupDirectory(known.lastNumber(), entries);
+  }
+
+  /// How many prepares a surviving decision has committed.
+  public int committedPrepares() {
+    return committed;
+  }
+
+  /// How many prepares no surviving decision names.
+  public int droppedPrepares() {
+    return dropped;
+  }
+
+  /// Passes the state of a group on as a snapshot, piece by piece.
+  ///
+  /// @throws MalformedException if the state is not valid
+  public void readInto(int number, SnapshotReader reader) throws MalformedException {
+    var store = group(number).store;
+    var head = new SnapshotFormat.Head(identity.cluster(), store.revision(), store.compacted());
+    reader.add(SnapshotFormat.Head.CODEC.encode(head));
+    var taken = new ArrayList<StateMachine.Image>();
+    store.image(taken::add);
+    work.runUntil(() -> !taken.isEmpty());
+    try (var image = taken.getFirst()) {
+      for (var piece = image.next(PIECE_BYTES); piece != null; piece = image.next(PIECE_BYTES)) {
+        reader.add(piece);
+      }
+    }
+  }
+}
