@@ -218,24 +218,20 @@ final class Life {
         .node
         .group()
         .barrier(
-            new Callback<>() {
-              @Override
-              public void onResult(Long index) {
-                parts.listeners.serving();
-                LOG.info(
-                    "ready to serve client requests at {}",
-                    Addresses.urls(config.urls().advertiseClient()));
-                owner.onReady();
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                if (why != CallFailure.STOPPED) {
-                  LOG.info("waiting for {}", missingRequirement());
-                  awaitService();
-                }
-              }
-            });
+            Callback.of(
+                _ -> {
+                  parts.listeners.serving();
+                  LOG.info(
+                      "ready to serve client requests at {}",
+                      Addresses.urls(config.urls().advertiseClient()));
+                  owner.onReady();
+                },
+                why -> {
+                  if (why != CallFailure.STOPPED) {
+                    LOG.info("waiting for {}", missingRequirement());
+                    awaitService();
+                  }
+                }));
     parts.loop.onInput();
   }
 

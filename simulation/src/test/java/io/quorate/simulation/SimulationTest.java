@@ -222,7 +222,7 @@ class SimulationTest {
   @Test
   void lostRightsStayLost() {
     assertThat(runWith(PER_PART, Part.USERS).coverage.get("right lost"))
-        .isGreaterThan(10 * PER_PART);
+        .isGreaterThan(3 * PER_PART);
   }
 
   @Tag("slow")

@@ -2,6 +2,7 @@ package io.quorate.cli.lab;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.process.StopLatch;
 import io.quorate.cli.sim.PlanOptions;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -30,10 +30,8 @@ import picocli.CommandLine.Option;
       "0:stopped by a signal, or saved",
       "1:the port is in use, or the file cannot be written",
       "2:wrong usage"
-    },
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-public final class LabCommand implements Callable<Integer> {
+    })
+public final class LabCommand extends BaseCommand {
   private static final int MAX_PORT = 65_535;
 
   private static final List<String> OF_SEEDS =
@@ -83,8 +81,6 @@ public final class LabCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Write the run as one HTML file that plays without Java, and exit.")
   @Nullable Path file;
-
-  @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.quorate.cli.sim;
 
+import io.quorate.cli.options.BaseCommand;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Report;
 import io.quorate.simulation.runs.Shrinking;
@@ -7,7 +8,6 @@ import io.quorate.simulation.runs.Simulation;
 import io.quorate.simulation.world.Trace;
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -21,10 +21,8 @@ import picocli.CommandLine.Option;
       "Simulates clusters with faults in virtual time, and checks every step.",
       "The same seed always gives the same run."
     },
-    exitCodeList = {"0:no violation", "1:an invariant was violated", "2:wrong usage"},
-    exitCodeListHeading = "Exit codes:%n",
-    mixinStandardHelpOptions = true)
-public final class SimCommand implements Callable<Integer> {
+    exitCodeList = {"0:no violation", "1:an invariant was violated", "2:wrong usage"})
+public final class SimCommand extends BaseCommand {
   private static final int SHRINKING_RUNS = 300;
 
   @CommandLine.Mixin PlanOptions options = new PlanOptions();
@@ -53,8 +51,6 @@ public final class SimCommand implements Callable<Integer> {
 
   @Option(names = "--trace", description = "Print a line per event. Needs --seed.")
   boolean trace;
-
-  @CommandLine.Spec CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
   @Override
   public Integer call() throws InterruptedException {

@@ -1,5 +1,8 @@
 package io.quorate.base;
 
+import java.util.List;
+import java.util.function.BiConsumer;
+
 /// The binary encoding of a type. `read(write(x))` equals `x`.
 public interface Codec<T> {
   void write(T value, WireWriter out);
@@ -8,6 +11,36 @@ public interface Codec<T> {
   ///
   /// @throws MalformedException if the bytes are not a valid encoding
   T read(WireReader in) throws MalformedException;
+
+  /// The reading half of a codec.
+  interface Reader<T> {
+    T read(WireReader in) throws MalformedException;
+  }
+
+  /// A codec of two functions. The JIT compiler trusts the fields of a record, so it inlines the
+  /// functions of a constant.
+  record Of<T>(BiConsumer<T, WireWriter> writer, Reader<T> reader) implements Codec<T> {
+    @Override
+    public void write(T value, WireWriter out) {
+      writer.accept(value, out);
+    }
+
+    @Override
+    public T read(WireReader in) throws MalformedException {
+      return reader.read(in);
+    }
+  }
+
+  static <T> Codec<T> of(BiConsumer<T, WireWriter> writer, Reader<T> reader) {
+    return new Of<>(writer, reader);
+  }
+
+  /// The codec of a list: its size, and then its items.
+  ///
+  /// @param bytesEach the least size of an item; see [WireReader#size]
+  default Codec<List<T>> list(int bytesEach) {
+    return of((items, out) -> out.list(items, this::write), in -> in.list(bytesEach, this::read));
+  }
 
   /// Encodes one value.
   default Bytes encode(T value) {

@@ -127,10 +127,17 @@ public final class WireReader {
 
   /// Reads a number and as many strings.
   public List<String> strings() throws MalformedException {
-    var strings = new ArrayList<String>();
-    for (int left = size(1); left > 0; left--) {
-      strings.add(string());
+    return list(1, WireReader::string);
+  }
+
+  /// Reads a size and as many items. The list cannot be changed.
+  ///
+  /// @param bytesEach see [#size]
+  public <T> List<T> list(int bytesEach, Codec.Reader<T> item) throws MalformedException {
+    var items = new ArrayList<T>();
+    for (int left = size(bytesEach); left > 0; left--) {
+      items.add(item.read(this));
     }
-    return List.copyOf(strings);
+    return List.copyOf(items);
   }
 }

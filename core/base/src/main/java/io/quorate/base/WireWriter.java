@@ -4,7 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /// Encodes values into a growing array. It can be reused after [#clear()] when the array is no
 /// longer in use.
@@ -121,8 +123,15 @@ public final class WireWriter {
 
   /// Writes the number of strings, and each of them.
   public void strings(List<String> strings) {
-    varint(strings.size());
-    strings.forEach(this::string);
+    list(strings, (each, out) -> out.string(each));
+  }
+
+  /// Writes a size and as many items.
+  public <T> void list(Collection<T> items, BiConsumer<T, WireWriter> item) {
+    varint(items.size());
+    for (var each : items) {
+      item.accept(each, this);
+    }
   }
 
   public void zeros(int count) {

@@ -1,9 +1,6 @@
 package io.quorate.consensus;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// Identifies a batch uniquely, so that it takes effect once, however often it is proposed.
 ///
@@ -12,19 +9,13 @@ import io.quorate.base.WireWriter;
 /// @param number 1, 2, 3 … within that incarnation
 public record BatchId(ReplicaId origin, long incarnation, long number) {
   public static final Codec<BatchId> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(BatchId id, WireWriter out) {
-          ReplicaId.CODEC.write(id.origin, out);
-          out.varint(id.incarnation);
-          out.varint(id.number);
-        }
-
-        @Override
-        public BatchId read(WireReader in) throws MalformedException {
-          return new BatchId(ReplicaId.CODEC.read(in), in.count(), in.count());
-        }
-      };
+      Codec.of(
+          (id, out) -> {
+            ReplicaId.CODEC.write(id.origin, out);
+            out.varint(id.incarnation);
+            out.varint(id.number);
+          },
+          in -> new BatchId(ReplicaId.CODEC.read(in), in.count(), in.count()));
 
   @Override
   public String toString() {

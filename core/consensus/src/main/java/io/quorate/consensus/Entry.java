@@ -1,9 +1,6 @@
 package io.quorate.consensus;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,41 +11,31 @@ import java.util.List;
 ///   Multi-Paxos, whose records hold the ballot. It is not part of the replicated state
 public record Entry(long index, long term, Payload payload) {
   public static final Codec<Entry> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Entry entry, WireWriter out) {
-          out.varint(entry.index);
-          out.varint(entry.term);
-          Payload.CODEC.write(entry.payload, out);
-        }
-
-        @Override
-        public Entry read(WireReader in) throws MalformedException {
-          return new Entry(in.count(), in.count(), Payload.CODEC.read(in));
-        }
-      };
+      Codec.of(
+          (entry, out) -> {
+            out.varint(entry.index);
+            out.varint(entry.term);
+            Payload.CODEC.write(entry.payload, out);
+          },
+          in -> new Entry(in.count(), in.count(), Payload.CODEC.read(in)));
 
   /// A list of entries, in the given order.
   public static final Codec<List<Entry>> LIST_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(List<Entry> entries, WireWriter out) {
-          out.varint(entries.size());
-          for (var entry : entries) {
-            CODEC.write(entry, out);
-          }
-        }
-
-        @Override
-        public List<Entry> read(WireReader in) throws MalformedException {
-          int count = in.size(3);
-          var entries = new ArrayList<Entry>(count);
-          for (int i = 0; i < count; i++) {
-            entries.add(CODEC.read(in));
-          }
-          return List.copyOf(entries);
-        }
-      };
+      Codec.of(
+          (entries, out) -> {
+            out.varint(entries.size());
+            for (var entry : entries) {
+              CODEC.write(entry, out);
+            }
+          },
+          in -> {
+            int count = in.size(3);
+            var entries = new ArrayList<Entry>(count);
+            for (int i = 0; i < count; i++) {
+              entries.add(CODEC.read(in));
+            }
+            return List.copyOf(entries);
+          });
 
   public Point point() {
     return new Point(index, term);

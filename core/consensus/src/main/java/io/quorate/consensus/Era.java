@@ -289,10 +289,7 @@ public record Era(
         }
 
         private static void writeIds(List<ReplicaId> ids, WireWriter out) {
-          out.varint(ids.size());
-          for (var id : ids) {
-            ReplicaId.CODEC.write(id, out);
-          }
+          out.list(ids, ReplicaId.CODEC::write);
         }
 
         @Override

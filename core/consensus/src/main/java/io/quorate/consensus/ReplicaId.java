@@ -1,26 +1,17 @@
 package io.quorate.consensus;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// A member of a group: a node, and the era that added it. Ids are never reused, so a node that
 /// lost its disk and joins again is a new member.
 public record ReplicaId(long node, long era) implements Comparable<ReplicaId> {
   public static final Codec<ReplicaId> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(ReplicaId id, WireWriter out) {
-          out.u64(id.node);
-          out.varint(id.era);
-        }
-
-        @Override
-        public ReplicaId read(WireReader in) throws MalformedException {
-          return new ReplicaId(in.u64(), in.count());
-        }
-      };
+      Codec.of(
+          (id, out) -> {
+            out.u64(id.node);
+            out.varint(id.era);
+          },
+          in -> new ReplicaId(in.u64(), in.count()));
 
   @Override
   public int compareTo(ReplicaId other) {

@@ -2,9 +2,6 @@ package io.quorate.journal;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.random.RandomGenerator;
 
 /// Random id of a data directory. Created once and never copied.
@@ -20,18 +17,12 @@ public record DiskId(long high, long low) {
   }
 
   public static final Codec<DiskId> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(DiskId id, WireWriter out) {
-          out.u64(id.high);
-          out.u64(id.low);
-        }
-
-        @Override
-        public DiskId read(WireReader in) throws MalformedException {
-          return new DiskId(in.u64(), in.u64());
-        }
-      };
+      Codec.of(
+          (id, out) -> {
+            out.u64(id.high);
+            out.u64(id.low);
+          },
+          in -> new DiskId(in.u64(), in.u64()));
 
   public Bytes bytes() {
     return CODEC.encode(this);

@@ -1,9 +1,6 @@
 package io.quorate.node;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// A hash of a replica's data.
 ///
@@ -12,17 +9,11 @@ import io.quorate.base.WireWriter;
 ///   if both revisions are equal
 public record StateHash(long revision, long compacted, int hash) {
   static final Codec<StateHash> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(StateHash hash, WireWriter out) {
-          out.u64(hash.revision);
-          out.u64(hash.compacted);
-          out.u32(hash.hash);
-        }
-
-        @Override
-        public StateHash read(WireReader in) throws MalformedException {
-          return new StateHash(in.u64(), in.u64(), in.u32());
-        }
-      };
+      Codec.of(
+          (hash, out) -> {
+            out.u64(hash.revision);
+            out.u64(hash.compacted);
+            out.u32(hash.hash);
+          },
+          in -> new StateHash(in.u64(), in.u64(), in.u32()));
 }

@@ -2,8 +2,6 @@ package io.quorate.replica;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
@@ -67,39 +65,35 @@ final class BatchWindows {
   }
 
   static final Codec<BatchWindows> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(BatchWindows value, WireWriter out) {
-          out.varint(value.windows.size());
-          value.windows.forEach((origin, window) -> {
-            ReplicaId.CODEC.write(origin, out);
-            out.varint(window.incarnation);
-            out.varint(window.floor);
-            out.varint(window.above.size());
-            window.above.forEach(number -> out.varint(number - window.floor));
-          });
-        }
-
-        @Override
-        public BatchWindows read(WireReader in) throws MalformedException {
-          var value = new BatchWindows();
-          int origins = in.size(12);
-          for (int i = 0; i < origins; i++) {
-            var origin = ReplicaId.CODEC.read(in);
-            var window = new Window();
-            window.incarnation = in.count();
-            window.floor = in.count();
-            int above = in.size(1);
-            for (int j = 0; j < above; j++) {
-              long number = window.floor + in.count();
-              if (number < window.floor) {
-                throw new MalformedException("a batch number above 2^63");
+      Codec.of(
+          (value, out) -> {
+            out.varint(value.windows.size());
+            value.windows.forEach((origin, window) -> {
+              ReplicaId.CODEC.write(origin, out);
+              out.varint(window.incarnation);
+              out.varint(window.floor);
+              out.varint(window.above.size());
+              window.above.forEach(number -> out.varint(number - window.floor));
+            });
+          },
+          in -> {
+            var value = new BatchWindows();
+            int origins = in.size(12);
+            for (int i = 0; i < origins; i++) {
+              var origin = ReplicaId.CODEC.read(in);
+              var window = new Window();
+              window.incarnation = in.count();
+              window.floor = in.count();
+              int above = in.size(1);
+              for (int j = 0; j < above; j++) {
+                long number = window.floor + in.count();
+                if (number < window.floor) {
+                  throw new MalformedException("a batch number above 2^63");
+                }
+                window.above.add(number);
               }
-              window.above.add(number);
+              value.windows.put(origin, window);
             }
-            value.windows.put(origin, window);
-          }
-          return value;
-        }
-      };
+            return value;
+          });
 }

@@ -96,8 +96,7 @@ final class JournalItems {
     // Below the feature level of changes the item ends here, as earlier versions expect.
     if (checkpoint.era.number() > 1 || checkpoint.addedIn > 1) {
       out.varint(checkpoint.addedIn);
-      out.varint(checkpoint.earlier.size());
-      checkpoint.earlier.forEach(era -> Era.CODEC.write(era, out));
+      out.list(checkpoint.earlier, Era.CODEC::write);
     }
   }
 
@@ -108,11 +107,7 @@ final class JournalItems {
     var decided = Point.CODEC.read(in);
     var directory = in.string();
     var codec = protocols.apply(era.protocol()).records();
-    int count = in.size(1);
-    var records = new ArrayList<JournalRecord>(count);
-    for (int i = 0; i < count; i++) {
-      records.add(codec.read(in));
-    }
+    var records = in.list(1, codec::read);
     long addedIn = 1;
     var earlier = new ArrayList<Era>();
     if (in.remaining() > 0) {

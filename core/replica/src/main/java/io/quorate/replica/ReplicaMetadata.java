@@ -4,8 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.InvariantException;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import io.quorate.journal.FormatException;
 
@@ -18,23 +16,19 @@ record ReplicaMetadata(Era era, BatchWindows windows) {
   private static final int VERSION = 1;
 
   static final Codec<ReplicaMetadata> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(ReplicaMetadata metadata, WireWriter out) {
-          out.u8(VERSION);
-          Era.CODEC.write(metadata.era, out);
-          BatchWindows.CODEC.write(metadata.windows, out);
-        }
-
-        @Override
-        public ReplicaMetadata read(WireReader in) throws MalformedException {
-          int version = in.u8();
-          if (version != VERSION) {
-            throw new FormatException("the replica's metadata", version, VERSION);
-          }
-          return new ReplicaMetadata(Era.CODEC.read(in), BatchWindows.CODEC.read(in));
-        }
-      };
+      Codec.of(
+          (metadata, out) -> {
+            out.u8(VERSION);
+            Era.CODEC.write(metadata.era, out);
+            BatchWindows.CODEC.write(metadata.windows, out);
+          },
+          in -> {
+            int version = in.u8();
+            if (version != VERSION) {
+              throw new FormatException("the replica's metadata", version, VERSION);
+            }
+            return new ReplicaMetadata(Era.CODEC.read(in), BatchWindows.CODEC.read(in));
+          });
 
   /// Decodes the metadata of a state that a replica has written.
   static ReplicaMetadata of(StateMachine.Durable state) {

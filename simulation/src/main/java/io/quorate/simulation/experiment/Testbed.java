@@ -11,14 +11,11 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.simulation.world.Caller;
-import io.quorate.simulation.world.KvMachines;
-import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.NumberedCluster;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
-import io.quorate.simulation.world.World;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// A key-value cluster in virtual time for experiments. It runs the real code of nodes with
 /// production limits and has no faults except those of the experiment. The same seed and experiment
 /// always give the same result.
-///
-/// Nodes are numbered from 0; times are nanoseconds since the cluster began.
-public final class Testbed {
+public final class Testbed extends NumberedCluster {
   /// The election timeout of all testbeds.
   public static final long ELECTION_TIMEOUT = Self.Timing.DEFAULT.electionNanos();
 
@@ -61,16 +56,11 @@ public final class Testbed {
     void onFound(long revision, long at);
   }
 
-  private final World world;
-  private final Caller caller;
   private final Tally tally;
 
   /// Creates a cluster without starting its nodes.
   public Testbed(long seed, int nodes, Protocol protocol) {
-    var settings = World.Settings.ofProduction(nodes, protocol);
-    var cluster = new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.NONE);
-    world = cluster.world;
-    caller = cluster.caller;
+    super(seed, nodes, protocol, Trace.NONE);
     tally = new Tally(protocol, this::now);
     world.replaceWatch(tally);
   }
@@ -93,14 +83,6 @@ public final class Testbed {
     world.startAll();
   }
 
-  public int nodes() {
-    return world.hosts().size();
-  }
-
-  public long now() {
-    return world.timeline().now();
-  }
-
   public void run(long nanos) {
     world.run(nanos);
   }
@@ -112,29 +94,9 @@ public final class Testbed {
     return world.runUntil(condition, STEP, atMost);
   }
 
-  /// Schedules an action.
-  public void at(long time, Runnable action) {
-    world.timeline().at(time, action);
-  }
-
-  /// The number of the leader, or -1 if there is none or more than one.
-  public int leader() {
-    var leader = world.leader();
-    return leader == null ? -1 : world.hosts().indexOf(leader);
-  }
-
   /// Kills a node: its forced data remain, and its links break.
   public void kill(int node) {
     world.host(node).crash(SimulatedDisk.Loss.NOTHING);
-  }
-
-  /// Opens or cuts the link from one node to another. The reverse direction is not affected.
-  public void way(int from, int to, boolean open) {
-    if (open) {
-      world.network().mend(world.host(from).id(), world.host(to).id());
-    } else {
-      world.network().cut(world.host(from).id(), world.host(to).id());
-    }
   }
 
   /// Puts a value through a client on the node's host, without network delay. A stopped node never
@@ -153,17 +115,9 @@ public final class Testbed {
         "etcdserverpb.KV/Put",
         Rpc.Metadata.NONE,
         request,
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {
-            answer.onAnswer(true, host.trueTime());
-          }
-
-          @Override
-          public void fail(int code, String text) {
-            answer.onAnswer(false, host.trueTime());
-          }
-        });
+        Rpc.Reply.of(
+            _ -> answer.onAnswer(true, host.trueTime()),
+            (_, _) -> answer.onAnswer(false, host.trueTime())));
   }
 
   /// Reads a key as [#put] writes one. A read that fails has no result.
@@ -176,22 +130,18 @@ public final class Testbed {
         "etcdserverpb.KV/Range",
         metadata,
         request,
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {
-            try {
-              var read = RangeResponse.parseFrom(response.asByteBuffer());
-              found.onFound(read.getHeader().getRevision(), host.trueTime());
-            } catch (InvalidProtocolBufferException e) {
-              throw new IllegalStateException("the response to a read is malformed", e);
-            }
-          }
-
-          @Override
-          public void fail(int code, String text) {
-            // The read has no result.
-          }
-        });
+        Rpc.Reply.of(
+            response -> {
+              try {
+                var read = RangeResponse.parseFrom(response.asByteBuffer());
+                found.onFound(read.getHeader().getRevision(), host.trueTime());
+              } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("the response to a read is malformed", e);
+              }
+            },
+            (_, _) -> {
+              // The read has no result.
+            }));
   }
 
   /// Calls any method through a client on the node's host, without network delay.
@@ -209,17 +159,9 @@ public final class Testbed {
         method,
         metadata,
         request,
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {
-            at(host.trueTime(), () -> then.accept(response));
-          }
-
-          @Override
-          public void fail(int code, String text) {
-            at(host.trueTime(), () -> then.accept(null));
-          }
-        });
+        Rpc.Reply.of(
+            response -> at(host.trueTime(), () -> then.accept(response)),
+            (_, _) -> at(host.trueTime(), () -> then.accept(null))));
   }
 
   // Measurements

@@ -7,63 +7,32 @@ import io.quorate.simulation.experiment.Testbed;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;
 import io.quorate.simulation.watch.Onlooker;
-import io.quorate.simulation.world.Caller;
-import io.quorate.simulation.world.KvMachines;
-import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.NumberedCluster;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
-import io.quorate.simulation.world.World;
 
 /// The cluster of the lab: whole nodes with production limits, on a network with one exact delay.
 /// Unlike a [Testbed], it may have several groups and protocols, and all invariants are checked.
-///
-/// Nodes are numbered from 0; times are nanoseconds since the cluster began.
-public final class LabCluster {
+public final class LabCluster extends NumberedCluster {
   /// The one-way delay between any two nodes.
   public static final long DELAY = 10_000_000;
 
   /// Short enough that latencies are whole numbers of delays.
   private static final long FLUSH = 50_000;
 
-  private final World world;
-  private final Caller caller;
-
   /// Creates a cluster and starts its nodes.
   public LabCluster(long seed, int nodes, Protocol protocol, Onlooker onlooker) {
-    var settings = World.Settings.ofProduction(nodes, protocol);
-    var cluster =
-        new SimulatedCluster(seed, settings, KvMachines.ofProduction(), 0, Trace.seenBy(onlooker));
-    world = cluster.world;
-    caller = cluster.caller;
+    super(seed, nodes, protocol, Trace.seenBy(onlooker));
     world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world.network().apart(DELAY);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));
     world.startAll();
   }
 
-  public int nodes() {
-    return world.hosts().size();
-  }
-
-  public long now() {
-    return world.timeline().now();
-  }
-
   public void runUntil(long time) {
     world.run(time - now());
-  }
-
-  /// Schedules an action.
-  public void at(long time, Runnable action) {
-    world.timeline().at(time, action);
-  }
-
-  /// The leader of the group `default`, or -1 if there is none or more than one.
-  public int leader() {
-    var leader = world.leader();
-    return leader == null ? -1 : world.hosts().indexOf(leader);
   }
 
   /// Hands the leadership of the group `default` to the first node, and keeps nodes from spreading
@@ -88,16 +57,8 @@ public final class LabCluster {
 
   /// Opens or cuts the link between two nodes in both directions.
   public void link(int one, int other, boolean isOpen) {
-    way(world.host(one).id(), world.host(other).id(), isOpen);
-    way(world.host(other).id(), world.host(one).id(), isOpen);
-  }
-
-  private void way(long from, long to, boolean isOpen) {
-    if (isOpen) {
-      world.network().mend(from, to);
-    } else {
-      world.network().cut(from, to);
-    }
+    way(one, other, isOpen);
+    way(other, one, isOpen);
   }
 
   /// Calls a method through a client on the node's host, without network delay.

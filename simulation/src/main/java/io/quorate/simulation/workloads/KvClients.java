@@ -251,35 +251,32 @@ public final class KvClients {
         "etcdserverpb.KV/" + method,
         metadata,
         request,
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {
-            if (!waiting.end()) {
-              return;
-            }
-            world.trace().line(() -> "node %s answers %s".formatted(host, method));
-            try {
-              reply.onResponse(response);
-            } catch (InvalidProtocolBufferException e) {
-              throw new ViolationException("api", "no answer to " + method + ": " + e.getMessage());
-            }
-          }
-
-          @Override
-          public void fail(int code, String text) {
-            if (waiting.end()) {
-              world.trace().line(() -> "node %s fails %s: %s".formatted(host, method, text));
-              if (text.equals(Failure.COMPACTED.text())) {
-                world.coverage().record("read of a compacted revision");
+        Rpc.Reply.of(
+            response -> {
+              if (!waiting.end()) {
+                return;
               }
-              var alarm = alarmIn(text);
-              if (alarm != null) {
-                world.coverage().record("refused for the alarm " + alarm);
+              world.trace().line(() -> "node %s answers %s".formatted(host, method));
+              try {
+                reply.onResponse(response);
+              } catch (InvalidProtocolBufferException e) {
+                throw new ViolationException(
+                    "api", "no answer to " + method + ": " + e.getMessage());
               }
-              reply.onFailure(isCertain(code, text), alarm);
-            }
-          }
-        });
+            },
+            (code, text) -> {
+              if (waiting.end()) {
+                world.trace().line(() -> "node %s fails %s: %s".formatted(host, method, text));
+                if (text.equals(Failure.COMPACTED.text())) {
+                  world.coverage().record("read of a compacted revision");
+                }
+                var alarm = alarmIn(text);
+                if (alarm != null) {
+                  world.coverage().record("refused for the alarm " + alarm);
+                }
+                reply.onFailure(isCertain(code, text), alarm);
+              }
+            }));
   }
 
   /// Whether an error means that the request had no effect. All errors do, except those for an

@@ -8,7 +8,6 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
-import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
@@ -17,14 +16,7 @@ import io.quorate.simulation.world.World;
 /// Watches the traffic of a client, and disturbs its transactions. It sends copies of commits to
 /// any node, ends sessions, and compacts revisions that were read.
 final class TransactionInterference implements ClientNetwork.Tap {
-  private static final Rpc.Reply IGNORED =
-      new Rpc.Reply() {
-        @Override
-        public void complete(Bytes response) {}
-
-        @Override
-        public void fail(int code, String text) {}
-      };
+  private static final Rpc.Reply IGNORED = Rpc.Reply.of(_ -> {}, (_, _) -> {});
 
   private final World world;
   private final Caller caller;

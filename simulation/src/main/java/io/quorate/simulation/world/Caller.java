@@ -40,15 +40,7 @@ public record Caller(KvMachines machines, UnaryOperator<Rpc.Metadata> stamp) {
         "etcdserverpb." + method,
         Rpc.Metadata.NONE,
         request,
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {
-            then.accept(response);
-          }
-
-          @Override
-          public void fail(int code, String text) {}
-        });
+        Rpc.Reply.of(then, (_, _) -> {}));
   }
 
   /// @param method the full name

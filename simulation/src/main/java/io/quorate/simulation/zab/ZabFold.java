@@ -1,19 +1,15 @@
 package io.quorate.simulation.zab;
 
-import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.zab.ZabRecord;
-import io.quorate.simulation.consensus.Fold;
-import java.util.List;
-import java.util.TreeMap;
+import io.quorate.simulation.consensus.LogFold;
 
 /// A member's epochs and history according to its records.
-final class ZabFold extends Fold<ZabFold> {
+final class ZabFold extends LogFold<ZabFold> {
   long accepted;
   long current;
-  final TreeMap<Long, Held> log = new TreeMap<>();
 
   @Override
   public void begin(Era era) {
@@ -28,36 +24,9 @@ final class ZabFold extends Fold<ZabFold> {
         accepted = newAccepted;
         current = newCurrent;
       }
-      case ZabRecord.History(long from, var entries) -> {
-        log.tailMap(from, true).clear();
-        for (var entry : entries) {
-          log.put(entry.index(), Held.of(entry));
-        }
-      }
+      case ZabRecord.History(long from, var entries) -> replace(from, entries);
       case ZabRecord.Truncated(long last) -> log.tailMap(last, false).clear();
     }
-  }
-
-  @Override
-  public void learn(List<Entry> entries) {
-    catchUp(entries.getLast().point());
-    for (var entry : entries) {
-      log.put(entry.index(), Held.of(entry));
-      hold(entry.point());
-    }
-  }
-
-  /// Entries after the point remain only if the log contains exactly this entry.
-  @Override
-  public void catchUp(Point point) {
-    if (point.index() <= decidedPoint().index()) {
-      return;
-    }
-    var there = log.get(point.index());
-    if (there == null || there.term() != point.term()) {
-      log.tailMap(point.index(), false).clear();
-    }
-    hold(point);
   }
 
   /// A machine starts. An entry of an epoch in the log proves that the log contains the epoch's
@@ -66,10 +35,6 @@ final class ZabFold extends Fold<ZabFold> {
     long epoch = last().term();
     accepted = Math.max(accepted, epoch);
     current = Math.max(current, epoch);
-  }
-
-  long lastIndex() {
-    return Math.max(log.isEmpty() ? 0 : log.lastKey(), decidedPoint().index());
   }
 
   Point last() {
@@ -84,11 +49,6 @@ final class ZabFold extends Fold<ZabFold> {
     var there = log.get(point.index());
     return point.index() <= decidedPoint().index()
         || (there != null && there.term() == point.term());
-  }
-
-  @Override
-  public boolean holds(long index, Held entry) {
-    return index <= decidedPoint().index() || entry.equals(log.get(index));
   }
 
   @Override

@@ -5,7 +5,6 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// A proposal number ("Paxos Made Simple" 2.2). Ballots are totally ordered, and no two proposers
 /// use the same one.
@@ -27,17 +26,7 @@ public record Ballot(long round, int place) implements Comparable<Ballot> {
 
   /// Encodes any ballot.
   static final Codec<Ballot> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Ballot ballot, WireWriter out) {
-          out.varint(ballot.number());
-        }
-
-        @Override
-        public Ballot read(WireReader in) throws MalformedException {
-          return of(in.count());
-        }
-      };
+      Codec.of((ballot, out) -> out.varint(ballot.number()), in -> of(in.count()));
 
   /// Returns the ballot with this [#number()].
   public static Ballot of(long number) {

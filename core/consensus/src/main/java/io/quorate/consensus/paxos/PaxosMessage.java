@@ -131,8 +131,7 @@ public sealed interface PaxosMessage extends Message {
               head(out, 4, ballot);
               out.varint(from);
               out.varint(compactedUpTo);
-              out.varint(proposals.size());
-              proposals.forEach(proposal -> Proposal.CODEC.write(proposal, out));
+              out.list(proposals, Proposal.CODEC::write);
               out.varint(next);
             }
             case Outdated(var promised) -> head(out, 5, promised);

@@ -2,8 +2,6 @@ package io.quorate.consensus.paxos;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.JournalRecord;
 import java.util.List;
@@ -49,35 +47,31 @@ public sealed interface PaxosRecord extends JournalRecord {
   }
 
   Codec<JournalRecord> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(JournalRecord record, WireWriter out) {
-          switch ((PaxosRecord) record) {
-            case Promised(var ballot) -> {
-              out.u8(1);
-              Ballot.CODEC.write(ballot, out);
+      Codec.of(
+          (record, out) -> {
+            switch ((PaxosRecord) record) {
+              case Promised(var ballot) -> {
+                out.u8(1);
+                Ballot.CODEC.write(ballot, out);
+              }
+              case Accepted(var ballot, var entries) -> {
+                out.u8(2);
+                Ballot.CODEC.write(ballot, out);
+                Entry.LIST_CODEC.write(entries, out);
+              }
+              case Learnt(var entries) -> {
+                out.u8(3);
+                Entry.LIST_CODEC.write(entries, out);
+              }
             }
-            case Accepted(var ballot, var entries) -> {
-              out.u8(2);
-              Ballot.CODEC.write(ballot, out);
-              Entry.LIST_CODEC.write(entries, out);
-            }
-            case Learnt(var entries) -> {
-              out.u8(3);
-              Entry.LIST_CODEC.write(entries, out);
-            }
-          }
-        }
-
-        @Override
-        public JournalRecord read(WireReader in) throws MalformedException {
-          int kind = in.u8();
-          return switch (kind) {
-            case 1 -> new Promised(Ballot.readPromised(in));
-            case 2 -> new Accepted(Ballot.readBid(in), PaxosMessage.readEntries(in));
-            case 3 -> new Learnt(PaxosMessage.readEntries(in));
-            default -> throw new MalformedException("unknown kind of Paxos record: " + kind);
-          };
-        }
-      };
+          },
+          in -> {
+            int kind = in.u8();
+            return switch (kind) {
+              case 1 -> new Promised(Ballot.readPromised(in));
+              case 2 -> new Accepted(Ballot.readBid(in), PaxosMessage.readEntries(in));
+              case 3 -> new Learnt(PaxosMessage.readEntries(in));
+              default -> throw new MalformedException("unknown kind of Paxos record: " + kind);
+            };
+          });
 }

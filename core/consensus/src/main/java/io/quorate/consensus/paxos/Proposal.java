@@ -1,9 +1,6 @@
 package io.quorate.consensus.paxos;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Entry;
 
 /// A value for a slot with the ballot that proposed it ("Paxos Made Simple" 2.2), or with
@@ -12,18 +9,12 @@ import io.quorate.consensus.Entry;
 /// @param entry its index is the slot, its payload the value, and its term 0
 public record Proposal(Ballot ballot, Entry entry) {
   static final Codec<Proposal> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Proposal proposal, WireWriter out) {
-          Ballot.CODEC.write(proposal.ballot, out);
-          Entry.CODEC.write(proposal.entry, out);
-        }
-
-        @Override
-        public Proposal read(WireReader in) throws MalformedException {
-          return new Proposal(Ballot.CODEC.read(in), Entry.CODEC.read(in));
-        }
-      };
+      Codec.of(
+          (proposal, out) -> {
+            Ballot.CODEC.write(proposal.ballot, out);
+            Entry.CODEC.write(proposal.entry, out);
+          },
+          in -> new Proposal(Ballot.CODEC.read(in), Entry.CODEC.read(in)));
 
   public boolean isChosen() {
     return ballot.equals(Ballot.CHOSEN);

@@ -2,8 +2,6 @@ package io.quorate.consensus.paxos;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Entry;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,32 +12,28 @@ import java.util.List;
 public record Slots(long first, long last) {
   /// Encodes ranges in ascending order that do not adjoin.
   static final Codec<List<Slots>> LIST_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(List<Slots> runs, WireWriter out) {
-          out.varint(runs.size());
-          for (var run : runs) {
-            out.varint(run.first);
-            out.varint(run.last);
-          }
-        }
-
-        @Override
-        public List<Slots> read(WireReader in) throws MalformedException {
-          int count = in.size(2);
-          var runs = new ArrayList<Slots>(count);
-          long end = 0;
-          for (int i = 0; i < count; i++) {
-            var run = new Slots(in.count(), in.count());
-            if (run.first <= end || run.last < run.first) {
-              throw new MalformedException(run + " cannot follow slot " + end);
+      Codec.of(
+          (runs, out) -> {
+            out.varint(runs.size());
+            for (var run : runs) {
+              out.varint(run.first);
+              out.varint(run.last);
             }
-            end = run.last;
-            runs.add(run);
-          }
-          return List.copyOf(runs);
-        }
-      };
+          },
+          in -> {
+            int count = in.size(2);
+            var runs = new ArrayList<Slots>(count);
+            long end = 0;
+            for (int i = 0; i < count; i++) {
+              var run = new Slots(in.count(), in.count());
+              if (run.first <= end || run.last < run.first) {
+                throw new MalformedException(run + " cannot follow slot " + end);
+              }
+              end = run.last;
+              runs.add(run);
+            }
+            return List.copyOf(runs);
+          });
 
   /// Returns the slots of entries in ascending order.
   static List<Slots> of(List<Entry> entries) {

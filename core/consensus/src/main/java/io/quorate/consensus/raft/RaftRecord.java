@@ -2,8 +2,6 @@ package io.quorate.consensus.raft;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.ReplicaId;
@@ -37,34 +35,30 @@ public sealed interface RaftRecord extends JournalRecord {
   }
 
   Codec<JournalRecord> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(JournalRecord record, WireWriter out) {
-          switch ((RaftRecord) record) {
-            case Hard(long term, @Nullable ReplicaId vote) -> {
-              out.u8(1);
-              out.varint(term);
-              out.bool(vote != null);
-              if (vote != null) {
-                ReplicaId.CODEC.write(vote, out);
+      Codec.of(
+          (record, out) -> {
+            switch ((RaftRecord) record) {
+              case Hard(long term, @Nullable ReplicaId vote) -> {
+                out.u8(1);
+                out.varint(term);
+                out.bool(vote != null);
+                if (vote != null) {
+                  ReplicaId.CODEC.write(vote, out);
+                }
+              }
+              case Log(long from, List<Entry> entries) -> {
+                out.u8(2);
+                out.varint(from);
+                Entry.LIST_CODEC.write(entries, out);
               }
             }
-            case Log(long from, List<Entry> entries) -> {
-              out.u8(2);
-              out.varint(from);
-              Entry.LIST_CODEC.write(entries, out);
-            }
-          }
-        }
-
-        @Override
-        public JournalRecord read(WireReader in) throws MalformedException {
-          int kind = in.u8();
-          return switch (kind) {
-            case 1 -> new Hard(in.count(), in.bool() ? ReplicaId.CODEC.read(in) : null);
-            case 2 -> new Log(in.count(), Entry.LIST_CODEC.read(in));
-            default -> throw new MalformedException("unknown kind of Raft record: " + kind);
-          };
-        }
-      };
+          },
+          in -> {
+            int kind = in.u8();
+            return switch (kind) {
+              case 1 -> new Hard(in.count(), in.bool() ? ReplicaId.CODEC.read(in) : null);
+              case 2 -> new Log(in.count(), Entry.LIST_CODEC.read(in));
+              default -> throw new MalformedException("unknown kind of Raft record: " + kind);
+            };
+          });
 }

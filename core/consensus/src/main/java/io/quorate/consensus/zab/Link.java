@@ -1,9 +1,6 @@
 package io.quorate.consensus.zab;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// Identifies a connection of a follower to a leader. Links are never reused, so messages on an
 /// older link never count.
@@ -20,18 +17,12 @@ record Link(long incarnation, long number) implements Comparable<Link> {
   static final Link SELF = new Link(0, 0);
 
   static final Codec<Link> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Link link, WireWriter out) {
-          out.varint(link.incarnation);
-          out.varint(link.number);
-        }
-
-        @Override
-        public Link read(WireReader in) throws MalformedException {
-          return new Link(in.count(), in.count());
-        }
-      };
+      Codec.of(
+          (link, out) -> {
+            out.varint(link.incarnation);
+            out.varint(link.number);
+          },
+          in -> new Link(in.count(), in.count()));
 
   @Override
   public int compareTo(Link other) {

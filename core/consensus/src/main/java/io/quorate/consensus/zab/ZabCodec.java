@@ -37,8 +37,7 @@ final class ZabCodec implements Codec<Message> {
         head(out, 3, link, epoch);
         out.bool(promises);
         out.varint(current);
-        out.varint(ends.size());
-        ends.forEach(end -> Point.CODEC.write(end, out));
+        out.list(ends, Point.CODEC::write);
       }
       case AckLeader(Link link, long epoch) -> head(out, 4, link, epoch);
       case Ack(Link link, long epoch, long upTo) -> {

@@ -2,8 +2,6 @@ package io.quorate.consensus.zab;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.JournalRecord;
 import java.util.List;
@@ -48,36 +46,32 @@ public sealed interface ZabRecord extends JournalRecord {
   }
 
   Codec<JournalRecord> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(JournalRecord record, WireWriter out) {
-          switch ((ZabRecord) record) {
-            case Promised(long accepted, long current) -> {
-              out.u8(1);
-              out.varint(accepted);
-              out.varint(current);
+      Codec.of(
+          (record, out) -> {
+            switch ((ZabRecord) record) {
+              case Promised(long accepted, long current) -> {
+                out.u8(1);
+                out.varint(accepted);
+                out.varint(current);
+              }
+              case History(long from, List<Entry> entries) -> {
+                out.u8(2);
+                out.varint(from);
+                Entry.LIST_CODEC.write(entries, out);
+              }
+              case Truncated(long last) -> {
+                out.u8(3);
+                out.varint(last);
+              }
             }
-            case History(long from, List<Entry> entries) -> {
-              out.u8(2);
-              out.varint(from);
-              Entry.LIST_CODEC.write(entries, out);
-            }
-            case Truncated(long last) -> {
-              out.u8(3);
-              out.varint(last);
-            }
-          }
-        }
-
-        @Override
-        public JournalRecord read(WireReader in) throws MalformedException {
-          int kind = in.u8();
-          return switch (kind) {
-            case 1 -> new Promised(in.count(), in.count());
-            case 2 -> new History(in.count(), Entry.LIST_CODEC.read(in));
-            case 3 -> new Truncated(in.count());
-            default -> throw new MalformedException("unknown kind of Zab record: " + kind);
-          };
-        }
-      };
+          },
+          in -> {
+            int kind = in.u8();
+            return switch (kind) {
+              case 1 -> new Promised(in.count(), in.count());
+              case 2 -> new History(in.count(), Entry.LIST_CODEC.read(in));
+              case 3 -> new Truncated(in.count());
+              default -> throw new MalformedException("unknown kind of Zab record: " + kind);
+            };
+          });
 }

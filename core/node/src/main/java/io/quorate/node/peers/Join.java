@@ -43,24 +43,20 @@ public record Join(String name, List<String> peerUrls, DiskId disk, long underst
   }
 
   public static final Codec<Join> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Join join, WireWriter out) {
-          out.u32(MAGIC);
-          out.string(join.name);
-          out.strings(join.peerUrls);
-          DiskId.CODEC.write(join.disk, out);
-          out.varint(join.understands);
-        }
-
-        @Override
-        public Join read(WireReader in) throws MalformedException {
-          if (in.u32() != MAGIC) {
-            throw new MalformedException("it is not a request to join");
-          }
-          return new Join(in.string(), in.strings(), DiskId.CODEC.read(in), in.count());
-        }
-      };
+      Codec.of(
+          (join, out) -> {
+            out.u32(MAGIC);
+            out.string(join.name);
+            out.strings(join.peerUrls);
+            DiskId.CODEC.write(join.disk, out);
+            out.varint(join.understands);
+          },
+          in -> {
+            if (in.u32() != MAGIC) {
+              throw new MalformedException("it is not a request to join");
+            }
+            return new Join(in.string(), in.strings(), DiskId.CODEC.read(in), in.count());
+          });
 
   /// The kinds differ from those of [Hello.Answer], with which an earlier version refuses the
   /// request.

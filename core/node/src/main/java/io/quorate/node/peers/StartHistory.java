@@ -1,9 +1,6 @@
 package io.quorate.node.peers;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,26 +22,15 @@ record StartHistory(long incarnation, List<Start> starts) {
   /// @param frame the journal frame that holds the start
   record Start(long random, long frame) {
     static final Codec<List<Start>> LIST =
-        new Codec<>() {
-          @Override
-          public void write(List<Start> starts, WireWriter out) {
-            out.varint(starts.size());
-            for (var start : starts) {
-              out.u64(start.random);
-              out.varint(start.frame);
-            }
-          }
-
-          @Override
-          public List<Start> read(WireReader in) throws MalformedException {
-            int count = in.size(Long.BYTES + 1);
-            var starts = new ArrayList<Start>(count);
-            for (int i = 0; i < count; i++) {
-              starts.add(new Start(in.u64(), in.count()));
-            }
-            return List.copyOf(starts);
-          }
-        };
+        Codec.of(
+            (starts, out) -> {
+              out.varint(starts.size());
+              for (var start : starts) {
+                out.u64(start.random);
+                out.varint(start.frame);
+              }
+            },
+            in -> in.list(Long.BYTES + 1, _ -> new Start(in.u64(), in.count())));
   }
 
   StartHistory {

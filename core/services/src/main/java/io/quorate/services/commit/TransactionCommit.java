@@ -197,17 +197,7 @@ final class TransactionCommit {
         coordinator.group,
         id,
         sequence.acknowledged(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            onDecided(outcome);
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            result.onFailure(why);
-          }
-        });
+        Callback.of(this::onDecided, result::onFailure));
   }
 
   /// @param outcome the coordinator's decision, possibly an earlier one, or why there is none and

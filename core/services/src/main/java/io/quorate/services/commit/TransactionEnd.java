@@ -1,7 +1,6 @@
 package io.quorate.services.commit;
 
 import io.quorate.base.Bytes;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.rpc.Caller;
@@ -50,12 +49,5 @@ public final class TransactionEnd {
   }
 
   /// For a step that is repeated later if it fails.
-  public static final Callback<Outcome> UNOBSERVED =
-      new Callback<>() {
-        @Override
-        public void onResult(Outcome outcome) {}
-
-        @Override
-        public void onFailure(CallFailure why) {}
-      };
+  public static final Callback<Outcome> UNOBSERVED = Callback.of(_ -> {}, _ -> {});
 }

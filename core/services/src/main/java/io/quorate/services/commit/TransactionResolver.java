@@ -1,6 +1,5 @@
 package io.quorate.services.commit;
 
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Scheduler;
 import io.quorate.services.etcd.GroupServices;
@@ -13,7 +12,6 @@ import io.quorate.store.commit.TransactionRecord.Committed;
 import io.quorate.store.commit.TransactionRecord.Holding;
 import io.quorate.store.commit.TransactionRecord.Participant;
 import io.quorate.store.commit.TransactionRecord.Prepared;
-import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,19 +102,15 @@ public final class TransactionResolver {
               coordinator,
               id,
               held.acknowledged(),
-              new Callback<>() {
-                @Override
-                public void onResult(Outcome outcome) {
-                  if (!TransactionEnd.isOpen(outcome)) {
-                    var decided = coordinator.store().transactions();
-                    long position = decided.decidedPosition(id, own.number());
-                    TransactionEnd.finish(own, id, position, TransactionEnd.UNOBSERVED);
-                  }
-                }
-
-                @Override
-                public void onFailure(CallFailure why) {}
-              });
+              Callback.of(
+                  outcome -> {
+                    if (!TransactionEnd.isOpen(outcome)) {
+                      var decided = coordinator.store().transactions();
+                      long position = decided.decidedPosition(id, own.number());
+                      TransactionEnd.finish(own, id, position, TransactionEnd.UNOBSERVED);
+                    }
+                  },
+                  _ -> {}));
         });
   }
 
@@ -160,17 +154,9 @@ public final class TransactionResolver {
           services
               .group()
               .barrier(
-                  new Callback<>() {
-                    @Override
-                    public void onResult(Long index) {
-                      then.accept(new State.Open(services));
-                    }
-
-                    @Override
-                    public void onFailure(CallFailure why) {
-                      then.accept(new State.Unknown());
-                    }
-                  });
+                  Callback.of(
+                      _ -> then.accept(new State.Open(services)),
+                      _ -> then.accept(new State.Unknown())));
         });
   }
 

@@ -9,7 +9,6 @@ import io.quorate.api.quorate.ResolveTransactionResponse;
 import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
@@ -81,19 +80,13 @@ public final class UnfinishedTransactions {
       group
           .group()
           .barrier(
-              new Callback<>() {
-                @Override
-                public void onResult(Long index) {
-                  if (missing.remove(group.number()) && missing.isEmpty()) {
-                    then.run();
-                  }
-                }
-
-                @Override
-                public void onFailure(CallFailure why) {
-                  late.run();
-                }
-              });
+              Callback.of(
+                  _ -> {
+                    if (missing.remove(group.number()) && missing.isEmpty()) {
+                      then.run();
+                    }
+                  },
+                  _ -> late.run()));
     }
     served.node().after(PATIENCE_NANOS, late);
   }

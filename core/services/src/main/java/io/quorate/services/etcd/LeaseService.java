@@ -94,23 +94,17 @@ final class LeaseService {
         metadata,
         grant,
         grant.encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            if (id == 0
-                && outcome instanceof Outcome.Failed(var why)
-                && why == Failure.LEASE_EXISTS) {
-              grant(ttlSeconds, 0, metadata, reply);
-            } else {
-              answer.onResult(outcome);
-            }
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            answer.onFailure(why);
-          }
-        });
+        Callback.of(
+            outcome -> {
+              if (id == 0
+                  && outcome instanceof Outcome.Failed(var why)
+                  && why == Failure.LEASE_EXISTS) {
+                grant(ttlSeconds, 0, metadata, reply);
+              } else {
+                answer.onResult(outcome);
+              }
+            },
+            answer::onFailure));
   }
 
   private long pick() {
@@ -156,28 +150,23 @@ final class LeaseService {
     served
         .group()
         .barrier(
-            new Callback<>() {
-              @Override
-              public void onResult(Long index) {
-                served
-                    .store()
-                    .leaseKeys(
-                        lease,
-                        readable,
-                        reply::isCancelled,
-                        outcome -> {
-                          switch (outcome) {
-                            case Outcome.Done(long _, Bytes keys) -> timeToLive(lease, keys, reply);
-                            case Outcome other -> served.answer(other, reply);
-                          }
-                        });
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                errorOf(why).sendTo(reply);
-              }
-            });
+            Callback.of(
+                _ -> {
+                  served
+                      .store()
+                      .leaseKeys(
+                          lease,
+                          readable,
+                          reply::isCancelled,
+                          outcome -> {
+                            switch (outcome) {
+                              case Outcome.Done(long _, Bytes keys) ->
+                                  timeToLive(lease, keys, reply);
+                              case Outcome other -> served.answer(other, reply);
+                            }
+                          });
+                },
+                why -> errorOf(why).sendTo(reply)));
   }
 
   /// @param keys the encoded keys, which end the response
@@ -188,24 +177,19 @@ final class LeaseService {
             false,
             lease,
             Bytes.EMPTY,
-            new Callback<>() {
-              @Override
-              public void onResult(LeaseState state) {
-                var response =
-                    LeaseTimeToLiveResponse.newBuilder()
-                        .setHeader(served.header(served.store().revision()))
-                        .setID(lease)
-                        .setTTL(secondsLeft(state))
-                        .setGrantedTTL(state.ttlSeconds())
-                        .build();
-                reply.complete(joined(response.toByteArray(), state.isGone() ? Bytes.EMPTY : keys));
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                errorOf(why).sendTo(reply);
-              }
-            });
+            Callback.of(
+                state -> {
+                  var response =
+                      LeaseTimeToLiveResponse.newBuilder()
+                          .setHeader(served.header(served.store().revision()))
+                          .setID(lease)
+                          .setTTL(secondsLeft(state))
+                          .setGrantedTTL(state.ttlSeconds())
+                          .build();
+                  reply.complete(
+                      joined(response.toByteArray(), state.isGone() ? Bytes.EMPTY : keys));
+                },
+                why -> errorOf(why).sendTo(reply)));
   }
 
   /// Returns -1 if the lease does not exist, and 0 if it is about to expire (etcd-167).

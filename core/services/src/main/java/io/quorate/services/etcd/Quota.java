@@ -1,13 +1,11 @@
 package io.quorate.services.etcd;
 
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Failure;
-import io.quorate.store.request.Outcome;
 import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;
 import java.util.ArrayList;
@@ -102,17 +100,7 @@ public final class Quota {
         .group()
         .propose(
             Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
-            new Callback<>() {
-              @Override
-              public void onResult(Outcome outcome) {
-                answer();
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                answer();
-              }
-            });
+            Callback.of(_ -> answer(), _ -> answer()));
   }
 
   private void answer() {

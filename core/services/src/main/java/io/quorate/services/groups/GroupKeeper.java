@@ -273,23 +273,16 @@ public final class GroupKeeper {
     ofDefault
         .group()
         .barrier(
-            new Callback<>() {
-              @Override
-              public void onResult(Long index) {
-                whenCurrent(() -> {
-                  var found = look.get();
-                  if (found == null && exists.getAsBoolean()) {
-                    failed.accept(CallFailure.NO_REPLICA);
-                  } else {
-                    then.accept(found);
-                  }
-                });
-              }
-
-              @Override
-              public void onFailure(CallFailure why) {
-                failed.accept(why);
-              }
-            });
+            Callback.of(
+                _ ->
+                    whenCurrent(() -> {
+                      var found = look.get();
+                      if (found == null && exists.getAsBoolean()) {
+                        failed.accept(CallFailure.NO_REPLICA);
+                      } else {
+                        then.accept(found);
+                      }
+                    }),
+                failed));
   }
 }

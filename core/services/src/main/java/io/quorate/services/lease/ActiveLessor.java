@@ -279,20 +279,16 @@ final class ActiveLessor {
   private void confirm() {
     isConfirming = true;
     group.barrier(
-        new Callback<>() {
-          @Override
-          public void onResult(Long index) {
-            isConfirming = false;
-            expire();
-            expireDue();
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            isConfirming = false;
-            expireDueAfter(RETRY_NANOS);
-          }
-        });
+        Callback.of(
+            _ -> {
+              isConfirming = false;
+              expire();
+              expireDue();
+            },
+            _ -> {
+              isConfirming = false;
+              expireDueAfter(RETRY_NANOS);
+            }));
   }
 
   private void expire() {

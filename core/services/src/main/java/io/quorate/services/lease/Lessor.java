@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.Leadership;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.LeaseState;
@@ -126,19 +125,13 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
     isAcquiring = true;
     long attempt = ++attempts;
     group.barrier(
-        new Callback<>() {
-          @Override
-          public void onResult(Long index) {
-            if (attempt == attempts) {
-              propose();
-            }
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            retry(attempt);
-          }
-        });
+        Callback.of(
+            _ -> {
+              if (attempt == attempts) {
+                propose();
+              }
+            },
+            _ -> retry(attempt)));
   }
 
   private void propose() {
@@ -148,20 +141,14 @@ public final class Lessor implements Group.LeaseHandler, LeaseObserver {
     var command = Command.of(Command.Type.BECOME_LESSOR, Lessorship.CODEC.encode(next));
     group.propose(
         command.encode(),
-        new Callback<>() {
-          @Override
-          public void onResult(Outcome outcome) {
-            if (attempt == attempts) {
-              isAcquiring = false;
-              check();
-            }
-          }
-
-          @Override
-          public void onFailure(CallFailure why) {
-            retry(attempt);
-          }
-        });
+        Callback.of(
+            _ -> {
+              if (attempt == attempts) {
+                isAcquiring = false;
+                check();
+              }
+            },
+            _ -> retry(attempt)));
   }
 
   private void retry(long attempt) {

@@ -85,24 +85,18 @@ final class LocalCalls {
     rpc.call(
         Rpc.Metadata.NONE.by(caller),
         Bytes.of(request.toByteArray()),
-        new Rpc.Reply() {
-          @Override
-          public void complete(Bytes response) {
-            then.accept(parsed(parser, response));
-          }
-
-          @Override
-          public void fail(int code, String text) {
-            var error = new RpcError(code, text);
-            if (error.is(Failure.POLICY_CHANGED)) {
-              caller.checkAgain(
-                  () -> call(method, request, parser, failed, then),
-                  (refusal, why) -> failed.accept(new RpcError(refusal, why)));
-            } else {
-              failed.accept(error);
-            }
-          }
-        });
+        Rpc.Reply.of(
+            response -> then.accept(parsed(parser, response)),
+            (code, text) -> {
+              var error = new RpcError(code, text);
+              if (error.is(Failure.POLICY_CHANGED)) {
+                caller.checkAgain(
+                    () -> call(method, request, parser, failed, then),
+                    (refusal, why) -> failed.accept(new RpcError(refusal, why)));
+              } else {
+                failed.accept(error);
+              }
+            }));
   }
 
   private static <T> T parsed(Parser<T> parser, Bytes response) {

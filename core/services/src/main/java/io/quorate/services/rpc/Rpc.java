@@ -6,6 +6,8 @@ import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Failure;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -128,5 +130,20 @@ public interface Rpc {
     /// @param code the gRPC status code
     /// @param text the status message; clients match on its exact text
     void fail(int code, String text);
+
+    /// @param failed takes the status code and its text
+    static Reply of(Consumer<Bytes> completed, BiConsumer<Integer, String> failed) {
+      return new Reply() {
+        @Override
+        public void complete(Bytes response) {
+          completed.accept(response);
+        }
+
+        @Override
+        public void fail(int code, String text) {
+          failed.accept(code, text);
+        }
+      };
+    }
   }
 }

@@ -1,9 +1,6 @@
 package io.quorate.store.auth;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.request.KeyRange;
 import java.util.List;
 
@@ -24,28 +21,24 @@ public record Authority(long version, long user, boolean isRoot, List<KeyRange> 
   /// Starts with twice the version, plus one if a user follows. [#NODE] is just 1. Versions without
   /// users ignore this number.
   public static final Codec<Authority> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Authority authority, WireWriter out) {
-          out.varint(authority.version << 1 | (authority.user != 0 || authority.isRoot ? 1 : 0));
-          if (authority.user != 0) {
-            out.varint(authority.user);
-            out.bool(authority.isRoot);
-            KeyRange.LIST_CODEC.write(authority.writable, out);
-          }
-        }
-
-        @Override
-        public Authority read(WireReader in) throws MalformedException {
-          long head = in.varint();
-          if (head == 0 || head == 1) {
-            return head == 0 ? ANONYMOUS : NODE;
-          }
-          return (head & 1) == 0
-              ? new Authority(head >>> 1, 0, false, List.of())
-              : new Authority(head >>> 1, in.count(), in.bool(), KeyRange.LIST_CODEC.read(in));
-        }
-      };
+      Codec.of(
+          (authority, out) -> {
+            out.varint(authority.version << 1 | (authority.user != 0 || authority.isRoot ? 1 : 0));
+            if (authority.user != 0) {
+              out.varint(authority.user);
+              out.bool(authority.isRoot);
+              KeyRange.LIST_CODEC.write(authority.writable, out);
+            }
+          },
+          in -> {
+            long head = in.varint();
+            if (head == 0 || head == 1) {
+              return head == 0 ? ANONYMOUS : NODE;
+            }
+            return (head & 1) == 0
+                ? new Authority(head >>> 1, 0, false, List.of())
+                : new Authority(head >>> 1, in.count(), in.bool(), KeyRange.LIST_CODEC.read(in));
+          });
 
   public boolean isOfNode() {
     return isRoot && user == 0;

@@ -3,8 +3,6 @@ package io.quorate.store.auth;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.request.KeyRange;
 
 /// The right to read or write a range of keys in one group.
@@ -43,21 +41,16 @@ public record Permission(int group, Type type, Bytes key, Bytes rangeEnd) {
   }
 
   static final Codec<Permission> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Permission permission, WireWriter out) {
-          out.u32(permission.group);
-          out.u8(permission.type.number);
-          out.bytes(permission.key);
-          out.bytes(permission.rangeEnd);
-        }
-
-        @Override
-        public Permission read(WireReader in) throws MalformedException {
-          return new Permission(
-              in.u32(), Type.of(in.u8()), in.bytes().compact(), in.bytes().compact());
-        }
-      };
+      Codec.of(
+          (permission, out) -> {
+            out.u32(permission.group);
+            out.u8(permission.type.number);
+            out.bytes(permission.key);
+            out.bytes(permission.rangeEnd);
+          },
+          in ->
+              new Permission(
+                  in.u32(), Type.of(in.u8()), in.bytes().compact(), in.bytes().compact()));
 
   public KeyRange keys() {
     return KeyRange.of(key, rangeEnd);

@@ -1,9 +1,6 @@
 package io.quorate.store.auth;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,24 +14,12 @@ public record Role(String name, List<Permission> permissions) {
   public static final String ROOT = "root";
 
   static final Codec<Role> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Role role, WireWriter out) {
-          out.string(role.name);
-          out.varint(role.permissions.size());
-          role.permissions.forEach(each -> Permission.CODEC.write(each, out));
-        }
-
-        @Override
-        public Role read(WireReader in) throws MalformedException {
-          var name = in.string();
-          var permissions = new ArrayList<Permission>();
-          for (int left = in.size(7); left > 0; left--) {
-            permissions.add(Permission.CODEC.read(in));
-          }
-          return new Role(name, permissions);
-        }
-      };
+      Codec.of(
+          (role, out) -> {
+            out.string(role.name);
+            out.list(role.permissions, Permission.CODEC::write);
+          },
+          in -> new Role(in.string(), in.list(7, Permission.CODEC::read)));
 
   public Role {
     permissions = permissions.stream().sorted(Comparator.comparing(Permission::key)).toList();

@@ -2,9 +2,6 @@ package io.quorate.store.auth;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// A login. The token itself is not stored, so the data of a cluster do not reveal it.
 ///
@@ -12,19 +9,13 @@ import io.quorate.base.WireWriter;
 /// @param expiresMillis by the wall clock of the node that issued or last extended it
 public record Token(Bytes hash, String user, long expiresMillis) {
   public static final Codec<Token> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Token token, WireWriter out) {
-          out.bytes(token.hash);
-          out.string(token.user);
-          out.varint(token.expiresMillis);
-        }
-
-        @Override
-        public Token read(WireReader in) throws MalformedException {
-          return new Token(in.bytes().compact(), in.string(), in.varint());
-        }
-      };
+      Codec.of(
+          (token, out) -> {
+            out.bytes(token.hash);
+            out.string(token.user);
+            out.varint(token.expiresMillis);
+          },
+          in -> new Token(in.bytes().compact(), in.string(), in.varint()));
 
   /// The request of [Command.Type#ISSUE_TOKEN].
   ///
@@ -32,18 +23,12 @@ public record Token(Bytes hash, String user, long expiresMillis) {
   /// @param nowMillis tokens that have expired by this time are deleted
   public record Issue(Token token, long passwordVersion, long nowMillis) {
     public static final Codec<Issue> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Issue issue, WireWriter out) {
-            Token.CODEC.write(issue.token, out);
-            out.varint(issue.passwordVersion);
-            out.varint(issue.nowMillis);
-          }
-
-          @Override
-          public Issue read(WireReader in) throws MalformedException {
-            return new Issue(Token.CODEC.read(in), in.count(), in.varint());
-          }
-        };
+        Codec.of(
+            (issue, out) -> {
+              Token.CODEC.write(issue.token, out);
+              out.varint(issue.passwordVersion);
+              out.varint(issue.nowMillis);
+            },
+            in -> new Issue(Token.CODEC.read(in), in.count(), in.varint()));
   }
 }

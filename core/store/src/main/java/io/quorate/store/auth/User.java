@@ -1,9 +1,6 @@
 package io.quorate.store.auth;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -21,25 +18,24 @@ public record User(
   public static final String ROOT = "root";
 
   static final Codec<User> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(User user, WireWriter out) {
-          out.string(user.name);
-          out.varint(user.id);
-          out.bool(user.password != null);
-          if (user.password != null) {
-            out.string(user.password);
-          }
-          out.varint(user.passwordVersion);
-          out.strings(user.roles);
-        }
-
-        @Override
-        public User read(WireReader in) throws MalformedException {
-          return new User(
-              in.string(), in.count(), in.bool() ? in.string() : null, in.count(), in.strings());
-        }
-      };
+      Codec.of(
+          (user, out) -> {
+            out.string(user.name);
+            out.varint(user.id);
+            out.bool(user.password != null);
+            if (user.password != null) {
+              out.string(user.password);
+            }
+            out.varint(user.passwordVersion);
+            out.strings(user.roles);
+          },
+          in ->
+              new User(
+                  in.string(),
+                  in.count(),
+                  in.bool() ? in.string() : null,
+                  in.count(),
+                  in.strings()));
 
   public User {
     roles = List.copyOf(new TreeSet<>(roles));

@@ -2,9 +2,6 @@ package io.quorate.store.command;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.proto.ProtoWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,27 +23,23 @@ public record Alarm(long node, long type) implements Comparable<Alarm> {
       Comparator.comparingLong(Alarm::type).thenComparing(Alarm::node, Long::compareUnsigned);
 
   public static final Codec<List<Alarm>> LIST_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(List<Alarm> alarms, WireWriter out) {
-          out.varint(alarms.size());
-          for (var alarm : alarms) {
-            out.u64(alarm.type);
-            out.u64(alarm.node);
-          }
-        }
-
-        @Override
-        public List<Alarm> read(WireReader in) throws MalformedException {
-          int count = in.size(16);
-          var alarms = new ArrayList<Alarm>(count);
-          for (int i = 0; i < count; i++) {
-            long type = in.u64();
-            alarms.add(new Alarm(in.u64(), type));
-          }
-          return alarms;
-        }
-      };
+      Codec.of(
+          (alarms, out) -> {
+            out.varint(alarms.size());
+            for (var alarm : alarms) {
+              out.u64(alarm.type);
+              out.u64(alarm.node);
+            }
+          },
+          in -> {
+            int count = in.size(16);
+            var alarms = new ArrayList<Alarm>(count);
+            for (int i = 0; i < count; i++) {
+              long type = in.u64();
+              alarms.add(new Alarm(in.u64(), type));
+            }
+            return alarms;
+          });
 
   /// Whether nodes raise alarms of this type.
   public boolean isKnown() {

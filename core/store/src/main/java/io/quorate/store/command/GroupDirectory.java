@@ -2,8 +2,6 @@ package io.quorate.store.command;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.auth.Permission;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,28 +41,19 @@ public record GroupDirectory(int lastNumber, List<GroupEntry> groups) {
   }
 
   public static final Codec<GroupDirectory> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(GroupDirectory directory, WireWriter out) {
-          out.varint(directory.lastNumber);
-          out.varint(directory.groups.size());
-          directory.groups.forEach(group -> GroupEntry.CODEC.write(group, out));
-        }
-
-        @Override
-        public GroupDirectory read(WireReader in) throws MalformedException {
-          long lastNumber = in.count();
-          int count = in.size(1);
-          var groups = new ArrayList<GroupEntry>();
-          for (int i = 0; i < count; i++) {
-            groups.add(GroupEntry.CODEC.read(in));
-          }
-          if (lastNumber > Integer.MAX_VALUE) {
-            throw new MalformedException("group number " + lastNumber);
-          }
-          return new GroupDirectory((int) lastNumber, groups);
-        }
-      };
+      Codec.of(
+          (directory, out) -> {
+            out.varint(directory.lastNumber);
+            out.list(directory.groups, GroupEntry.CODEC::write);
+          },
+          in -> {
+            long lastNumber = in.count();
+            var groups = in.list(1, GroupEntry.CODEC::read);
+            if (lastNumber > Integer.MAX_VALUE) {
+              throw new MalformedException("group number " + lastNumber);
+            }
+            return new GroupDirectory((int) lastNumber, groups);
+          });
 
   /// Whether a group exists, which `default` always does.
   public boolean exists(int number) {

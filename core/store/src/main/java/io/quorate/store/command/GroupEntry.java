@@ -2,8 +2,6 @@ package io.quorate.store.command;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import java.util.regex.Pattern;
 
@@ -39,21 +37,17 @@ public record GroupEntry(int number, String name, Era firstEra) {
   }
 
   public static final Codec<GroupEntry> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(GroupEntry entry, WireWriter out) {
-          out.varint(entry.number);
-          out.string(entry.name);
-          Era.CODEC.write(entry.firstEra, out);
-        }
-
-        @Override
-        public GroupEntry read(WireReader in) throws MalformedException {
-          long number = in.count();
-          if (number > Integer.MAX_VALUE) {
-            throw new MalformedException("group number " + number);
-          }
-          return new GroupEntry((int) number, in.string(), Era.CODEC.read(in));
-        }
-      };
+      Codec.of(
+          (entry, out) -> {
+            out.varint(entry.number);
+            out.string(entry.name);
+            Era.CODEC.write(entry.firstEra, out);
+          },
+          in -> {
+            long number = in.count();
+            if (number > Integer.MAX_VALUE) {
+              throw new MalformedException("group number " + number);
+            }
+            return new GroupEntry((int) number, in.string(), Era.CODEC.read(in));
+          });
 }

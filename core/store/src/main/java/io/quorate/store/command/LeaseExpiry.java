@@ -1,11 +1,8 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.commit.Footprint;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -35,23 +32,15 @@ public record LeaseExpiry(long lessor, List<Long> leases) implements Action.Writ
   }
 
   public static final Codec<LeaseExpiry> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(LeaseExpiry expiry, WireWriter out) {
-          out.varint(expiry.lessor);
-          out.varint(expiry.leases.size());
-          expiry.leases.forEach(out::u64);
-        }
-
-        @Override
-        public LeaseExpiry read(WireReader in) throws MalformedException {
-          long lessor = in.count();
-          int count = in.size(Long.BYTES);
-          var leases = new ArrayList<Long>(count);
-          for (int i = 0; i < count; i++) {
-            leases.add(in.u64());
-          }
-          return new LeaseExpiry(lessor, leases);
-        }
-      };
+      Codec.of(
+          (expiry, out) -> {
+            out.varint(expiry.lessor);
+            out.varint(expiry.leases.size());
+            expiry.leases.forEach(out::u64);
+          },
+          in -> {
+            long lessor = in.count();
+            var leases = in.list(Long.BYTES, WireReader::u64);
+            return new LeaseExpiry(lessor, leases);
+          });
 }

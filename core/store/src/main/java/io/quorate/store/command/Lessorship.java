@@ -1,9 +1,6 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// The request of [Command.Type#BECOME_LESSOR]: makes a node the lessor, which keeps the time of
 /// leases. It takes effect only if its number is one more than the current one.
@@ -18,19 +15,13 @@ public record Lessorship(long number, long node, long incarnation) {
   public static final Lessorship NONE = new Lessorship(0, 0, 0);
 
   public static final Codec<Lessorship> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Lessorship lessorship, WireWriter out) {
-          out.varint(lessorship.number);
-          out.u64(lessorship.node);
-          out.varint(lessorship.incarnation);
-        }
-
-        @Override
-        public Lessorship read(WireReader in) throws MalformedException {
-          return new Lessorship(in.count(), in.u64(), in.count());
-        }
-      };
+      Codec.of(
+          (lessorship, out) -> {
+            out.varint(lessorship.number);
+            out.u64(lessorship.node);
+            out.varint(lessorship.incarnation);
+          },
+          in -> new Lessorship(in.count(), in.u64(), in.count()));
 
   /// The successor of this lessorship.
   public Lessorship next(long byNode, long inIncarnation) {

@@ -2,10 +2,6 @@ package io.quorate.store.command;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
-import java.util.ArrayList;
 import java.util.List;
 
 /// A node in the cluster's directory: its identity and addresses. Which nodes vote is not defined
@@ -51,48 +47,26 @@ public record NodeEntry(
   }
 
   public static final Codec<NodeEntry> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(NodeEntry entry, WireWriter out) {
-          out.u64(entry.id);
-          out.raw(entry.disk);
-          out.string(entry.name);
-          out.strings(entry.peerUrls);
-          out.strings(entry.clientUrls);
-          out.string(entry.version);
-          out.varint(entry.understands);
-        }
-
-        @Override
-        public NodeEntry read(WireReader in) throws MalformedException {
-          return new NodeEntry(
-              in.u64(),
-              in.raw(DISK_LENGTH),
-              in.string(),
-              in.strings(),
-              in.strings(),
-              in.string(),
-              in.count());
-        }
-      };
+      Codec.of(
+          (entry, out) -> {
+            out.u64(entry.id);
+            out.raw(entry.disk);
+            out.string(entry.name);
+            out.strings(entry.peerUrls);
+            out.strings(entry.clientUrls);
+            out.string(entry.version);
+            out.varint(entry.understands);
+          },
+          in ->
+              new NodeEntry(
+                  in.u64(),
+                  in.raw(DISK_LENGTH),
+                  in.string(),
+                  in.strings(),
+                  in.strings(),
+                  in.string(),
+                  in.count()));
 
   /// The request of [Command.Type#DIRECTORY].
-  public static final Codec<List<NodeEntry>> LIST_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(List<NodeEntry> entries, WireWriter out) {
-          out.varint(entries.size());
-          entries.forEach(entry -> CODEC.write(entry, out));
-        }
-
-        @Override
-        public List<NodeEntry> read(WireReader in) throws MalformedException {
-          int count = in.size(1);
-          var entries = new ArrayList<NodeEntry>();
-          for (int i = 0; i < count; i++) {
-            entries.add(CODEC.read(in));
-          }
-          return entries;
-        }
-      };
+  public static final Codec<List<NodeEntry>> LIST_CODEC = CODEC.list(1);
 }

@@ -2,9 +2,6 @@ package io.quorate.store.command;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.List;
 
 /// The request of [Command.Type#PUBLISH]: what a node publishes about itself.
@@ -18,21 +15,15 @@ public record Publication(
   }
 
   public static final Codec<Publication> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Publication publication, WireWriter out) {
-          out.u64(publication.node);
-          out.string(publication.name);
-          out.strings(publication.clientUrls);
-          out.string(publication.version);
-          out.varint(publication.understands);
-        }
-
-        @Override
-        public Publication read(WireReader in) throws MalformedException {
-          return new Publication(in.u64(), in.string(), in.strings(), in.string(), in.count());
-        }
-      };
+      Codec.of(
+          (publication, out) -> {
+            out.u64(publication.node);
+            out.string(publication.name);
+            out.strings(publication.clientUrls);
+            out.string(publication.version);
+            out.varint(publication.understands);
+          },
+          in -> new Publication(in.u64(), in.string(), in.strings(), in.string(), in.count()));
 
   public NodeEntry over(NodeEntry present) {
     return new NodeEntry(

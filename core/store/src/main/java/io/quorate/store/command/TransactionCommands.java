@@ -1,15 +1,11 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.commit.TransactionRecord.Participant;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.TransactionId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -23,20 +19,15 @@ public final class TransactionCommands {
   public record Prepare(TransactionId id, long acknowledged, TransactionPart part)
       implements Action.OfPart {
     public static final Codec<Prepare> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Prepare prepare, WireWriter out) {
-            TransactionId.CODEC.write(prepare.id, out);
-            out.varint(prepare.acknowledged);
-            TransactionPart.CODEC.write(prepare.part, out);
-          }
-
-          @Override
-          public Prepare read(WireReader in) throws MalformedException {
-            return new Prepare(
-                TransactionId.CODEC.read(in), in.count(), TransactionPart.CODEC.read(in));
-          }
-        };
+        Codec.of(
+            (prepare, out) -> {
+              TransactionId.CODEC.write(prepare.id, out);
+              out.varint(prepare.acknowledged);
+              TransactionPart.CODEC.write(prepare.part, out);
+            },
+            in ->
+                new Prepare(
+                    TransactionId.CODEC.read(in), in.count(), TransactionPart.CODEC.read(in)));
   }
 
   /// Reserves keys for a transaction that has met conflicts.
@@ -53,20 +44,15 @@ public final class TransactionCommands {
     }
 
     public static final Codec<Reserve> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Reserve reserve, WireWriter out) {
-            TransactionId.CODEC.write(reserve.id, out);
-            out.varint(reserve.acknowledged);
-            KeyRange.LIST_CODEC.write(reserve.ranges, out);
-          }
-
-          @Override
-          public Reserve read(WireReader in) throws MalformedException {
-            return new Reserve(
-                TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in));
-          }
-        };
+        Codec.of(
+            (reserve, out) -> {
+              TransactionId.CODEC.write(reserve.id, out);
+              out.varint(reserve.acknowledged);
+              KeyRange.LIST_CODEC.write(reserve.ranges, out);
+            },
+            in ->
+                new Reserve(
+                    TransactionId.CODEC.read(in), in.count(), KeyRange.LIST_CODEC.read(in)));
   }
 
   /// Commits a transaction in its coordinator, unless it conflicts with others. The command belongs
@@ -77,20 +63,15 @@ public final class TransactionCommands {
   public record Decide(int coordinator, TransactionPart part, List<Participant> participants)
       implements Action.OfPart {
     public static final Codec<Decide> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Decide decide, WireWriter out) {
-            out.u32(decide.coordinator);
-            TransactionPart.CODEC.write(decide.part, out);
-            Participant.LIST_CODEC.write(decide.participants, out);
-          }
-
-          @Override
-          public Decide read(WireReader in) throws MalformedException {
-            return new Decide(
-                in.u32(), TransactionPart.CODEC.read(in), Participant.LIST_CODEC.read(in));
-          }
-        };
+        Codec.of(
+            (decide, out) -> {
+              out.u32(decide.coordinator);
+              TransactionPart.CODEC.write(decide.part, out);
+              Participant.LIST_CODEC.write(decide.participants, out);
+            },
+            in ->
+                new Decide(
+                    in.u32(), TransactionPart.CODEC.read(in), Participant.LIST_CODEC.read(in)));
   }
 
   /// Ends a transaction in a participant.
@@ -98,38 +79,15 @@ public final class TransactionCommands {
   /// @param position the prepare that is committed; any other one is dropped. 0 drops all
   public record Finish(TransactionId id, long position) {
     public static final Codec<Finish> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Finish finish, WireWriter out) {
-            TransactionId.CODEC.write(finish.id, out);
-            out.varint(finish.position);
-          }
-
-          @Override
-          public Finish read(WireReader in) throws MalformedException {
-            return new Finish(TransactionId.CODEC.read(in), in.count());
-          }
-        };
+        Codec.of(
+            (finish, out) -> {
+              TransactionId.CODEC.write(finish.id, out);
+              out.varint(finish.position);
+            },
+            in -> new Finish(TransactionId.CODEC.read(in), in.count()));
   }
 
   /// The transactions whose decisions the coordinator can forget, because all participants have
   /// committed them.
-  public static final Codec<List<TransactionId>> FORGET_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(List<TransactionId> ids, WireWriter out) {
-          out.varint(ids.size());
-          ids.forEach(id -> TransactionId.CODEC.write(id, out));
-        }
-
-        @Override
-        public List<TransactionId> read(WireReader in) throws MalformedException {
-          int count = in.size(20);
-          var ids = new ArrayList<TransactionId>(count);
-          for (int i = 0; i < count; i++) {
-            ids.add(TransactionId.CODEC.read(in));
-          }
-          return ids;
-        }
-      };
+  public static final Codec<List<TransactionId>> FORGET_CODEC = TransactionId.CODEC.list(20);
 }

@@ -2,9 +2,6 @@ package io.quorate.store.commit;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.request.KeyRange;
 import java.util.List;
 
@@ -13,20 +10,14 @@ import java.util.List;
 /// @param count the number of keys in the range
 public record SeenRange(Bytes key, Bytes rangeEnd, long count, long revision) {
   public static final Codec<SeenRange> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(SeenRange seen, WireWriter out) {
-          out.bytes(seen.key);
-          out.bytes(seen.rangeEnd);
-          out.varint(seen.count);
-          out.varint(seen.revision);
-        }
-
-        @Override
-        public SeenRange read(WireReader in) throws MalformedException {
-          return new SeenRange(in.bytes(), in.bytes(), in.count(), in.count());
-        }
-      };
+      Codec.of(
+          (seen, out) -> {
+            out.bytes(seen.key);
+            out.bytes(seen.rangeEnd);
+            out.varint(seen.count);
+            out.varint(seen.revision);
+          },
+          in -> new SeenRange(in.bytes(), in.bytes(), in.count(), in.count()));
 
   public KeyRange keys() {
     return KeyRange.of(key, rangeEnd);

@@ -3,13 +3,10 @@ package io.quorate.store.commit;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Validation;
 import io.quorate.store.request.WriteLimits;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,24 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// @param encodedWrites the same as the client encoded it
 public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes encodedWrites) {
   public static final Codec<TransactionPart> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(TransactionPart part, WireWriter out) {
-          out.varint(part.reads.size());
-          part.reads.forEach(each -> SeenRange.CODEC.write(each, out));
-          out.bytes(part.encodedWrites);
-        }
-
-        @Override
-        public TransactionPart read(WireReader in) throws MalformedException {
-          int count = in.size(4);
-          var reads = new ArrayList<SeenRange>(count);
-          for (int i = 0; i < count; i++) {
-            reads.add(SeenRange.CODEC.read(in));
-          }
-          return of(reads, in.bytes());
-        }
-      };
+      Codec.of(
+          (part, out) -> {
+            out.list(part.reads, SeenRange.CODEC::write);
+            out.bytes(part.encodedWrites);
+          },
+          in -> {
+            var reads = in.list(4, SeenRange.CODEC::read);
+            return of(reads, in.bytes());
+          });
 
   public TransactionPart {
     reads = List.copyOf(reads);

@@ -6,7 +6,6 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.TransactionId;
-import java.util.ArrayList;
 import java.util.List;
 
 /// What a group stores about a transaction across groups.
@@ -76,26 +75,15 @@ public sealed interface TransactionRecord {
   /// @param position see [Prepared]
   record Participant(int group, long position) {
     public static final Codec<List<Participant>> LIST_CODEC =
-        new Codec<>() {
-          @Override
-          public void write(List<Participant> all, WireWriter out) {
-            out.varint(all.size());
-            for (var each : all) {
-              out.u32(each.group);
-              out.varint(each.position);
-            }
-          }
-
-          @Override
-          public List<Participant> read(WireReader in) throws MalformedException {
-            int count = in.size(5);
-            var all = new ArrayList<Participant>(count);
-            for (int i = 0; i < count; i++) {
-              all.add(new Participant(in.u32(), in.count()));
-            }
-            return all;
-          }
-        };
+        Codec.of(
+            (all, out) -> {
+              out.varint(all.size());
+              for (var each : all) {
+                out.u32(each.group);
+                out.varint(each.position);
+              }
+            },
+            in -> in.list(5, _ -> new Participant(in.u32(), in.count())));
   }
 
   Codec<TransactionRecord> CODEC =
@@ -155,12 +143,7 @@ public sealed interface TransactionRecord {
         }
 
         private static List<Long> leases(WireReader in) throws MalformedException {
-          int count = in.size(Long.BYTES);
-          var leases = new ArrayList<Long>(count);
-          for (int i = 0; i < count; i++) {
-            leases.add(in.u64());
-          }
-          return leases;
+          return in.list(Long.BYTES, WireReader::u64);
         }
       };
 }

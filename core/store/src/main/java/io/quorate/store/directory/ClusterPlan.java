@@ -3,9 +3,6 @@ package io.quorate.store.directory;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
@@ -160,39 +157,35 @@ public record ClusterPlan(
   }
 
   public static final Codec<ClusterPlan> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(ClusterPlan plan, WireWriter out) {
-          out.varint(plan.seats.size());
-          plan.seats.forEach((node, seat) -> {
-            out.u64(node);
-            Seat.CODEC.write(seat, out);
+      Codec.of(
+          (plan, out) -> {
+            out.varint(plan.seats.size());
+            plan.seats.forEach((node, seat) -> {
+              out.u64(node);
+              Seat.CODEC.write(seat, out);
+            });
+            out.varint(plan.removed.size());
+            plan.removed.forEach(out::u64);
+            out.varint(plan.groups.size());
+            plan.groups.forEach((number, group) -> {
+              out.u32(number);
+              Target.CODEC.write(group.target(), out);
+              Era.CODEC.write(group.confirmed(), out);
+            });
+          },
+          in -> {
+            var seats = new TreeMap<Long, Seat>();
+            for (int left = in.size(Long.BYTES); left > 0; left--) {
+              seats.put(in.u64(), Seat.CODEC.read(in));
+            }
+            var removed = new TreeSet<Long>();
+            for (int left = in.size(Long.BYTES); left > 0; left--) {
+              removed.add(in.u64());
+            }
+            var groups = new TreeMap<Integer, GroupPlan>();
+            for (int left = in.size(Integer.BYTES); left > 0; left--) {
+              groups.put(in.u32(), new GroupPlan(Target.CODEC.read(in), Era.CODEC.read(in)));
+            }
+            return new ClusterPlan(seats, removed, groups);
           });
-          out.varint(plan.removed.size());
-          plan.removed.forEach(out::u64);
-          out.varint(plan.groups.size());
-          plan.groups.forEach((number, group) -> {
-            out.u32(number);
-            Target.CODEC.write(group.target(), out);
-            Era.CODEC.write(group.confirmed(), out);
-          });
-        }
-
-        @Override
-        public ClusterPlan read(WireReader in) throws MalformedException {
-          var seats = new TreeMap<Long, Seat>();
-          for (int left = in.size(Long.BYTES); left > 0; left--) {
-            seats.put(in.u64(), Seat.CODEC.read(in));
-          }
-          var removed = new TreeSet<Long>();
-          for (int left = in.size(Long.BYTES); left > 0; left--) {
-            removed.add(in.u64());
-          }
-          var groups = new TreeMap<Integer, GroupPlan>();
-          for (int left = in.size(Integer.BYTES); left > 0; left--) {
-            groups.put(in.u32(), new GroupPlan(Target.CODEC.read(in), Era.CODEC.read(in)));
-          }
-          return new ClusterPlan(seats, removed, groups);
-        }
-      };
 }

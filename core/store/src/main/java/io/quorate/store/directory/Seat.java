@@ -1,9 +1,6 @@
 package io.quorate.store.directory;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 
 /// The role of a node in the cluster.
 ///
@@ -36,18 +33,12 @@ public record Seat(boolean isLearner, boolean hasJoined, boolean isLeaving, Stri
   }
 
   static final Codec<Seat> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Seat seat, WireWriter out) {
-          out.bool(seat.isLearner);
-          out.bool(seat.hasJoined);
-          out.bool(seat.isLeaving);
-          out.string(seat.formerName);
-        }
-
-        @Override
-        public Seat read(WireReader in) throws MalformedException {
-          return new Seat(in.bool(), in.bool(), in.bool(), in.string());
-        }
-      };
+      Codec.of(
+          (seat, out) -> {
+            out.bool(seat.isLearner);
+            out.bool(seat.hasJoined);
+            out.bool(seat.isLeaving);
+            out.string(seat.formerName);
+          },
+          in -> new Seat(in.bool(), in.bool(), in.bool(), in.string()));
 }

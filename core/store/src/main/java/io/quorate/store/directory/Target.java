@@ -2,8 +2,6 @@ package io.quorate.store.directory;
 
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Era;
 
 /// The protocol and the options that a group should have.
@@ -26,33 +24,29 @@ public record Target(String protocol, Era.Options options, int voters) {
   }
 
   static final Codec<Target> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Target target, WireWriter out) {
-          out.string(target.protocol);
-          out.varint(target.options.electing());
-          out.varint(target.options.deciding());
-          out.varint(target.options.leaseMillis());
-          out.varint(target.options.leaseDriftPpm());
-          out.bool(target.options.leaderlessReads());
-          out.varint(target.voters);
-        }
-
-        @Override
-        public Target read(WireReader in) throws MalformedException {
-          try {
-            return new Target(
-                in.string(),
-                new Era.Options(
-                    (int) in.count(),
-                    (int) in.count(),
-                    (int) in.count(),
-                    (int) in.count(),
-                    in.bool()),
-                (int) in.count());
-          } catch (IllegalArgumentException e) {
-            throw new MalformedException("invalid options: " + e.getMessage());
-          }
-        }
-      };
+      Codec.of(
+          (target, out) -> {
+            out.string(target.protocol);
+            out.varint(target.options.electing());
+            out.varint(target.options.deciding());
+            out.varint(target.options.leaseMillis());
+            out.varint(target.options.leaseDriftPpm());
+            out.bool(target.options.leaderlessReads());
+            out.varint(target.voters);
+          },
+          in -> {
+            try {
+              return new Target(
+                  in.string(),
+                  new Era.Options(
+                      (int) in.count(),
+                      (int) in.count(),
+                      (int) in.count(),
+                      (int) in.count(),
+                      in.bool()),
+                  (int) in.count());
+            } catch (IllegalArgumentException e) {
+              throw new MalformedException("invalid options: " + e.getMessage());
+            }
+          });
 }

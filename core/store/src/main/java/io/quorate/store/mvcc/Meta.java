@@ -5,7 +5,6 @@ import io.quorate.base.Codec;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.journal.FormatException;
 import io.quorate.replica.StateMachine.Durable;
@@ -37,18 +36,12 @@ public final class Meta {
     static final Revisions FIRST = new Revisions(1, -1);
 
     public static final Codec<Revisions> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Revisions revisions, WireWriter out) {
-            out.varint(revisions.newest);
-            out.varint(revisions.compacted);
-          }
-
-          @Override
-          public Revisions read(WireReader in) throws MalformedException {
-            return new Revisions(in.count(), in.varint());
-          }
-        };
+        Codec.of(
+            (revisions, out) -> {
+              out.varint(revisions.newest);
+              out.varint(revisions.compacted);
+            },
+            in -> new Revisions(in.count(), in.varint()));
   }
 
   /// Progress of deleting compacted versions.
@@ -65,49 +58,27 @@ public final class Meta {
     }
 
     static final Codec<PurgeProgress> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(PurgeProgress removed, WireWriter out) {
-            out.varint(removed.done);
-            out.varint(removed.target);
-            out.varint(removed.mod);
-            out.varint(removed.sub);
-          }
-
-          @Override
-          public PurgeProgress read(WireReader in) throws MalformedException {
-            return new PurgeProgress(in.varint(), in.varint(), in.count(), (int) in.count());
-          }
-        };
+        Codec.of(
+            (removed, out) -> {
+              out.varint(removed.done);
+              out.varint(removed.target);
+              out.varint(removed.mod);
+              out.varint(removed.sub);
+            },
+            in -> new PurgeProgress(in.varint(), in.varint(), in.count(), (int) in.count()));
   }
 
   public static final Codec<Durable> APPLIED_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Durable applied, WireWriter out) {
-          Point.CODEC.write(applied.applied(), out);
-          out.bytes(applied.metadata());
-          out.varint(applied.appliedCommands());
-        }
-
-        @Override
-        public Durable read(WireReader in) throws MalformedException {
-          return new Durable(Point.CODEC.read(in), in.bytes(), (int) in.count());
-        }
-      };
+      Codec.of(
+          (applied, out) -> {
+            Point.CODEC.write(applied.applied(), out);
+            out.bytes(applied.metadata());
+            out.varint(applied.appliedCommands());
+          },
+          in -> new Durable(Point.CODEC.read(in), in.bytes(), (int) in.count()));
 
   private static final Codec<Long> NUMBER_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Long number, WireWriter out) {
-          out.varint(number);
-        }
-
-        @Override
-        public Long read(WireReader in) throws MalformedException {
-          return in.count();
-        }
-      };
+      Codec.of((number, out) -> out.varint(number), WireReader::count);
 
   private Meta() {}
 

@@ -3,8 +3,6 @@ package io.quorate.store.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.request.KeyRange;
 import java.util.List;
 
@@ -19,28 +17,24 @@ import java.util.List;
 /// @param lease only the keys of this lease are deleted; 0: all keys of the range
 public record PendingDelete(long revision, int sub, int count, KeyRange range, long lease) {
   static final Codec<PendingDelete> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(PendingDelete delete, WireWriter out) {
-          out.varint(delete.revision);
-          out.varint(delete.sub);
-          out.varint(delete.count);
-          KeyRange.LIST_CODEC.write(List.of(delete.range), out);
-          out.u64(delete.lease);
-        }
-
-        @Override
-        public PendingDelete read(WireReader in) throws MalformedException {
-          long revision = in.count();
-          int sub = (int) in.count();
-          int count = (int) in.count();
-          var ranges = KeyRange.LIST_CODEC.read(in);
-          if (ranges.size() != 1) {
-            throw new MalformedException("a pending delete has " + ranges.size() + " ranges");
-          }
-          return new PendingDelete(revision, sub, count, ranges.getFirst(), in.u64());
-        }
-      };
+      Codec.of(
+          (delete, out) -> {
+            out.varint(delete.revision);
+            out.varint(delete.sub);
+            out.varint(delete.count);
+            KeyRange.LIST_CODEC.write(List.of(delete.range), out);
+            out.u64(delete.lease);
+          },
+          in -> {
+            long revision = in.count();
+            int sub = (int) in.count();
+            int count = (int) in.count();
+            var ranges = KeyRange.LIST_CODEC.read(in);
+            if (ranges.size() != 1) {
+              throw new MalformedException("a pending delete has " + ranges.size() + " ranges");
+            }
+            return new PendingDelete(revision, sub, count, ranges.getFirst(), in.u64());
+          });
 
   /// Iterates over the keys, in order.
   public Keys.Walk walk(EngineKeys keys) {

@@ -3,8 +3,6 @@ package io.quorate.store.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.engine.EngineException;
 
 /// The metadata of a key after a change. It applies until the next change of the key.
@@ -49,23 +47,23 @@ public record Version(long mod, int sub, long create, long version, long lease, 
   }
 
   public static final Codec<Version> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Version version, WireWriter out) {
-          out.varint(version.mod);
-          out.varint(version.sub);
-          out.varint(version.create);
-          out.varint(version.version);
-          out.varint(version.lease);
-          out.varint(version.size);
-        }
-
-        @Override
-        public Version read(WireReader in) throws MalformedException {
-          return new Version(
-              in.count(), (int) in.count(), in.count(), in.count(), in.varint(), (int) in.count());
-        }
-      };
+      Codec.of(
+          (version, out) -> {
+            out.varint(version.mod);
+            out.varint(version.sub);
+            out.varint(version.create);
+            out.varint(version.version);
+            out.varint(version.lease);
+            out.varint(version.size);
+          },
+          in ->
+              new Version(
+                  in.count(),
+                  (int) in.count(),
+                  in.count(),
+                  in.count(),
+                  in.varint(),
+                  (int) in.count()));
 
   /// Decodes a version that the store has written.
   public static Version ofStored(Bytes bytes) {

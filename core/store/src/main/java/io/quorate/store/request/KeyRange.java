@@ -2,10 +2,6 @@ package io.quorate.store.request;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -22,26 +18,15 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
 
   /// Encodes ranges as the two fields of a request.
   public static final Codec<List<KeyRange>> LIST_CODEC =
-      new Codec<>() {
-        @Override
-        public void write(List<KeyRange> ranges, WireWriter out) {
-          out.varint(ranges.size());
-          for (var range : ranges) {
-            out.bytes(range.from);
-            out.bytes(range.isSingle ? Bytes.EMPTY : range.to == null ? ZERO : range.to);
-          }
-        }
-
-        @Override
-        public List<KeyRange> read(WireReader in) throws MalformedException {
-          int count = in.size(2);
-          var ranges = new ArrayList<KeyRange>(count);
-          for (int i = 0; i < count; i++) {
-            ranges.add(of(in.bytes(), in.bytes()));
-          }
-          return ranges;
-        }
-      };
+      Codec.of(
+          (ranges, out) -> {
+            out.varint(ranges.size());
+            for (var range : ranges) {
+              out.bytes(range.from);
+              out.bytes(range.isSingle ? Bytes.EMPTY : range.to == null ? ZERO : range.to);
+            }
+          },
+          in -> in.list(2, _ -> of(in.bytes(), in.bytes())));
 
   /// Interprets the two fields of a request: without an end the range is a single key, and an end
   /// of one zero byte means all keys from `key` on (etcd-27).

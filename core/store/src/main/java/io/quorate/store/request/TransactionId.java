@@ -1,9 +1,6 @@
 package io.quorate.store.request;
 
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import java.util.Comparator;
 
 /// Identifies a transaction across groups.
@@ -19,19 +16,13 @@ public record TransactionId(int coordinator, long session, long number)
           .thenComparingLong(TransactionId::number);
 
   public static final Codec<TransactionId> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(TransactionId id, WireWriter out) {
-          out.u32(id.coordinator);
-          out.u64(id.session);
-          out.u64(id.number);
-        }
-
-        @Override
-        public TransactionId read(WireReader in) throws MalformedException {
-          return new TransactionId(in.u32(), in.u64(), in.u64());
-        }
-      };
+      Codec.of(
+          (id, out) -> {
+            out.u32(id.coordinator);
+            out.u64(id.session);
+            out.u64(id.number);
+          },
+          in -> new TransactionId(in.u32(), in.u64(), in.u64()));
 
   @Override
   public int compareTo(TransactionId other) {

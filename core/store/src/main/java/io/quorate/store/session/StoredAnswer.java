@@ -3,8 +3,6 @@ package io.quorate.store.session;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.base.WireWriter;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
@@ -23,34 +21,30 @@ public final class StoredAnswer {
   private static final int CUT = 2;
 
   public static final Codec<Settled> CODEC =
-      new Codec<>() {
-        @Override
-        public void write(Settled settled, WireWriter out) {
-          switch (settled.answer()) {
-            case Outcome.Done(long revision, Bytes body) -> {
-              out.u8(settled.isCut() ? CUT : DONE);
-              out.varint(revision);
-              out.bytes(body);
+      Codec.of(
+          (settled, out) -> {
+            switch (settled.answer()) {
+              case Outcome.Done(long revision, Bytes body) -> {
+                out.u8(settled.isCut() ? CUT : DONE);
+                out.varint(revision);
+                out.bytes(body);
+              }
+              case Outcome.Failed(Failure why) -> {
+                out.u8(FAILED);
+                out.string(why.name());
+              }
+              case Settled _, Outcome.Locked _ ->
+                  throw new IllegalArgumentException("not a final answer: " + settled);
             }
-            case Outcome.Failed(Failure why) -> {
-              out.u8(FAILED);
-              out.string(why.name());
-            }
-            case Settled _, Outcome.Locked _ ->
-                throw new IllegalArgumentException("not a final answer: " + settled);
-          }
-        }
-
-        @Override
-        public Settled read(WireReader in) throws MalformedException {
-          int kind = in.u8();
-          return switch (kind) {
-            case FAILED -> new Settled(new Outcome.Failed(failure(in.string())), false);
-            case DONE, CUT -> new Settled(new Outcome.Done(in.count(), in.bytes()), kind == CUT);
-            default -> throw new MalformedException("unknown kind of stored answer: " + kind);
-          };
-        }
-      };
+          },
+          in -> {
+            int kind = in.u8();
+            return switch (kind) {
+              case FAILED -> new Settled(new Outcome.Failed(failure(in.string())), false);
+              case DONE, CUT -> new Settled(new Outcome.Done(in.count(), in.bytes()), kind == CUT);
+              default -> throw new MalformedException("unknown kind of stored answer: " + kind);
+            };
+          });
 
   private StoredAnswer() {}
 

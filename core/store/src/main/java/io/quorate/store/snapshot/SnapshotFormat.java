@@ -2,8 +2,6 @@ package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -36,19 +34,13 @@ public final class SnapshotFormat {
     }
 
     public static final Codec<Head> CODEC =
-        new Codec<>() {
-          @Override
-          public void write(Head head, WireWriter out) {
-            out.u64(head.cluster);
-            out.varint(head.newest);
-            out.varint(head.compacted);
-          }
-
-          @Override
-          public Head read(WireReader in) throws MalformedException {
-            return new Head(in.u64(), in.count(), in.varint());
-          }
-        };
+        Codec.of(
+            (head, out) -> {
+              out.u64(head.cluster);
+              out.varint(head.newest);
+              out.varint(head.compacted);
+            },
+            in -> new Head(in.u64(), in.count(), in.varint()));
   }
 
   private SnapshotFormat() {}
