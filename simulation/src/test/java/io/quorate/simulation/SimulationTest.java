@@ -24,7 +24,7 @@ class SimulationTest {
   private static final long FIRST = 5;
   private static final long FURTHER = 25;
 
-  /// Seeds that require changes, transactions or users.
+  /// Seeds that require changes or transactions.
   private static final int PER_PART = 10;
 
   private static final long LEAST_CHANGES = 48;
@@ -221,8 +221,8 @@ class SimulationTest {
   @Tag("slow")
   @Test
   void lostRightsStayLost() {
-    assertThat(runWith(PER_PART, Part.USERS).coverage.get("right lost"))
-        .isGreaterThan(3 * PER_PART);
+    assertThat(runWith(FURTHER, Part.USERS).coverage.get("right lost"))
+        .isGreaterThan(10 * (int) FURTHER);
   }
 
   @Tag("slow")
