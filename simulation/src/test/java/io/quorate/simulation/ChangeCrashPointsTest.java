@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static io.quorate.simulation.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.ChangeScenario.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Protocol;
@@ -65,7 +66,7 @@ class ChangeCrashPointsTest {
     }
 
     String nextProtocol() {
-      return ChangeScenario.groups(protocol).get("a");
+      return requireNonNull(ChangeScenario.groups(protocol).get("a"));
     }
 
     /// @return the number of disk operations until the change has finished

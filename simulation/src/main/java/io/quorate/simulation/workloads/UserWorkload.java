@@ -19,8 +19,10 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.store.auth.Permission;
 import io.quorate.store.command.GroupEntry;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,9 @@ public final class UserWorkload implements Workload {
   /// Time for the last writes of the users to take effect or to fail.
   private static final long LATE_WRITES = 10 * SECOND;
 
+  /// Users that get their rights before the faults, when a chain of changes seldom fails.
+  private static final int PREPARED = 12;
+
   /// A call of etcd's `Auth`.
   ///
   /// @param forbids the groups in which the user has no right afterwards
@@ -53,6 +58,7 @@ public final class UserWorkload implements Workload {
   private final SimulatedCluster cluster;
   private final AuthCalls calls;
   private final List<AuthSubject> subjects = new ArrayList<>();
+  private final Queue<String> ready = new ArrayDeque<>();
   private long until;
   private int users;
   private int lanes;
@@ -75,6 +81,13 @@ public final class UserWorkload implements Workload {
               "etcdserverpb.Auth/" + change.method,
               change.request,
               Empty.parser()));
+    }
+    prepareUser();
+  }
+
+  private void prepareUser() {
+    if (until == 0 && users < PREPARED) {
+      newUser(this::prepareUser);
     }
   }
 
@@ -105,10 +118,17 @@ public final class UserWorkload implements Workload {
   }
 
   private void nextUser() {
-    if (users > 0 && cluster.world.timeline().now() > until) {
+    if (subjects.size() > 1 && cluster.world.timeline().now() > until) {
       lanes--;
-      return;
+    } else if (ready.isEmpty()) {
+      newUser(this::nextUser);
+    } else {
+      var name = ready.remove();
+      calls.logIn(name, token -> threaten(name, token, revocation(name), this::nextUser));
     }
+  }
+
+  private void newUser(Runnable then) {
     var name = "user" + ++users;
     var setUp =
         new ArrayList<>(
@@ -125,7 +145,7 @@ public final class UserWorkload implements Workload {
           .setRangeEnd(AuthSubject.key(name, "0"));
       setUp.add(new Change("RoleGrantPermission", group, grant, List.of()));
     }
-    setUp(name, setUp);
+    setUp(name, setUp, then);
   }
 
   private static Change addUser(String name) {
@@ -141,18 +161,19 @@ public final class UserWorkload implements Workload {
   }
 
   /// A grant without an answer could take effect after the revocation, so its user is given up.
-  private void setUp(String name, List<Change> left) {
+  private void setUp(String name, List<Change> left, Runnable then) {
     if (left.isEmpty()) {
-      calls.logIn(name, token -> threaten(name, token, revocation(name), this::nextUser));
+      ready.add(name);
+      then.run();
       return;
     }
     change(
         left.getFirst(),
         isCertain -> {
           if (isCertain) {
-            setUp(name, left.subList(1, left.size()));
+            setUp(name, left.subList(1, left.size()), then);
           } else {
-            nextUser();
+            then.run();
           }
         });
   }
