@@ -8,7 +8,7 @@ public abstract class ClusterCommand extends BaseCommand {
   @Mixin protected ClusterOptions cluster = new ClusterOptions();
   @Mixin protected Output output = new Output();
 
-  /// Gives another command the options of this one, so that it can run in its place.
+  /// Copies the options of this command to another one, which then runs instead.
   protected <C extends ClusterCommand> C withSameOptions(C other) {
     other.cluster = cluster;
     other.output = output;

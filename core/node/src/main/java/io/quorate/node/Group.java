@@ -223,7 +223,7 @@ public final class Group<R> {
   /// was completed before this call.
   ///
   /// @param renew whether the lease's whole TTL begins again
-  /// @param authority says who renews, in an encoding that the lessor knows; empty for nobody
+  /// @param authority says who renews, in an encoding that the lessor knows; empty without a user
   public void askLessor(boolean renew, long lease, Bytes authority, Callback<LeaseState> callback) {
     if (isOpen(callback)) {
       lessorRequests.ask(clock.getAsLong(), renew, lease, authority, callback);

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 ///
 /// Each record implements one of four kinds: [Writing], [OfPart], [Naming] or [Keyless].
 public sealed interface Action {
-  /// Tells what applying it reads from the keys.
+  /// Reports the keys that are read when it is applied.
   void declareReads(Reads reads);
 
   /// Adds the leases that it revokes, or to which it may attach keys or a session. 0 means none.
