@@ -151,6 +151,7 @@ class GroupIT {
   private static Map<Long, Integer> leaders() {
     var led = new TreeMap<Long, Integer>();
     quorate.groups().list().forEach(group -> led.merge(group.leaderNodeId(), 1, Integer::sum));
+    led.remove(0L); // no leader is known yet
     return led;
   }
 
