@@ -17,8 +17,8 @@ public final class PlanOptions {
       names = "--protocol",
       paramLabel = "NAME",
       description =
-          "Consensus protocol of the main group at the start: ${COMPLETION-CANDIDATES} (default:"
-              + " drawn by each seed; raft in the scenes of the lab).",
+          "First protocol of the group at whose leader faults aim: ${COMPLETION-CANDIDATES}"
+              + " (default: drawn by each seed; raft in a scene of quorate lab).",
       completionCandidates = ProtocolNames.class)
   public @Nullable String protocol;
 
@@ -48,7 +48,7 @@ public final class PlanOptions {
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Virtual minutes with faults in each run (default: 13 seconds).")
+      description = "Virtual minutes with faults in each run, such as 0.5 (default: 13 seconds).")
   double minutes;
 
   @Option(
