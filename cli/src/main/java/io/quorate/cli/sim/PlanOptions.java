@@ -36,7 +36,9 @@ public final class PlanOptions {
       names = "--keep",
       paramLabel = "NUMBER",
       split = ",",
-      description = "Inject only these of the seed's faults, by number; none: no faults.")
+      description =
+          "Inject only these of the seed's numbered faults, or none. Faults that aim at a change of"
+              + " members or protocols have no number, and remain.")
   @Nullable List<String> keep;
 
   @Option(
@@ -69,13 +71,13 @@ public final class PlanOptions {
   public void check() {
     if (protocol != null && !Protocols.names().contains(protocol)) {
       throw new IllegalArgumentException(
-          "--protocol must be one of %s, not %s"
+          "--protocol must be one of %s, not \"%s\""
               .formatted(String.join(", ", Protocols.names()), protocol));
     }
     if (nodes < 0 || nodes > 9) {
       throw new IllegalArgumentException("--nodes must be from 1 to 9, not " + nodes);
     }
-    if (minutes < 0 || minutes > 600) {
+    if (Double.isNaN(minutes) || minutes < 0 || minutes > 600) {
       throw new IllegalArgumentException("--minutes must be from 0 to 600, not " + minutes);
     }
     profile();
@@ -111,7 +113,7 @@ public final class PlanOptions {
       return number -> false;
     }
     try {
-      var kept = numbers.stream().map(Integer::valueOf).toList();
+      var kept = numbers.stream().map(Integer::parseUnsignedInt).toList();
       return kept::contains;
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("--keep must be a list of numbers such as 3,17, or none");

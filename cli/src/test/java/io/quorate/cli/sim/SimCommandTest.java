@@ -64,6 +64,8 @@ class SimCommandTest {
     "--keep 3, --trace and --keep need --seed",
     "--trace, --trace and --keep need --seed",
     "--seed 1 --keep x, '--keep must be a list of numbers such as 3,17, or none'",
+    "--seed 1 --keep=-1, --keep must be a list of numbers",
+    "--minutes NaN, --minutes must be from 0 to 600",
     "--minutes 1e9, --minutes must be from 0 to 600"
   })
   void wrongUsageGetsASentence(String arguments, String sentence) {
