@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RangeResponse;
 import io.quorate.base.Bytes;
+import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.workloads.BackupCall;
@@ -66,6 +67,10 @@ class BackupTest extends TransactionScenario {
   @Test
   void writesAreSavedInTheirOrder() {
     var groups = List.of("a", "b", "default");
+    // At the third node, `a` lags behind the other groups.
+    scenario.lead(world.host(0), PAXOS);
+    scenario.lead(world.host(1), ZAB);
+    scenario.lead(world.host(1), Node.DEFAULT_GROUP);
     world.network().slow(world.host(0).id(), world.host(2).id(), SECOND / 5);
     keepCalling(next -> put(1, groups.get((int) (next % 3)), "k", String.valueOf(next)));
     world.run(SECOND);

@@ -114,6 +114,7 @@ class CorruptionCheckTest {
 
   @Test
   void laggingFollowerRaisesNoAlarm() {
+    scenario.follower().begin(new SimulatedHost.Speed(SECOND / 10, SECOND / 1_000, 0));
     for (int i = 0; i < 12_000; i++) {
       scenario.call(scenario.leader(), "etcdserverpb.KV/Put", put("a", "b" + i), NOBODY_WAITS);
       world.run(SECOND / 1_000);

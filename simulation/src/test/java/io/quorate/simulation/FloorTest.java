@@ -154,5 +154,8 @@ class FloorTest extends AuthFixture {
         anonymous.in("new").at(LAGGING).begin("etcdserverpb.KV/Put", put("late"), Empty.parser());
     withhold(LAGGING, 0, false);
     assertThat(outcome(call)).isEqualTo("3 etcdserver: user name is empty");
+    assertThat(scenario.store(world.host(LAGGING), group(LAGGING, 2).number()).guard().floor())
+        .as("the refusal has not needed the group's first floor")
+        .isZero();
   }
 }

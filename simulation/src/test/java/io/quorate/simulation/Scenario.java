@@ -144,6 +144,18 @@ final class Scenario {
     }
   }
 
+  /// Makes a node the leader of a group, and keeps nodes from spreading the leaders afterwards.
+  void lead(SimulatedHost host, int number) {
+    world.keepLeaders();
+    if (!host.equals(world.leaderOf(number))) {
+      host.onLoop(() ->
+          nodeOf(host).groups().stream()
+              .filter(group -> group.number() == number)
+              .forEach(group -> group.askForTransfer(host.nodeId())));
+      until(() -> host.equals(world.leaderOf(number)), 5 * SECOND);
+    }
+  }
+
   void reconnect(SimulatedHost host) {
     for (var other : world.hosts()) {
       world.network().mend(host.id(), other.id());
