@@ -142,18 +142,20 @@ class LeaseIT {
 
   @Test
   void keepAliveSurvivesTheLossOfTheLeader() throws Exception {
-    var lease = grant(4);
-    out("put", "--lease=" + lease, "kept", "x");
     int leader = cluster().awaitLeader();
+    var lease = grant(4);
     try (var keepAlive = new Lasting("lease", "keep-alive", lease)) {
       keepAlive.awaitSaid("keepalived with TTL(4)");
+      out("put", "--lease=" + lease, "kept", "x");
       cluster().kill(leader);
-      TimeUnit.SECONDS.sleep(10);
-      assertThat(out("get", "kept", "--print-value-only")).isEqualTo("x");
-      assertThat(keepAlive.process.isAlive()).as(keepAlive.said()).isTrue();
-    } finally {
-      cluster().start(leader);
-      cluster().awaitReady(leader);
+      try {
+        TimeUnit.SECONDS.sleep(10);
+        assertThat(out("get", "kept", "--print-value-only")).isEqualTo("x");
+        assertThat(keepAlive.process.isAlive()).as(keepAlive.said()).isTrue();
+      } finally {
+        cluster().start(leader);
+        cluster().awaitReady(leader);
+      }
     }
     Awaitility.await("the end of a lease that is not renewed any more")
         .atMost(Duration.ofSeconds(20))
