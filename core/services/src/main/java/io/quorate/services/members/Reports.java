@@ -6,7 +6,6 @@ import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -28,7 +27,8 @@ final class Reports {
 
   /// Calls back within half an election timeout, with the reports of all nodes that are up, by id.
   void collect(Consumer<SortedMap<Long, NodeReport>> then) {
-    var all = new TreeMap<>(Map.of(node.id(), report()));
+    var all = new TreeMap<Long, NodeReport>();
+    all.put(node.id(), report());
     var asked = new ArrayList<ReplicaId>();
     for (var other : node.members().others(node.id())) {
       var replica = node.group().replica().era().memberOn(other.id());
