@@ -8,7 +8,6 @@ import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ServerMetrics;
-import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.groups.ServedGroups;
 import io.quorate.store.engine.EngineException;
 import java.io.IOException;
@@ -95,7 +94,7 @@ final class Life {
     } catch (DamageException e) {
       return Started.damaged(e);
     } catch (EngineException e) {
-      if (RocksEngines.isDamage(e)) {
+      if (e.isDamage()) {
         return Started.damaged(e);
       }
       throw new DiskException(

@@ -1,7 +1,6 @@
 package io.quorate.cli.process;
 
 import io.quorate.server.Server;
-import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.engine.EngineException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +32,7 @@ public final class FirstFailure {
 
   static String explain(String node, Throwable failure) {
     var text = failure.getMessage() + "; acknowledged writes are safe";
-    return failure instanceof EngineException engine && RocksEngines.isDamage(engine)
+    return failure instanceof EngineException engine && engine.isDamage()
         ? text + "; a restart does not repair the damage; " + Server.afterDamage(node)
         : text;
   }

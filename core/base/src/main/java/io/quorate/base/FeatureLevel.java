@@ -20,7 +20,9 @@ public enum FeatureLevel {
   /// Users and roles.
   USERS(6, "0.3.0"),
   /// One request may delete any number of keys.
-  LARGE_DELETES(7, "0.3.0");
+  LARGE_DELETES(7, "0.3.0"),
+  /// A store may keep large values in files of their own.
+  VALUE_FILES(8, "0.4.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -40,6 +40,7 @@ final class CompactionPurger {
   private final Worker storage;
   private final MemtableFlusher flusher;
   private final LongSupplier compacted;
+  private final Runnable afterStep;
   private final List<Waiter> waiters = new ArrayList<>();
 
   private PurgeProgress progress;
@@ -48,7 +49,12 @@ final class CompactionPurger {
   private boolean stopped;
 
   CompactionPurger(
-      SharedEngine engine, Worker storage, MemtableFlusher flusher, LongSupplier compacted) {
+      SharedEngine engine,
+      Worker storage,
+      MemtableFlusher flusher,
+      LongSupplier compacted,
+      Runnable afterStep) {
+    this.afterStep = afterStep;
     this.engine = engine;
     this.storage = storage;
     this.flusher = flusher;
@@ -105,6 +111,7 @@ final class CompactionPurger {
       purgeIfNeeded();
     }
     runWaiters();
+    afterStep.run();
   }
 
   private void runWaiters() {

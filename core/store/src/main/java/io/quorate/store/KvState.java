@@ -31,6 +31,7 @@ import io.quorate.store.commit.Transactions;
 import io.quorate.store.directory.Directory;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
+import io.quorate.store.engine.Tidier;
 import io.quorate.store.hash.HashJobs;
 import io.quorate.store.hash.StoreHash;
 import io.quorate.store.lease.Leases;
@@ -83,6 +84,7 @@ final class KvState {
   private final CompactionPurger purger;
   private final VersionCacheLoader cacheLoader;
   private final Surveyor surveyor;
+  private final Tidier tidier;
   private final Directory cluster;
   private final Leases leases;
   private final Sessions sessions;
@@ -114,7 +116,6 @@ final class KvState {
     var shared = ports.shared();
     this.memtables = shared == null ? new Memtables() : new Memtables(shared.memtables());
     var stored = engine.engine();
-    Meta.claim(stored);
     this.revisions = Meta.revisions(stored);
     this.featureLevel = Meta.featureLevel(stored);
 
@@ -143,7 +144,7 @@ final class KvState {
             Meta.applied(stored),
             () -> revisions,
             sessions::flush,
-            this::surveyIfNeeded,
+            this::resumeUpkeep,
             new MemtableFlusher.Size(limits.flushCommands(), limits.flushBytes()));
     var readers = ports.readers();
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
@@ -158,7 +159,7 @@ final class KvState {
             limits.loopKeys(),
             this::responseBudget);
     this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
-    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
+    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::resumeUpkeep);
     this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
     this.writes =
         new KvWrites(
@@ -181,16 +182,20 @@ final class KvState {
                 () -> revisions.newest(),
                 flusher::commandPosition));
     this.purger =
-        new CompactionPurger(engine, ports.storage(), flusher, () -> revisions.compacted());
+        new CompactionPurger(
+            engine, ports.storage(), flusher, () -> revisions.compacted(), this::resumeUpkeep);
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
     this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
+    this.tidier = new Tidier(engine, ports.storage());
     purger.purgeIfNeeded();
     cacheLoader.loadIfNeeded();
-    surveyor.surveyIfNeeded();
+    resumeUpkeep();
   }
 
-  private void surveyIfNeeded() {
+  /// Starts the background work that writes or reads have caused.
+  private void resumeUpkeep() {
     surveyor.surveyIfNeeded();
+    tidier.tidyIfNeeded();
   }
 
   void observe(WriteObserver by) {
@@ -281,6 +286,7 @@ final class KvState {
     purger.stop();
     cacheLoader.stop();
     surveyor.stop();
+    tidier.stop();
     hashJobs.stop();
     if (delete) {
       flusher.whenFlushed(engine::releaseAndDelete);
@@ -628,7 +634,7 @@ final class KvState {
                       failure -> ports.storage().run(() -> {}, () -> done.accept(failure)));
                   return to;
                 },
-                begun -> {}));
+                begun -> tidier.tidyIfNeeded()));
   }
 
   long digest() {

@@ -30,6 +30,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.StoreInstallation;
 import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.values.ValueLog;
 import io.quorate.store.watch.History;
 import io.quorate.store.watch.WriteObserver;
 import java.util.List;
@@ -75,6 +76,7 @@ public final class KvStore implements StateMachine<Outcome> {
   ///   entry together. At most 1 GiB, because gRPC cannot carry more than 2 GiB
   /// @param loopKeys how many keys a command may scan on the loop. A larger command is prepared by
   ///   the reader
+  /// @param valueFiles which values go to files of their own
   public record Limits(
       long memtableBytes,
       long versionCacheBytes,
@@ -82,7 +84,8 @@ public final class KvStore implements StateMachine<Outcome> {
       int flushCommands,
       long flushBytes,
       long responseBytes,
-      int loopKeys) {
+      int loopKeys,
+      ValueLog.Sizes valueFiles) {
     private static final long MIN_RESPONSE_BYTES = 16 << 20;
     private static final long MAX_RESPONSE_BYTES = 1 << 30;
 
@@ -98,6 +101,26 @@ public final class KvStore implements StateMachine<Outcome> {
             "responses of %s bytes: the maximum is %s"
                 .formatted(responseBytes, MAX_RESPONSE_BYTES));
       }
+    }
+
+    /// Limits with the default sizes of value files.
+    public Limits(
+        long memtableBytes,
+        long versionCacheBytes,
+        long valueCacheBytes,
+        int flushCommands,
+        long flushBytes,
+        long responseBytes,
+        int loopKeys) {
+      this(
+          memtableBytes,
+          versionCacheBytes,
+          valueCacheBytes,
+          flushCommands,
+          flushBytes,
+          responseBytes,
+          loopKeys,
+          ValueLog.Sizes.DEFAULT);
     }
 
     /// The number of keys in a new span. A short read can scan the spans at both ends of a range.
@@ -119,7 +142,8 @@ public final class KvStore implements StateMachine<Outcome> {
           flushCommands,
           flushBytes,
           responseBytes,
-          loopKeys);
+          loopKeys,
+          valueFiles);
     }
 
     /// These limits with other sizes of the caches.
@@ -131,7 +155,8 @@ public final class KvStore implements StateMachine<Outcome> {
           flushCommands,
           flushBytes,
           responseBytes,
-          loopKeys);
+          loopKeys,
+          valueFiles);
     }
 
     /// Limits for a process with this maximum heap. A response may take an eighth of it, because it
@@ -171,10 +196,9 @@ public final class KvStore implements StateMachine<Outcome> {
   ///
   /// @throws EngineException if it cannot be read
   public static KvStore open(Ports ports, Limits limits, String directory) {
-    var engine =
-        new SharedEngine(
-            ports.engines(), ports.storage(), directory, ports.engines().open(directory));
-    return new KvStore(ports, limits, engine);
+    var engine = ValueLog.open(ports.engines().open(directory), limits.valueFiles());
+    return new KvStore(
+        ports, limits, new SharedEngine(ports.engines(), ports.storage(), directory, engine));
   }
 
   // The state machine
@@ -238,7 +262,7 @@ public final class KvStore implements StateMachine<Outcome> {
 
   @Override
   public Installation install(String directory) {
-    return new StoreInstallation(ports.engines(), ports.storage(), directory);
+    return new StoreInstallation(ports.engines(), ports.storage(), directory, limits.valueFiles());
   }
 
   @Override

@@ -26,6 +26,7 @@ import io.quorate.store.request.DrawnRequests;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
+import io.quorate.store.values.ValueLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -38,7 +39,8 @@ import org.junit.jupiter.api.TestFactory;
 /// delays, crashes, compactions and images.
 public abstract class StoreModelSuite {
   private static final KvStore.Limits SMALL =
-      new KvStore.Limits(4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2);
+      new KvStore.Limits(
+          4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
 
   /// Creates an empty place for engines.
   protected abstract Engines place() throws Exception;

@@ -169,7 +169,7 @@ public final class ForcedCluster {
     } catch (MissingReplicaException | DamageException | MalformedException e) {
       throw unusable(e);
     } catch (EngineException e) {
-      throw RocksEngines.isDamage(e) ? unusable(e) : e;
+      throw e.isDamage() ? unusable(e) : e;
     }
   }
 

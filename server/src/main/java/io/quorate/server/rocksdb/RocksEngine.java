@@ -5,6 +5,7 @@ import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.EngineView;
+import io.quorate.store.engine.Folder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class RocksEngine implements Engine {
 
   private final RocksDB database;
   private final StorageTimes times;
+  private final FileFolder folder;
 
   private final List<ColumnFamilyHandle> handles = new ArrayList<>();
   private final ColumnFamilyHandle meta;
@@ -85,6 +87,7 @@ final class RocksEngine implements Engine {
 
   RocksEngine(Path path, RocksSettings settings, StorageTimes times) throws RocksDBException {
     this.times = times;
+    this.folder = new FileFolder(path.resolve("values"), settings.openValueFiles());
     var families =
         List.of(
             new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.of(Family.META)),
@@ -161,7 +164,7 @@ final class RocksEngine implements Engine {
       times.onWrite(System.nanoTime() - start);
       setUnflushed(unflushed + out.getDataSize());
     } catch (RocksDBException e) {
-      throw new EngineException("the store cannot be written: " + e.getMessage(), e);
+      throw RocksErrors.of("the store cannot be written", e);
     }
   }
 
@@ -170,7 +173,7 @@ final class RocksEngine implements Engine {
     try {
       database.deleteRange(handle(family), unlogged, RocksView.exact(from), RocksView.exact(to));
     } catch (RocksDBException e) {
-      throw new EngineException("the store cannot be written: " + e.getMessage(), e);
+      throw RocksErrors.of("the store cannot be written", e);
     }
   }
 
@@ -183,7 +186,7 @@ final class RocksEngine implements Engine {
       times.onFlush(System.nanoTime() - start);
       setUnflushed(0);
     } catch (RocksDBException e) {
-      throw new EngineException("the store cannot be flushed: " + e.getMessage(), e);
+      throw RocksErrors.of("the store cannot be flushed", e);
     }
   }
 
@@ -194,7 +197,7 @@ final class RocksEngine implements Engine {
       var found = database.get(meta, persisted, RocksView.exact(key));
       return found == null ? null : Bytes.of(found);
     } catch (RocksDBException e) {
-      throw RocksView.failed(e);
+      throw RocksErrors.ofRead(e);
     } finally {
       leave();
     }
@@ -296,6 +299,11 @@ final class RocksEngine implements Engine {
   }
 
   @Override
+  public Folder folder() {
+    return folder;
+  }
+
+  @Override
   public long bytesOnDisk() {
     return OWN_FILES + property(SIZE_OF_FILES) + bytesInMemtables();
   }
@@ -339,7 +347,7 @@ final class RocksEngine implements Engine {
     try {
       return database.getAggregatedLongProperty(name);
     } catch (RocksDBException e) {
-      throw RocksView.failed(e);
+      throw RocksErrors.ofRead(e);
     } finally {
       leave();
     }
@@ -366,5 +374,6 @@ final class RocksEngine implements Engine {
     complete.close();
     persisted.close();
     database.close();
+    folder.close();
   }
 }

@@ -16,8 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 /// Manages RocksDB engines, each in a subdirectory of its own.
 public final class RocksEngines implements Engines, AutoCloseable {
@@ -72,21 +72,12 @@ public final class RocksEngines implements Engines, AutoCloseable {
       opened.add(engine);
       return engine;
     } catch (IOException | RocksDBException e) {
-      throw new EngineException(
-          "cannot open the store in %s: %s".formatted(path, e.getMessage()), e);
+      throw RocksErrors.of("cannot open the store in " + path, e);
     }
   }
 
-  /// Whether an engine failed because its files are damaged, not because the disk refused an
-  /// access.
-  public static boolean isDamage(EngineException failure) {
-    return failure.getCause() instanceof RocksDBException e
-        && e.getStatus() != null
-        && e.getStatus().getCode() == Status.Code.Corruption;
-  }
-
-  /// Copies a directory of closed engines, if it exists. The copy is not durable. Files that
-  /// RocksDB never changes are linked, so they need no space.
+  /// Copies a directory of closed engines, if it exists. The copy is not durable. Files that no
+  /// engine changes after it was opened again are linked, so they need no space.
   public static void copy(Path from, Path to) throws IOException {
     if (Files.isDirectory(from)) {
       Files.createDirectory(to, OwnerOnly.DIRECTORY);
@@ -101,7 +92,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
   }
 
   private static boolean isImmutable(Path file) {
-    return file.toString().endsWith(".sst") || file.toString().endsWith(".blob");
+    return Stream.of(".sst", ".blob", ".values").anyMatch(file.toString()::endsWith);
   }
 
   /// @return false if the file system cannot link the file
@@ -125,7 +116,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
   }
 
   /// Creates a private directory durably, because flushed data depend on it.
-  private static void create(Path directory) throws IOException {
+  static void create(Path directory) throws IOException {
     var parent = directory.getParent();
     if (parent == null || Files.exists(directory)) {
       return;

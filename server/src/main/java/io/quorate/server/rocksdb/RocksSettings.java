@@ -50,6 +50,10 @@ final class RocksSettings implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
   private static final long SYNC_STEP = 1 << 20;
 
+  /// Value files get this fraction of the open files.
+  private static final int VALUE_FILES_PART = 3;
+
+  private final int openValueFiles;
   private final LRUCache cache;
   private final WriteBufferManager memtables;
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
@@ -60,6 +64,7 @@ final class RocksSettings implements AutoCloseable {
   /// @param openFiles the number of files that each engine may keep open
   /// @param cacheBytes the size of the cache. Memtables take up to two thirds of it
   RocksSettings(int openFiles, long cacheBytes) {
+    openValueFiles = Math.max(1, openFiles / VALUE_FILES_PART);
     int shards = Math.clamp(cacheBytes / CACHE_SHARD, 1, MAX_CACHE_SHARDS);
     int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
     cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
@@ -76,7 +81,7 @@ final class RocksSettings implements AutoCloseable {
             .setAtomicFlush(true)
             .setWriteBufferManager(memtables)
             .setMaxBackgroundJobs(2)
-            .setMaxOpenFiles(openFiles)
+            .setMaxOpenFiles(openFiles - openValueFiles)
             .setBytesPerSync(SYNC_STEP)
             .setSkipStatsUpdateOnDbOpen(true)
             .setStatsDumpPeriodSec(0)
@@ -120,6 +125,10 @@ final class RocksSettings implements AutoCloseable {
         .setMaxWriteBufferNumber(MEMTABLES)
         .setTargetFileSizeBase(2 * MEMTABLE)
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
+  }
+
+  int openValueFiles() {
+    return openValueFiles;
   }
 
   DBOptions database() {

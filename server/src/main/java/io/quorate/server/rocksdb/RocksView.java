@@ -2,7 +2,6 @@ package io.quorate.server.rocksdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.engine.Engine.Family;
-import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.EngineView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,7 +50,7 @@ class RocksView implements EngineView {
               .database()
               .get(engine.handle(family), options, key.array(), key.offset(), key.length()));
     } catch (RocksDBException e) {
-      throw failed(e);
+      throw RocksErrors.ofRead(e);
     } finally {
       engine.leave();
     }
@@ -77,7 +76,7 @@ class RocksView implements EngineView {
       }
       return values;
     } catch (RocksDBException e) {
-      throw failed(e);
+      throw RocksErrors.ofRead(e);
     } finally {
       engine.leave();
     }
@@ -92,10 +91,6 @@ class RocksView implements EngineView {
 
   void close() {
     options.close();
-  }
-
-  static EngineException failed(RocksDBException e) {
-    return new EngineException("the store cannot be read: " + e.getMessage(), e);
   }
 
   private final class RocksCursor implements Cursor {
@@ -134,7 +129,7 @@ class RocksView implements EngineView {
         // Distinguishes the end of the data from a read error.
         iterator.status();
       } catch (RocksDBException e) {
-        throw failed(e);
+        throw RocksErrors.ofRead(e);
       }
       return false;
     }

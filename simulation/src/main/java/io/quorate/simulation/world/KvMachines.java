@@ -17,6 +17,7 @@ import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.values.ValueLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// The real key-value stores and services of each host. The storage survives restarts.
 public final class KvMachines {
   private static final KvStore.Limits SMALL =
-      new KvStore.Limits(4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2);
+      new KvStore.Limits(
+          4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2, new ValueLog.Sizes(24, 64, 512));
 
   private static final int MAX_LEARNERS = 2;
 

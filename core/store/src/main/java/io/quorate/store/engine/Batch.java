@@ -22,6 +22,10 @@ public final class Batch {
     changes.add(new Operation(family, key, null));
   }
 
+  public void add(Operation change) {
+    changes.add(change);
+  }
+
   public boolean isEmpty() {
     return changes.isEmpty();
   }

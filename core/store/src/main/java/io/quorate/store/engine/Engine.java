@@ -61,6 +61,18 @@ public interface Engine extends EngineView, AutoCloseable {
   /// that frees space at once has nothing to do.
   default void reclaim(Bytes from, Bytes to) {}
 
+  /// Whether [#tidy] has work. Any thread may ask.
+  default boolean needsTidying() {
+    return false;
+  }
+
+  /// Does a short step of background work, on the thread that writes. An engine with threads of its
+  /// own has nothing to do.
+  default void tidy() {}
+
+  /// Files for data that the engine itself should not hold.
+  Folder folder();
+
   /// Disk space in use, in bytes.
   long bytesOnDisk();
 

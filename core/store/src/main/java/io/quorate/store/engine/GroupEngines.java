@@ -66,6 +66,11 @@ public final class GroupEngines {
     for (var family : Engine.Family.values()) {
       shared.removeRange(family, from, to);
     }
+    var files = PartFolder.between(shared.folder(), from, to);
+    if (!files.isEmpty()) {
+      shared.sync(); // no crash may bring back keys without their files
+      files.forEach(shared.folder()::delete);
+    }
     shared.removeRange(Engine.Family.META, joined(MARKERS, from), joined(MARKERS, to));
     isDirty = true;
     if (bytes >= MIN_RECLAIMED_BYTES) {
@@ -235,10 +240,17 @@ public final class GroupEngines {
   /// The engine of one directory.
   private final class Part extends PartView implements Engine {
     private final Engine shared;
+    private final Folder folder;
 
     Part(Engine shared, Bytes prefix) {
       super(shared, prefix);
       this.shared = shared;
+      this.folder = new PartFolder(shared.folder(), prefix);
+    }
+
+    @Override
+    public Folder folder() {
+      return folder;
     }
 
     @Override

@@ -77,6 +77,11 @@ public final class HeapEngines implements Engines {
   private static final class Slot {
     volatile State durable = State.EMPTY;
     volatile @Nullable HeapEngine user;
+    final Folder folder;
+
+    Slot(Medium medium) {
+      folder = new HeapFolder(medium);
+    }
   }
 
   private final Medium medium;
@@ -92,7 +97,7 @@ public final class HeapEngines implements Engines {
 
   @Override
   public synchronized Engine open(String directory) {
-    var slot = slots.computeIfAbsent(directory, name -> new Slot());
+    var slot = slots.computeIfAbsent(directory, name -> new Slot(medium));
     var crashed = slot.user;
     if (crashed != null) {
       slot.durable = crashed.found();
@@ -248,6 +253,11 @@ public final class HeapEngines implements Engines {
     public void defragment(Consumer<Optional<String>> done) {
       sync();
       done.accept(Optional.empty());
+    }
+
+    @Override
+    public Folder folder() {
+      return slot.folder;
     }
 
     @Override

@@ -18,7 +18,7 @@ import io.quorate.store.session.SessionState;
 ///
 /// | family | key | value |
 /// | --- | --- | --- |
-/// | `REV` | revision (8 bytes), position within it (4 bytes) | encoded `mvccpb.KeyValue` |
+/// | `REV` | revision (8 bytes), position within it (4 bytes) | encoded `mvccpb.KeyValue`, or a pointer to it: see [io.quorate.store.values] |
 /// | `IDX` | escaped key, 00 00 | the live [Version] |
 /// | `IDX` | escaped key, 00 01, inverted revision and position | a superseded [Version] or a delete |
 /// | `META` | 00 | format version: 1, or 2 with a feature level |
@@ -39,12 +39,16 @@ import io.quorate.store.session.SessionState;
 /// | `META` | 0F | the `ClusterPlan`; absent before the first change of members or of a protocol |
 /// | `META` | 10, key | a record about users and roles, see [StoredAuth] |
 /// | `META` | 11, number | a [PendingDelete]; the numbers begin at 0 and have no gap |
+/// | `META` | 12, number | a [Meta.ValueFile] |
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
 /// 00 of a key. This keeps the order of keys, and separates the entries of a key from those of
 /// longer keys.
 public final class Layout {
+  /// The length of a key in `REV`.
+  public static final int REVISION_LENGTH = 12;
+
   static final int FORMAT = 1;
 
   /// The format of a store with a feature level. Versions without feature levels refuse it.
@@ -75,12 +79,13 @@ public final class Layout {
   static final Bytes META_AUTH = Bytes.of(new byte[] {16});
   static final Bytes META_AUTH_END = Bytes.of(new byte[] {17});
   private static final Bytes META_PENDING_DELETES = META_AUTH_END;
+  static final Bytes META_VALUE_FILES = Bytes.of(new byte[] {18});
+  static final Bytes META_VALUE_FILES_END = Bytes.of(new byte[] {19});
 
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;
   private static final int BEHIND = 2;
   private static final byte ESCAPE = (byte) 0xff;
-  private static final int REVISION_LENGTH = 12;
   private static final int NUMBERED_LENGTH = 9;
 
   private Layout() {}
@@ -98,6 +103,15 @@ public final class Layout {
 
   static Bytes pendingDelete(int number) {
     return numbered(META_PENDING_DELETES, number);
+  }
+
+  static Bytes valueFile(long number) {
+    return numbered(META_VALUE_FILES, number);
+  }
+
+  /// The number in the entry of a value file.
+  static long valueFile(Bytes entry) {
+    return readLong(entry, 1);
   }
 
   // Leases

@@ -25,6 +25,7 @@ import io.quorate.store.session.SessionState;
 import io.quorate.store.session.StoredAnswer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the store's metadata in [Engine.Family#META].
@@ -80,6 +81,22 @@ public final class Meta {
   private static final Codec<Long> NUMBER_CODEC =
       Codec.of((number, out) -> out.varint(number), WireReader::count);
 
+  /// A file with values.
+  ///
+  /// @param length the bytes of its complete records
+  /// @param live the bytes of those that the engine points to
+  public record ValueFile(long length, long live) {
+    public static final ValueFile EMPTY = new ValueFile(0, 0);
+
+    private static final Codec<ValueFile> CODEC =
+        Codec.of(
+            (file, out) -> {
+              out.varint(file.length);
+              out.varint(file.live);
+            },
+            in -> new ValueFile(in.count(), in.count()));
+  }
+
   private Meta() {}
 
   public static Revisions revisions(EngineView view) {
@@ -131,6 +148,19 @@ public final class Meta {
 
   public static ClusterPlan plan(EngineView view) {
     return read(view.get(Family.META, Layout.META_PLAN), ClusterPlan.CODEC, ClusterPlan.NONE);
+  }
+
+  /// The files with live values, by number.
+  public static TreeMap<Long, ValueFile> valueFiles(EngineView view) {
+    var files = new TreeMap<Long, ValueFile>();
+    try (var cursor =
+        view.cursor(Family.META, Layout.META_VALUE_FILES, Layout.META_VALUE_FILES_END)) {
+      for (; cursor.isValid(); cursor.next()) {
+        files.put(
+            Layout.valueFile(cursor.key()), read(cursor.value(), ValueFile.CODEC, ValueFile.EMPTY));
+      }
+    }
+    return files;
   }
 
   public static List<Alarm> alarms(EngineView view) {
@@ -199,6 +229,15 @@ public final class Meta {
 
   private static Bytes format(long level) {
     return Bytes.utf8(Integer.toString(level == 0 ? Layout.FORMAT : Layout.FORMAT_WITH_LEVEL));
+  }
+
+  /// @param file null if it has no live value any more
+  public static void putValueFile(Batch batch, long number, @Nullable ValueFile file) {
+    if (file == null) {
+      batch.remove(Family.META, Layout.valueFile(number));
+    } else {
+      batch.put(Family.META, Layout.valueFile(number), ValueFile.CODEC.encode(file));
+    }
   }
 
   public static void putApplied(Batch batch, Durable applied) {

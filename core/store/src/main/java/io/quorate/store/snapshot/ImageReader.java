@@ -68,6 +68,19 @@ final class ImageReader {
     return head;
   }
 
+  boolean hasBegun() {
+    return head != null;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  /// The feature level of the image; 0 before its first piece.
+  long featureLevel() {
+    return head == null ? 0 : head.featureLevel();
+  }
+
   /// The number of changes so far.
   long count() {
     return count;

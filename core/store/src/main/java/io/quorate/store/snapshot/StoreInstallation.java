@@ -1,6 +1,7 @@
 package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Installation;
@@ -19,19 +20,26 @@ import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome.Settled;
 import io.quorate.store.session.SessionState;
+import io.quorate.store.values.ValueLog;
 import org.jspecify.annotations.Nullable;
 
 /// Fills a new engine with the pieces of an image.
 public final class StoreInstallation implements Installation, ImageReader.Sink {
+  /// A batch has the size of this many appends to a value file, because each batch needs an fsync.
+  private static final int APPENDS = 4;
+
   private final Engines engines;
   private final Worker storage;
   private final String directory;
+  private final ValueLog.Sizes valueFiles;
 
   private @Nullable Engine engine;
   private final ImageReader pieces = new ImageReader(this);
   private Memtable changes = new Memtable();
 
-  public StoreInstallation(Engines engines, Worker storage, String directory) {
+  public StoreInstallation(
+      Engines engines, Worker storage, String directory, ValueLog.Sizes valueFiles) {
+    this.valueFiles = valueFiles;
     this.engines = engines;
     this.storage = storage;
     this.directory = directory;
@@ -50,18 +58,30 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   private Engine engine() {
     if (engine == null) {
       engines.delete(directory);
-      engine = engines.open(directory);
+      engine = ValueLog.open(engines.open(directory), valueFiles);
     }
     return engine;
   }
 
   @Override
   public void add(Bytes piece) throws MalformedException {
-    changes = new Memtable();
+    boolean isFirst = !pieces.hasBegun();
     pieces.add(piece);
-    var batch = new Batch();
-    changes.addTo(batch);
-    engine().write(batch);
+    if (isFirst && usesValueFiles()) {
+      var level = new Batch();
+      Meta.putFeatureLevel(level, pieces.featureLevel());
+      engine().write(level);
+    }
+    if (pieces.hasEnded() || changes.bytes() >= (long) APPENDS * valueFiles.appendBytes()) {
+      var batch = new Batch();
+      changes.addTo(batch);
+      engine().write(batch);
+      changes = new Memtable();
+    }
+  }
+
+  private boolean usesValueFiles() {
+    return FeatureLevel.VALUE_FILES.isReachedAt(pieces.featureLevel());
   }
 
   @Override
@@ -136,8 +156,8 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     var batch = new Batch();
     Meta.putOrigin(batch, origin);
     boolean hasPolicy = RestoredPolicy.fromSnapshot(engine(), groups::exists);
-    // Earlier versions must not open a store with users, or with a directory of groups.
-    boolean needsLevel = hasPolicy || !groups.equals(GroupDirectory.EMPTY);
+    // Earlier versions must not open a store with users, value files, or a directory of groups.
+    boolean needsLevel = hasPolicy || usesValueFiles() || !groups.equals(GroupDirectory.EMPTY);
     Meta.putFeatureLevel(batch, needsLevel ? head.featureLevel() : 0);
     putGroups(batch, groups);
     finish(head, revisions, batch);

@@ -1,0 +1,62 @@
+package io.quorate.store.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine;
+import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.mvcc.Layout;
+import io.quorate.store.mvcc.Meta;
+import io.quorate.store.values.ValueFiles.Value;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// Moves large values from the inner engine to files, in steps. It ends at the revision that was
+/// the newest at its start.
+final class Sweep {
+  /// How many entries a step looks at.
+  private static final int STEP = 4_096;
+
+  private final Engine engine;
+  private final ValueFiles files;
+  private final ValueLog.Sizes sizes;
+  private final Bytes end;
+
+  /// Null at the end.
+  private @Nullable Bytes next;
+
+  Sweep(Engine engine, ValueFiles files, ValueLog.Sizes sizes, Bytes from) {
+    this.engine = engine;
+    this.files = files;
+    this.sizes = sizes;
+    this.end = Layout.revision(Meta.revisions(engine).newest() + 1, 0);
+    this.next = from;
+  }
+
+  boolean isDone() {
+    return next == null;
+  }
+
+  void step() {
+    if (next == null) {
+      return;
+    }
+    var values = new ArrayList<Value>();
+    try (var cursor = engine.cursor(Family.REV, next, end)) {
+      long bytes = 0;
+      for (int i = 0; cursor.isValid() && i < STEP && bytes < sizes.stepBytes(); i++) {
+        var stored = cursor.value();
+        if (sizes.isLarge(stored) && Pointer.in(stored) == null) {
+          values.add(new Value(cursor.key(), stored));
+          bytes += stored.length();
+        }
+        cursor.next();
+      }
+      next = cursor.isValid() ? cursor.key() : null;
+    }
+    if (!values.isEmpty()) {
+      var batch = new Batch();
+      files.append(values, batch);
+      engine.write(batch);
+    }
+  }
+}

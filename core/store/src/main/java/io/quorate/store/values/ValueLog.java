@@ -1,0 +1,251 @@
+package io.quorate.store.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine;
+import io.quorate.store.engine.Folder;
+import io.quorate.store.mvcc.Meta;
+import io.quorate.store.values.ValueFiles.Value;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// An engine that keeps the large values of another one in files. A key of `REV` may be put only
+/// once, and its value must not begin with 00.
+public final class ValueLog extends ValueView implements Engine {
+  /// @param valueBytes smaller values stay in the inner engine
+  /// @param appendBytes how many bytes of values are worth an fsync
+  /// @param fileBytes a file ends after this length
+  public record Sizes(int valueBytes, int appendBytes, long fileBytes) {
+    public static final Sizes DEFAULT = new Sizes(1 << 10, 512 << 10, 64 << 20);
+
+    boolean isLarge(@Nullable Bytes value) {
+      return value != null && value.length() >= valueBytes;
+    }
+
+    /// How many bytes of values a step of [ValueLog#tidy] handles.
+    int stepBytes() {
+      return 4 * appendBytes;
+    }
+  }
+
+  private final Engine engine;
+  private final Sizes sizes;
+  private final Pins pins;
+  private final ValueFiles files;
+  private boolean isEnabled;
+
+  /// The first key of the large values that wait for a sweep; null if there are none.
+  private @Nullable Bytes firstUnswept;
+
+  private long unsweptBytes;
+  private @Nullable Sweep sweep;
+  private @Nullable Evacuation evacuation;
+
+  /// The files that a defragmentation has yet to evacuate.
+  private final ArrayDeque<Long> toDefragment = new ArrayDeque<>();
+
+  private final List<Consumer<Optional<String>>> defragmented = new ArrayList<>();
+  private volatile boolean hasWork;
+
+  /// @throws io.quorate.journal.FormatException if this version does not support the store
+  public static ValueLog open(Engine engine, Sizes sizes) {
+    Meta.claim(engine);
+    return new ValueLog(engine, sizes, new Pins());
+  }
+
+  private ValueLog(Engine engine, Sizes sizes, Pins pins) {
+    super(engine, engine.folder(), pins);
+    this.engine = engine;
+    this.sizes = sizes;
+    this.pins = pins;
+    this.files = new ValueFiles(engine, sizes.fileBytes);
+    noteWork();
+  }
+
+  private boolean isEnabled() {
+    isEnabled = isEnabled || FeatureLevel.VALUE_FILES.isReachedAt(Meta.featureLevel(engine));
+    return isEnabled;
+  }
+
+  @Override
+  public void write(Batch batch) {
+    var large = new ArrayList<Value>();
+    var removed = new TreeSet<Bytes>();
+    long bytes = 0;
+    for (var change : batch.changes()) {
+      var value = change.value();
+      if (change.family() == Family.REV && value == null) {
+        removed.add(change.key());
+      } else if (value != null && isLarge(change)) {
+        large.add(new Value(change.key(), value));
+        bytes += value.length();
+      }
+    }
+    boolean isAppended = bytes >= sizes.appendBytes && isEnabled();
+    var written = new Batch();
+    for (var change : batch.changes()) {
+      if (!isAppended || !isLarge(change)) {
+        written.add(change);
+      }
+    }
+    if (isAppended) {
+      files.append(large, written);
+    } else if (!large.isEmpty()) {
+      firstUnswept = firstUnswept == null ? large.getFirst().key() : firstUnswept;
+      unsweptBytes += bytes;
+    }
+    if (!removed.isEmpty() && !files.isEmpty()) {
+      files.release(pointersAt(List.copyOf(removed)), written);
+    }
+    engine.write(written);
+    noteWork();
+  }
+
+  private boolean isLarge(Batch.Operation change) {
+    return change.family() == Family.REV && sizes.isLarge(change.value());
+  }
+
+  private List<Pointer> pointersAt(List<Bytes> keys) {
+    var pointers = new ArrayList<Pointer>();
+    for (var stored : engine.getAll(Family.REV, keys)) {
+      var pointer = Pointer.in(stored);
+      if (pointer != null) {
+        pointers.add(pointer);
+      }
+    }
+    return pointers;
+  }
+
+  // Work in the background
+
+  private void noteWork() {
+    hasWork =
+        sweep != null
+            || evacuation != null
+            || isSweepDue()
+            || !files.due().isEmpty()
+            || files.hasUnused()
+            || !defragmented.isEmpty();
+  }
+
+  private boolean isSweepDue() {
+    return unsweptBytes >= sizes.appendBytes && isEnabled();
+  }
+
+  @Override
+  public boolean needsTidying() {
+    return hasWork || pins.hasFreeFiles();
+  }
+
+  /// Evacuations and sweeps both take a step, so that neither starves the other.
+  @Override
+  public void tidy() {
+    boolean hasEvacuated = evacuate();
+    boolean hasSwept = sweep();
+    if (files.hasUnused()) {
+      engine.sync();
+      pins.retire(files.takeUnused());
+    }
+    pins.takeFreeFiles(file -> engine.folder().delete(ValueFiles.nameOf(file)));
+    if (!defragmented.isEmpty() && toDefragment.isEmpty() && !hasEvacuated && !hasSwept) {
+      var waiting = List.copyOf(defragmented);
+      defragmented.clear();
+      engine.defragment(failure -> waiting.forEach(done -> done.accept(failure)));
+    }
+    noteWork();
+  }
+
+  /// Starts no other evacuation while a defragmentation waits, so that it ends under load.
+  ///
+  /// @return whether there was something to do
+  private boolean evacuate() {
+    if (evacuation == null && !toDefragment.isEmpty()) {
+      evacuation = new Evacuation(engine, files, toDefragment.remove());
+    } else if (evacuation == null && defragmented.isEmpty() && !files.due().isEmpty()) {
+      evacuation = new Evacuation(engine, files, files.due().first());
+    }
+    if (evacuation == null) {
+      return false;
+    }
+    if (!evacuation.isDone()) {
+      evacuation.step(sizes.stepBytes());
+    }
+    evacuation = evacuation.isDone() ? null : evacuation;
+    return true;
+  }
+
+  /// Like [#evacuate].
+  private boolean sweep() {
+    if (sweep == null && firstUnswept != null && defragmented.isEmpty() && isSweepDue()) {
+      startSweep(firstUnswept);
+    }
+    if (sweep == null) {
+      return false;
+    }
+    sweep.step();
+    sweep = sweep.isDone() ? null : sweep;
+    return true;
+  }
+
+  private void startSweep(Bytes from) {
+    sweep = new Sweep(engine, files, sizes, from);
+    firstUnswept = null;
+    unsweptBytes = 0;
+  }
+
+  /// Also moves the values that an earlier version or an import has written. They take more space
+  /// in files, where they are not compressed. So they stay while an alarm is raised.
+  @Override
+  public void defragment(Consumer<Optional<String>> done) {
+    engine.sync();
+    if (isEnabled() && Meta.alarms(engine).isEmpty()) {
+      startSweep(Bytes.EMPTY);
+    }
+    toDefragment.addAll(files.withDeadValues());
+    defragmented.add(done);
+    noteWork();
+  }
+
+  // The rest of an engine
+
+  @Override
+  public Snapshot snapshot() {
+    return new OfSnapshot(pins.pin(), engine.snapshot(), engine.folder(), pins);
+  }
+
+  @Override
+  public void sync() {
+    engine.sync();
+  }
+
+  @Override
+  public @Nullable Bytes durable(Bytes key) {
+    return engine.durable(key);
+  }
+
+  @Override
+  public Folder folder() {
+    return engine.folder();
+  }
+
+  @Override
+  public long bytesOnDisk() {
+    return engine.bytesOnDisk() + files.bytes();
+  }
+
+  @Override
+  public long bytesInUse() {
+    return engine.bytesInUse() + files.liveBytes();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

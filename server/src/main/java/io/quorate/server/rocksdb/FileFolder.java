@@ -1,0 +1,180 @@
+package io.quorate.server.rocksdb;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+
+import io.quorate.base.Bytes;
+import io.quorate.server.disk.OwnerOnly;
+import io.quorate.store.engine.EngineException;
+import io.quorate.store.engine.Folder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The files beside a RocksDB database, in a directory that is created with the first one.
+///
+/// They are read by `pread`, not through a mapping. So a read error is an exception instead of a
+/// signal, and the cached pages do not count as memory of the process.
+final class FileFolder implements Folder, AutoCloseable {
+  /// The JDK copies through a direct buffer, and keeps the largest one of each thread.
+  private static final int STEP = 256 << 10;
+
+  private final Path directory;
+  private final int maxOpenFiles;
+  private final Map<String, FileChannel> open = new ConcurrentHashMap<>();
+
+  /// The names of the open files, in the order in which they are closed to make room.
+  private final ArrayDeque<String> order = new ArrayDeque<>();
+
+  private boolean isClosed;
+
+  FileFolder(Path directory, int maxOpenFiles) {
+    this.directory = directory;
+    this.maxOpenFiles = maxOpenFiles;
+  }
+
+  @Override
+  public List<String> list() {
+    try (var found = Files.list(directory)) {
+      return found.map(path -> path.getFileName().toString()).sorted().toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException | UncheckedIOException e) {
+      throw failed("read", "", e);
+    }
+  }
+
+  @Override
+  public long length(String name) {
+    try {
+      return Files.size(directory.resolve(name));
+    } catch (IOException e) {
+      throw failed("read", name, e);
+    }
+  }
+
+  @Override
+  public void append(String name, Bytes bytes) {
+    var path = directory.resolve(name);
+    try {
+      boolean isNew = !Files.exists(path);
+      if (isNew) {
+        RocksEngines.create(directory.toAbsolutePath());
+      }
+      try (var file = FileChannel.open(path, Set.of(CREATE, APPEND), OwnerOnly.FILE)) {
+        for (int at = 0; at < bytes.length(); ) {
+          at += file.write(bytes.slice(at, Math.min(STEP, bytes.length() - at)).asByteBuffer());
+        }
+        file.force(false);
+      }
+      if (isNew) {
+        forceDirectory();
+      }
+    } catch (IOException e) {
+      throw failed("written", name, e);
+    }
+  }
+
+  private void forceDirectory() throws IOException {
+    try (var channel = FileChannel.open(directory, READ)) {
+      channel.force(true);
+    }
+  }
+
+  @Override
+  public Bytes read(String name, long position, int count) {
+    var bytes = new byte[count];
+    int at = 0;
+    while (at < count) {
+      int read = read(name, position + at, ByteBuffer.wrap(bytes, at, Math.min(STEP, count - at)));
+      if (read < 0) {
+        break;
+      }
+      at += read;
+    }
+    return Bytes.of(bytes, 0, at);
+  }
+
+  /// @return the number of bytes, which may be 0; negative at the end of the file
+  private int read(String name, long position, ByteBuffer into) {
+    try {
+      var file = open.get(name);
+      return (file != null && file.isOpen() ? file : open(name)).read(into, position);
+    } catch (ClosedChannelException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw failed("read", name, e);
+      }
+      return 0; // another thread has closed the file to make room
+    } catch (NoSuchFileException e) {
+      throw EngineException.damage(
+          "the store cannot be read: %s is missing".formatted(directory.resolve(name)));
+    } catch (IOException e) {
+      throw failed("read", name, e);
+    }
+  }
+
+  private synchronized FileChannel open(String name) throws IOException {
+    if (isClosed) {
+      throw new EngineException("the store is closed");
+    }
+    var file = open.get(name);
+    if (file != null && file.isOpen()) {
+      return file;
+    }
+    close(name);
+    if (order.size() >= maxOpenFiles) {
+      close(order.getFirst());
+    }
+    file = FileChannel.open(directory.resolve(name), READ);
+    open.put(name, file);
+    order.addLast(name);
+    return file;
+  }
+
+  private synchronized void close(String name) throws IOException {
+    var file = open.remove(name);
+    if (file != null) {
+      order.remove(name);
+      file.close();
+    }
+  }
+
+  @Override
+  public void delete(String name) {
+    try {
+      close(name);
+      Files.deleteIfExists(directory.resolve(name));
+      forceDirectory();
+    } catch (IOException e) {
+      throw failed("written", name, e);
+    }
+  }
+
+  private EngineException failed(String how, String name, Exception cause) {
+    return new EngineException(
+        "the store cannot be %s: %s: %s".formatted(how, directory.resolve(name), cause), cause);
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    for (var name : List.copyOf(order)) {
+      try {
+        close(name);
+      } catch (IOException e) {
+        // The file was only read.
+      }
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package io.quorate.server.rocksdb;
+
+import io.quorate.store.engine.EngineException;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/// Translates RocksDB's errors.
+final class RocksErrors {
+  private RocksErrors() {}
+
+  /// @param what says what has failed
+  static EngineException of(String what, Exception cause) {
+    boolean isDamage =
+        cause instanceof RocksDBException e
+            && e.getStatus() != null
+            && e.getStatus().getCode() == Status.Code.Corruption;
+    return new EngineException(what + ": " + cause.getMessage(), cause, isDamage);
+  }
+
+  static EngineException ofRead(RocksDBException cause) {
+    return of("the store cannot be read", cause);
+  }
+}
