@@ -1,7 +1,6 @@
 package io.quorate.server;
 
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -15,6 +14,7 @@ import io.quorate.server.http.HttpHandler;
 import io.quorate.server.http.HttpPages;
 import io.quorate.server.http.HttpPort;
 import io.quorate.server.metrics.ProcessFacts;
+import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
@@ -37,7 +37,7 @@ final class ClientListeners {
 
   private final ServerConfig config;
   private final TlsSide tls;
-  private final EventLoopGroup loops;
+  private final ClientLoops loops;
   private final NodeLoop loop;
   private final RpcCounters calls = new RpcCounters();
   private final HealthCounts probes = new HealthCounts();
@@ -53,16 +53,16 @@ final class ClientListeners {
   private volatile @Nullable ClientPort grpc;
   private @Nullable Gateway gateway;
 
-  ClientListeners(ServerConfig config, TlsSide tls, EventLoopGroup loops, NodeLoop loop) {
+  ClientListeners(ServerConfig config, TlsSide tls, ClientLoops loops, NodeLoop loop) {
     this.tls = tls;
     this.config = config;
     this.loops = loops;
     this.loop = loop;
-    this.http1 = new DefaultChannelGroup(loops.next(), true);
+    this.http1 = new DefaultChannelGroup(loops.group().next(), true);
   }
 
   /// @param metrics writes all metrics in the Prometheus format
-  /// @param turnsAway whether etcd's clients should use other nodes at present; asked on the loop
+  /// @param turnsAway whether etcd's clients should use other nodes at present; asked on any loop
   /// @throws IOException if an address is not available; the message names it
   void open(RpcMethods rpcs, Health health, Supplier<String> metrics, BooleanSupplier turnsAway)
       throws IOException {
@@ -75,7 +75,7 @@ final class ClientListeners {
     long waitingBytes = Runtime.getRuntime().maxMemory() / 4;
     var services =
         new RpcServices(
-            rpcs, calls, loop::take, loops.next(), waitingBytes, config.tls().client().certAuth());
+            rpcs, calls, loop::take, loops, waitingBytes, config.tls().client().certAuth());
     if (config.gateway().enabled()) {
       gateway = new Gateway(services, config.calls().maxRequestBytes());
       gateway.turnAwayWhile(turnsAway);
@@ -103,10 +103,10 @@ final class ClientListeners {
                 config.calls().maxStreams(),
                 config.calls().keepalive()),
             new ClientPort.Parts(
-                loops,
+                loops.group(),
                 listenersAt(config.urls().listenClient()),
                 services,
-                () -> http == null ? List.of() : HttpHandler.handlers(http, loop::take, http1)));
+                () -> http == null ? List.of() : HttpHandler.handlers(http, this::onNode, http1)));
     opened.turnAwayWhile(turnsAway);
     grpc = opened;
     try {
@@ -121,7 +121,7 @@ final class ClientListeners {
 
   private void openPages(String listener, String flag, List<Endpoint> at, HttpPages shown)
       throws IOException {
-    var port = new HttpPort(loops, listenersAt(at), shown, loop::take, http1);
+    var port = new HttpPort(loops.group(), listenersAt(at), shown, this::onNode, http1);
     pages.add(port);
     try {
       port.listen(Addresses.toBind(at));
@@ -129,6 +129,10 @@ final class ClientListeners {
       throw Addresses.cannotBind(listener, at, e);
     }
     Addresses.chosenPorts(flag, at, port.addresses()).ifPresent(LOG::info);
+  }
+
+  private void onNode(Runnable page) {
+    loops.onNode(() -> loop.take(page));
   }
 
   private ChannelFactory<ServerChannel> listenersAt(List<Endpoint> urls) {

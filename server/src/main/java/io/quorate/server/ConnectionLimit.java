@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /// Limits client connections, so that enough file descriptors remain for the node's own files.
 ///
-/// At the limit, the listeners accept no connection until a client disconnects. Used only on the
-/// node's loop.
+/// At the limit, the listeners accept no connection until a client disconnects. All loops of
+/// connections share it.
 final class ConnectionLimit implements ChannelFactory<ServerChannel> {
   /// Descriptors for storage, journal, other nodes and the JVM itself.
   private static final long MIN_RESERVED = 640;
@@ -65,7 +65,7 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
   }
 
   @Override
-  public ServerChannel newChannel() {
+  public synchronized ServerChannel newChannel() {
     var listener = sockets.newChannel();
     listener.pipeline().addFirst(new Counter());
     listeners.add(listener);
@@ -80,7 +80,7 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
     }
   }
 
-  private void onOpened(Channel connection) {
+  private synchronized void onOpened(Channel connection) {
     open++;
     connection.closeFuture().addListener(_ -> onClosed());
     if (open >= limit) {
@@ -95,7 +95,7 @@ final class ConnectionLimit implements ChannelFactory<ServerChannel> {
     }
   }
 
-  private void onClosed() {
+  private synchronized void onClosed() {
     open--;
     if (open == limit - 1) {
       accept(true);

@@ -48,6 +48,9 @@ final class Life {
   /// Counts down when the node is no longer [Node.Service#UNCONFIRMED].
   private final CountDownLatch confirmed = new CountDownLatch(1);
 
+  /// Read by the loops of client connections.
+  private volatile boolean isServing;
+
   /// Starts the node and returns when it listens. See [Server#start] for the exceptions.
   ///
   /// @param failed called once if the node must stop
@@ -135,16 +138,13 @@ final class Life {
   }
 
   private void onService(Node.Service now) {
+    isServing = now == Node.Service.SERVING;
     if (now != Node.Service.UNCONFIRMED) {
       confirmed.countDown();
     }
-    if (turnsClientsAway()) {
+    if (!isServing) {
       parts.listeners.dismissClients();
     }
-  }
-
-  private boolean turnsClientsAway() {
-    return !started.isInService() || parts.node.service() != Node.Service.SERVING;
   }
 
   private void listen() throws IOException, InterruptedException {
@@ -164,7 +164,7 @@ final class Life {
         StatusWarnings.addTo(started.rpcs(), warnings),
         new NodeHealth(parts.node, started),
         metrics()::text,
-        this::turnsClientsAway);
+        () -> !isServing);
     if (started.isInService()) {
       parts.loop.submit(this::awaitService);
     }

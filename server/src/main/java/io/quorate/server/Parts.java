@@ -16,6 +16,7 @@ import io.quorate.server.metrics.Measurements;
 import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.rocksdb.RocksEngines;
+import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
 import io.quorate.services.groups.KvStores;
@@ -40,6 +41,10 @@ final class Parts {
 
   final Tls tls;
   final EventLoopGroup loops;
+
+  /// The same as [#loops] if the node loop also owns the connections of clients.
+  final EventLoopGroup clientLoops;
+
   final NodeLoop loop;
   final FileDisk disk;
   final DiskThread storage;
@@ -61,6 +66,8 @@ final class Parts {
     auth = new ServerAuth(config.auth());
     var sockets = Sockets.ofThisMachine();
     loops = sockets.newLoop("quorate-" + config.name());
+    int count = config.calls().loops();
+    clientLoops = count == 0 ? loops : sockets.newLoops("quorate-clients", count);
     var thread = (SingleThreadEventLoop) loops.next();
     loop = new NodeLoop(thread, new NodeTurns(), failed);
     disk = new FileDisk(config.dataDir(), loop::submit, failed);
@@ -103,7 +110,8 @@ final class Parts {
                 new SecureRandom(),
                 LOG::warn),
             stores);
-    listeners = new ClientListeners(config, tls.clients(), loops, loop);
+    listeners =
+        new ClientListeners(config, tls.clients(), new ClientLoops(loops, clientLoops), loop);
   }
 
   /// The peer URLs of a node by the directory, and by the members at the start.

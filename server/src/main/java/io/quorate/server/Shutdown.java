@@ -145,9 +145,11 @@ final class Shutdown {
       parts.engines.close();
     }
     parts.disk.close();
+    var clientsEnded = parts.clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     var ended = parts.loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     if (atRest) {
       // The next life binds the same addresses, and the loop may still hold a closed socket.
+      clientsEnded.awaitUninterruptibly(1, TimeUnit.SECONDS);
       ended.awaitUninterruptibly(1, TimeUnit.SECONDS);
     }
   }

@@ -44,8 +44,12 @@ enum Sockets {
 
   /// An event loop with one thread.
   EventLoopGroup newLoop(String name) {
+    return newLoops(name, 1);
+  }
+
+  EventLoopGroup newLoops(String name, int count) {
     return new MultiThreadIoEventLoopGroup(
-        1,
+        count,
         new DefaultThreadFactory(name, true),
         this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }

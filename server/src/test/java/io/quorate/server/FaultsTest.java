@@ -23,6 +23,7 @@ import io.quorate.server.http.HttpPages;
 import io.quorate.server.net.FreePorts;
 import io.quorate.server.net.NettyNetwork;
 import io.quorate.server.net.PlainLinks;
+import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.rpc.ClientPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
@@ -193,7 +194,7 @@ class FaultsTest {
                     new RpcMethods(Map.of("etcdserverpb.KV/Put", faulty), Map.of()),
                     new RpcCounters(),
                     nodeLoop::take,
-                    loop,
+                    new ClientLoops(loops, loops),
                     1 << 20,
                     false),
                 () -> HttpHandler.handlers(pages, nodeLoop::take, open)));

@@ -2,15 +2,19 @@ package io.quorate.cli.process;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.util.Set;
 
-/// Keeps the heap of a node small. The serial collector lets the old generation grow up to the
-/// maximum heap size before it collects it, although hardly any of its objects live long.
+/// Keeps the heap of a node small. The collector lets the old generation grow up to the maximum
+/// heap size before it collects it, although hardly any of its objects live long.
 ///
 /// A full collection pauses the node for some 50 ms. So it comes when the node has little to do, or
 /// after much garbage. With much live data the pause is longer, so the node waits until the garbage
 /// is as large as these data.
 public final class HeapTrimmer {
   public static final int INTERVAL_SECONDS = 5;
+
+  /// The names that the serial and the parallel collector use.
+  private static final Set<String> OLD_GENERATIONS = Set.of("Tenured Gen", "PS Old Gen");
 
   private static final long SMALL_HEAP_BYTES = 128 << 20;
   private static final long MIN_GARBAGE_BYTES = 24 << 20;
@@ -24,7 +28,8 @@ public final class HeapTrimmer {
   /// Collects the garbage if that is worth a pause. Call it once per interval.
   public void run() {
     for (var pool : ManagementFactory.getMemoryPoolMXBeans()) {
-      if (pool.getName().equals("Tenured Gen") && isDue(live(pool), pool.getUsage().getUsed())) {
+      if (OLD_GENERATIONS.contains(pool.getName())
+          && isDue(live(pool), pool.getUsage().getUsed())) {
         System.gc();
       }
     }

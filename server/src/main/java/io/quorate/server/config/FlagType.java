@@ -86,6 +86,20 @@ record FlagType<T>(String placeholder, Notation notation, BiFunction<String, Str
     return number(least, most).map(Math::toIntExact);
   }
 
+  /// A count; empty for `auto`.
+  static FlagType<Optional<Integer>> autoOrCount(int least, int most) {
+    return count(least, most)
+        .parsedBy((flag, text) -> {
+          try {
+            return Optional.of(count(least, most).parse(flag, text));
+          } catch (UsageException e) {
+            throw UsageException.mustBe(
+                flag, "auto, or a whole number from %s to %s".formatted(least, most), text);
+          }
+        })
+        .or(text -> text.strip().equalsIgnoreCase("auto"), Optional.empty());
+  }
+
   static FlagType<Long> number(long least, long most) {
     return new FlagType<>(
         "N", Notation.NUMBER, (flag, text) -> Quantities.number(flag, text, least, most, ""));

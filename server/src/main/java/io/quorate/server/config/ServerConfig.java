@@ -36,19 +36,28 @@ public record ServerConfig(
   ///
   /// @param maxStreams maximum number of open calls per connection
   /// @param watchProgressNotifyInterval interval of progress notifications for idle watches
+  /// @param loops the number of threads for connections; 0 if the node loop owns them
   public record Calls(
       int maxRequestBytes,
       int maxTxnOps,
       long maxStreams,
       Keepalive keepalive,
-      Duration watchProgressNotifyInterval) {
-    static Calls of(Flags flags) {
+      Duration watchProgressNotifyInterval,
+      int loops) {
+    static Calls of(Flags flags, int nodesInProcess) {
+      int cores = Runtime.getRuntime().availableProcessors() / nodesInProcess;
       return new Calls(
           flags.get(ServerFlags.MAX_REQUEST_BYTES),
           flags.get(ServerFlags.MAX_TXN_OPS),
           flags.get(ServerFlags.MAX_CONCURRENT_STREAMS),
           Keepalive.of(flags),
-          flags.get(ServerFlags.WATCH_PROGRESS_NOTIFY_INTERVAL));
+          flags.get(ServerFlags.WATCH_PROGRESS_NOTIFY_INTERVAL),
+          flags.get(ServerFlags.CLIENT_LOOPS).orElse(loopsFor(cores)));
+    }
+
+    /// With up to four cores, the hand-offs between loops cost more than they gain.
+    static int loopsFor(int cores) {
+      return cores <= 4 ? 0 : Math.min(cores / 3, 8);
     }
   }
 
@@ -193,7 +202,7 @@ public record ServerConfig(
             urls,
             ClusterConfig.of(flags, name, hasBegun),
             consensus,
-            Calls.of(flags),
+            Calls.of(flags, nodesInProcess),
             Storage.of(flags, nodesInProcess),
             flags.get(ServerFlags.WARM_UP),
             TlsConfig.of(flags),

@@ -5,6 +5,7 @@ import static io.quorate.server.config.FlagType.FILE;
 import static io.quorate.server.config.FlagType.LISTEN_URLS;
 import static io.quorate.server.config.FlagType.SWITCH;
 import static io.quorate.server.config.FlagType.URLS;
+import static io.quorate.server.config.FlagType.autoOrCount;
 import static io.quorate.server.config.FlagType.bytes;
 import static io.quorate.server.config.FlagType.count;
 import static io.quorate.server.config.FlagType.duration;
@@ -155,6 +156,12 @@ final class ServerFlags {
       flag("max-concurrent-streams", number(1, (1L << 32) - 1))
           .byDefault("4294967295")
           .help("maximum number of open calls per connection");
+  static final Flag<Optional<Integer>> CLIENT_LOOPS =
+      flag("client-loops", autoOrCount(0, 64))
+          .byDefault("auto")
+          .help(
+              "threads for the connections of clients; 0: the node's main thread has them; auto:"
+                  + " none with up to 4 cores, otherwise one for 3 cores, at most 8");
   static final Flag<Duration> GRPC_KEEPALIVE_MIN_TIME =
       flag("grpc-keepalive-min-time", DURATION)
           .byDefault("5s")

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/// Finds the method of an HTTP request and starts its call. Used on the node's loop.
+/// Finds the method of an HTTP request and starts its call. Used on all loops of connections.
 public final class Gateway implements HttpApi, AutoCloseable {
   private static final Status NO_PATH = Status.NOT_FOUND.withDescription("Not Found");
   private static final Status NO_POST = Status.UNIMPLEMENTED.withDescription("Method Not Allowed");
@@ -31,7 +31,7 @@ public final class Gateway implements HttpApi, AutoCloseable {
   /// Closes the connections of etcd's clients at their next request while a condition holds. Such
   /// clients try another node if a connection fails, but not after an error response.
   ///
-  /// @param condition asked on the loop
+  /// @param condition asked on the connection's loop
   public void turnAwayWhile(BooleanSupplier condition) {
     turnsAway = condition;
   }
@@ -44,7 +44,7 @@ public final class Gateway implements HttpApi, AutoCloseable {
   }
 
   /// Filled by the first request, so that the start of a node does not pay for it.
-  private Map<String, Route> routes() {
+  private synchronized Map<String, Route> routes() {
     if (routes.isEmpty()) {
       var served = services.methods();
       for (var service : EtcdServices.SERVICES) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP exchange as a gRPC call. Used only on the node's loop.
+/// An HTTP exchange as a gRPC call. Used only on the connection's loop.
 ///
 /// The call's handler is never called from within one of its own calls, as gRPC promises.
 final class JsonCall extends ServerCall<InputStream, Bytes>
@@ -137,7 +137,7 @@ final class JsonCall extends ServerCall<InputStream, Bytes>
     if (demand > 0 && requests.hasNext()) {
       demand--;
       var request = requests.next();
-      if (!isClosed) {
+      if (!isClosed && !requests.isRefused()) {
         started.onMessage(BytesMarshaller.INSTANCE.stream(request));
       }
     }

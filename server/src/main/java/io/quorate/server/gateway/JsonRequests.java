@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The requests in the body of a call. One is parsed ahead; then reading pauses until the call
-/// takes it. Used only on the node's loop.
+/// takes it. Used only on the connection's loop.
 final class JsonRequests {
   private static final Bytes EMPTY_OBJECT = Bytes.of("{}".getBytes(US_ASCII));
 
@@ -60,7 +60,11 @@ final class JsonRequests {
     this.parser = parser;
     this.receiver = receiver;
     this.memory =
-        unfinished.ofThisCall((code, text) -> receiver.onFailure(Statuses.of(code, text)));
+        unfinished
+            .newShare()
+            .onRefusal(
+                exchange.channel().eventLoop(),
+                (code, text) -> receiver.onFailure(Statuses.of(code, text)));
   }
 
   void onContent(ByteBuf content) {
@@ -99,9 +103,14 @@ final class JsonRequests {
     return request;
   }
 
+  /// Whether the call is about to fail, because all incomplete requests take too much memory.
+  boolean isRefused() {
+    return memory.isRefused();
+  }
+
   /// Whether all requests have been taken.
   boolean isExhausted() {
-    return hasAll && !isBusy();
+    return hasAll && !isBusy() && !isRefused();
   }
 
   private boolean isBusy() {

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the responses of a call (etcd-J4). The next part is printed when the socket has taken the
-/// last one. Used only on the node's loop.
+/// last one. Used only on the connection's loop.
 ///
 /// As in etcd, the HTTP status waits for the first response or the error.
 final class JsonResponses {

@@ -7,7 +7,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/// One request and its response, over plain HTTP or a WebSocket. Used only on the node's loop.
+/// One request and its response, over plain HTTP or a WebSocket. Used only on the connection's
+/// loop.
 ///
 /// A response is either one call of [#respond], or [#begin], any number of parts, and [#end].
 public interface Exchange {

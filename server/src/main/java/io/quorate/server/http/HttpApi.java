@@ -1,6 +1,6 @@
 package io.quorate.server.http;
 
-/// Serves requests that have a body or a long response. Called on the node's loop.
+/// Serves requests that have a body or a long response. Called on the connection's loop.
 public interface HttpApi {
   boolean serves(String path);
 

@@ -283,10 +283,20 @@ public final class HttpHandler extends ChannelDuplexHandler {
     }
   }
 
+  /// Used on the node loop.
   private record PageReader(PlainExchange exchange) implements HttpPages.Reader {
     @Override
     public void answer(HttpPages.Answer answer) {
-      HttpHandler.answer(exchange, answer);
+      onConnectionLoop(() -> HttpHandler.answer(exchange, answer));
+    }
+
+    private void onConnectionLoop(Runnable task) {
+      var loop = exchange.channel().eventLoop();
+      if (loop.inEventLoop()) {
+        task.run();
+      } else if (!loop.isShuttingDown()) {
+        loop.execute(task);
+      }
     }
 
     @Override
@@ -295,7 +305,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
         step.run();
       } catch (RuntimeException e) {
         LOG.warn("cannot serve {}", exchange.path(), e);
-        exchange.closeAfterResponse();
+        onConnectionLoop(exchange::closeAfterResponse);
         answer(FAILED);
       }
     }

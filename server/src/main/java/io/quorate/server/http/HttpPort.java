@@ -19,7 +19,7 @@ public final class HttpPort {
   private final ServerBootstrap bootstrap;
   private final List<Channel> listening = new ArrayList<>();
 
-  /// @param loop the node's
+  /// @param loop the loops that own the connections
   /// @param node runs the request handlers
   /// @param open registers all connections
   public HttpPort(

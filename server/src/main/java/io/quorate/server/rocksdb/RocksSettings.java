@@ -16,14 +16,15 @@ import org.rocksdb.WriteBufferManager;
 
 /// RocksDB's options: bounded memory, and durability only through flushes of all families.
 ///
-/// Needs [RocksLibrary]. One cache bounds the memory of blocks, memtables, indexes and filters.
-/// There are two background threads, one for flushes and one for compactions.
+/// Needs [RocksLibrary]. One cache bounds the memory of blocks, memtables, indexes and filters. One
+/// background thread flushes. There is one for compactions for every four cores.
 final class RocksSettings implements AutoCloseable {
   /// A block must fit into one shard of the cache, and files of older versions have their whole
   /// filter in one block. So a shard has at least this size.
   private static final long CACHE_SHARD = 24L << 20;
 
   private static final int MAX_CACHE_SHARDS = 16;
+  private static final int MAX_COMPACTIONS = 4;
 
   /// This part of the cache is for indexes, filters and blocks that were read again. A long scan
   /// does not evict them.
@@ -69,9 +70,11 @@ final class RocksSettings implements AutoCloseable {
     int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
     cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
     memtables = new WriteBufferManager(Math.min(MEMTABLES * MEMTABLE, cacheBytes * 2 / 3), cache);
+    int compactions =
+        Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 1, MAX_COMPACTIONS);
     var env = Env.getDefault();
     env.setBackgroundThreads(1, Priority.HIGH);
-    env.setBackgroundThreads(1, Priority.LOW);
+    env.setBackgroundThreads(compactions, Priority.LOW);
     database =
         new DBOptions()
             .setEnv(env)
@@ -80,7 +83,8 @@ final class RocksSettings implements AutoCloseable {
             // Without a log, each family would otherwise become durable separately.
             .setAtomicFlush(true)
             .setWriteBufferManager(memtables)
-            .setMaxBackgroundJobs(2)
+            .setMaxBackgroundJobs(compactions + 1)
+            .setMaxSubcompactions(compactions)
             .setMaxOpenFiles(openFiles - openValueFiles)
             .setBytesPerSync(SYNC_STEP)
             .setSkipStatsUpdateOnDbOpen(true)

@@ -4,11 +4,13 @@ import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
 
 /// Passes messages as byte strings. A request is copied once from the network buffers, and a
 /// response encodes itself.
@@ -17,11 +19,14 @@ public final class BytesMarshaller implements MethodDescriptor.Marshaller<Bytes>
 
   @Override
   public InputStream stream(Bytes message) {
-    return new BytesStream(message);
+    return new BytesStream(message, null);
   }
 
   @Override
   public Bytes parse(InputStream stream) {
+    if (stream instanceof BytesStream known) {
+      return known.bytes();
+    }
     try {
       // Without a known length, gRPC would allocate 16 KiB for every few bytes.
       return Bytes.of(
@@ -36,10 +41,32 @@ public final class BytesMarshaller implements MethodDescriptor.Marshaller<Bytes>
     }
   }
 
+  /// Copies a message out of the network buffers, so that another thread can parse it. If it is not
+  /// readable, that thread gets the error.
+  static ByteArrayInputStream detached(InputStream stream) {
+    try {
+      return new BytesStream(INSTANCE.parse(stream), null);
+    } catch (StatusRuntimeException e) {
+      return new BytesStream(Bytes.EMPTY, e);
+    }
+  }
+
   private static final class BytesStream extends ByteArrayInputStream
       implements KnownLength, Drainable {
-    BytesStream(Bytes bytes) {
+    private final Bytes bytes;
+    private final @Nullable StatusRuntimeException failure;
+
+    BytesStream(Bytes bytes, @Nullable StatusRuntimeException failure) {
       super(bytes.array(), bytes.offset(), bytes.length());
+      this.bytes = bytes;
+      this.failure = failure;
+    }
+
+    Bytes bytes() {
+      if (failure != null) {
+        throw failure;
+      }
+      return bytes;
     }
 
     @Override

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The client listener: gRPC and HTTP/1 on one port and on the node's loop.
+/// The client listener: gRPC and HTTP/1 on one port.
 public final class ClientPort {
   private static final int METADATA_BYTES = 64 << 10;
 
@@ -48,6 +48,7 @@ public final class ClientPort {
   private static final int RESET_SECONDS = 10;
 
   private final Server server;
+  private final EventLoopGroup loops;
   private final HealthStatusManager health = new HealthStatusManager();
   private final AtomicInteger clients = new AtomicInteger();
   private final OpenCalls open;
@@ -56,7 +57,7 @@ public final class ClientPort {
 
   /// The parts of a client port.
   ///
-  /// @param loop the node's loop, which also runs sockets and calls
+  /// @param loop the loops that own the connections
   /// @param services the node's methods
   /// @param http the channel handlers for HTTP/1; empty if HTTP/1 connections are closed
   public record Parts(
@@ -71,6 +72,7 @@ public final class ClientPort {
   public record Limits(int maxRequestBytes, long maxStreams, ServerConfig.Keepalive keepalive) {}
 
   public ClientPort(List<SocketAddress> addresses, Limits limits, Parts parts) {
+    loops = parts.loop;
     firstBytes = new FirstBytes(parts.http, () -> turnsAway.getAsBoolean());
     var builder =
         NettyServerBuilder.forAddress(addresses.getFirst())
@@ -120,14 +122,14 @@ public final class ClientPort {
 
   /// Closes the new connections of etcd's clients while a condition holds. Called before [#start].
   ///
-  /// @param condition asked on the loop
+  /// @param condition asked on the connection's loop
   public void turnAwayWhile(BooleanSupplier condition) {
     turnsAway = condition;
   }
 
-  /// Asks the connected clients to send no further calls. Called on the loop.
+  /// Asks the connected clients to send no further calls.
   public void dismissClients() {
-    firstBytes.dismissAll();
+    loops.forEach(loop -> loop.execute(() -> firstBytes.dismissAll(loop)));
   }
 
   public void start() throws IOException {
@@ -174,12 +176,12 @@ public final class ClientPort {
   }
 
   /// Cancels the unary calls that may wait for long, such as those for a lock. They are answered
-  /// soon. Called on the loop.
+  /// soon. Called on the node loop.
   public void cancelWaiting() {
     open.cancelWaiting();
   }
 
-  /// Ends all streams, and refuses further calls because the server has stopped. Called on the
+  /// Ends all streams, and refuses further calls because the server has stopped. Called on the node
   /// loop.
   public void endCalls() {
     open.end();

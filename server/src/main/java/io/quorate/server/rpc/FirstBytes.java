@@ -15,10 +15,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
-import java.util.LinkedHashSet;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -46,7 +47,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private final BooleanSupplier turnsAway;
 
   /// The open gRPC connections.
-  private final Set<Channel> connections = new LinkedHashSet<>();
+  private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
 
   /// @param http the channel handlers for HTTP/1, in pipeline order; empty if HTTP/1 connections
   ///   are closed
@@ -56,10 +57,13 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
     this.turnsAway = turnsAway;
   }
 
-  /// Sends GOAWAY on all gRPC connections. Their running calls continue.
-  void dismissAll() {
+  /// Sends GOAWAY on the gRPC connections of a loop, which must be the caller. Their running calls
+  /// continue.
+  void dismissAll(EventExecutor loop) {
     for (var channel : List.copyOf(connections)) {
-      channel.writeAndFlush(InternalGracefulServerCloseCommand.create("out_of_service"));
+      if (channel.eventLoop().equals(loop)) {
+        channel.writeAndFlush(InternalGracefulServerCloseCommand.create("out_of_service"));
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.server.rpc;
 
 import io.grpc.DecompressorRegistry;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
@@ -9,30 +8,23 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Code;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /// Exposes the node's calls as gRPC services. Messages stay byte strings: there are no generated
-/// stubs and no other threads. The JSON gateway calls the same handlers, so both share counters and
-/// limits.
+/// stubs. The JSON gateway calls the same handlers, so both share counters and limits.
 ///
 /// gRPC answers UNIMPLEMENTED for methods that the node does not provide.
 public final class RpcServices {
-  private static final Metadata.Key<String> CLIENT_VERSION =
-      MetadataKeys.named(Headers.CLIENT_VERSION);
-
   /// Calls read their requests themselves, because gRPC turns a marshaller's error into UNKNOWN.
   private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
       new MethodDescriptor.Marshaller<>() {
@@ -48,6 +40,7 @@ public final class RpcServices {
       };
 
   private final Executor node;
+  private final ClientLoops loops;
   private final RpcCounters counters;
   private final Unread unread;
   private final UnfinishedRequests unfinished;
@@ -57,21 +50,21 @@ public final class RpcServices {
   private final Map<String, ServerMethodDefinition<InputStream, Bytes>> methods = new HashMap<>();
 
   /// @param node runs the handlers; a stopped node runs none and never answers
-  /// @param loop runs tasks on the node's loop
   /// @param waitingBytes limit for unread responses, and also for incomplete requests
   /// @param certificatesNameUsers whether the node gets the CN of a verified certificate
   public RpcServices(
       RpcMethods rpcs,
       RpcCounters counters,
       Executor node,
-      Executor loop,
+      ClientLoops loops,
       long waitingBytes,
       boolean certificatesNameUsers) {
     this.certificatesNameUsers = certificatesNameUsers;
     this.node = node;
+    this.loops = loops;
     this.counters = counters;
-    this.unread = new Unread(waitingBytes, loop);
-    this.unfinished = new UnfinishedRequests(waitingBytes, loop);
+    this.unread = new Unread(waitingBytes, loops.node());
+    this.unfinished = new UnfinishedRequests(waitingBytes);
     EtcdServices.SERVICES.forEach(service -> define(service, rpcs));
   }
 
@@ -137,17 +130,31 @@ public final class RpcServices {
     var counter = counters.of(method);
     var unary = rpcs.unary().get(method.getFullMethodName());
     if (unary != null) {
-      return (call, headers) -> startUnary(unary, counter, call, headers);
+      return onNodeLoop((call, head) -> startUnary(unary, counter, call, head));
     }
     var stream = rpcs.streams().get(method.getFullMethodName());
     if (stream == null) {
       throw new IllegalArgumentException("no handler for " + method.getFullMethodName());
     }
-    return (call, headers) -> startStream(stream, counter, call, headers);
+    return onNodeLoop((call, head) -> startStream(stream, counter, call, head));
+  }
+
+  private interface Starter {
+    ServerCall.Listener<InputStream> start(ServerCall<InputStream, Bytes> call, CallHead head);
+  }
+
+  private ServerCallHandler<InputStream, Bytes> onNodeLoop(Starter starter) {
+    return (call, headers) -> {
+      var head = CallHead.of(call, headers, unfinished);
+      var link = loops.current();
+      return link == null
+          ? starter.start(call, head)
+          : new CrossingCall(link, call, unfinished).start(crossed -> starter.start(crossed, head));
+    };
   }
 
   private UnaryCall startUnary(
-      Rpc rpc, RpcCounters.Method counter, ServerCall<InputStream, Bytes> call, Metadata headers) {
+      Rpc rpc, RpcCounters.Method counter, ServerCall<InputStream, Bytes> call, CallHead head) {
     var unaryCall =
         new UnaryCall(
             call,
@@ -155,14 +162,14 @@ public final class RpcServices {
             node,
             open,
             unread,
-            unfinished,
+            head.request(),
             (request, reply) -> {
-              var metadata = open.refuses(reply::fail) ? null : parse(call, headers, reply::fail);
+              var metadata = open.refuses(reply::fail) ? null : head.metadataOr(reply::fail);
               if (metadata != null) {
                 node.execute(() -> rpc.call(metadata, request, reply));
               }
             });
-    onStarted(counter, headers);
+    onStarted(counter, head, unaryCall::fail);
     call.request(2); // a second message is refused
     return unaryCall;
   }
@@ -171,44 +178,17 @@ public final class RpcServices {
       StreamRpc rpc,
       RpcCounters.Method counter,
       ServerCall<InputStream, Bytes> call,
-      Metadata headers) {
+      CallHead head) {
     var streamCall = new StreamCall(call, counter, node, open, unread);
-    onStarted(counter, headers);
-    unfinished.ofThisCall(streamCall::end);
-    var metadata = parse(call, headers, streamCall::fail);
+    onStarted(counter, head, streamCall::end);
+    var metadata = head.metadataOr(streamCall::fail);
     return metadata == null ? streamCall : streamCall.open(rpc, metadata);
   }
 
-  private void onStarted(RpcCounters.Method counter, Metadata headers) {
+  private void onStarted(
+      RpcCounters.Method counter, CallHead head, UnfinishedRequests.Refusal refusal) {
     counter.countStarted();
-    counters.countClient(counter.isUnary(), headers.get(CLIENT_VERSION));
-  }
-
-  /// @return null if a value is not valid; then the call has been refused
-  private static Rpc.@Nullable Metadata parse(
-      ServerCall<?, ?> call, Metadata headers, UnfinishedRequests.Refusal refusal) {
-    var timeout = GrpcTimeout.malformed(headers);
-    if (timeout != null) {
-      refusal.fail(Code.INTERNAL.number(), "quorate: malformed grpc-timeout: " + timeout);
-      return null;
-    }
-    var caller = Caller.of(call.getAttributes());
-    try {
-      return Rpc.Metadata.parse(key -> valueOf(key, headers))
-          .from(caller.address(), caller.commonName());
-    } catch (IllegalArgumentException e) {
-      refusal.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
-      return null;
-    }
-  }
-
-  /// Of several tokens the first counts, as in etcd. Of other repeated values, the last counts.
-  private static @Nullable String valueOf(String name, Metadata headers) {
-    var key = MetadataKeys.named(name);
-    if (name.equals(Headers.TOKEN) || name.equals(Headers.AUTHORIZATION)) {
-      var all = headers.getAll(key);
-      return all == null ? null : all.iterator().next();
-    }
-    return headers.get(key);
+    counters.countClient(counter.isUnary(), head.clientVersion());
+    head.request().onRefusal(loops.node(), refusal);
   }
 }

@@ -41,14 +41,14 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       Executor node,
       OpenCalls open,
       Unread unread,
-      UnfinishedRequests requests,
+      UnfinishedRequests.Share unfinished,
       BiConsumer<Bytes, Rpc.Reply> rpc) {
     this.call = call;
     this.counter = counter;
     this.node = node;
     this.open = open;
     this.unread = unread;
-    this.unfinished = requests.ofThisCall(this::fail);
+    this.unfinished = unfinished;
     this.rpc = rpc;
   }
 
@@ -73,6 +73,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   @Override
   public void onHalfClose() {
     var message = request;
+    dropRequest();
     if (over || unfinished.isRefused()) {
       return;
     }
@@ -80,7 +81,6 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       close(Statuses.NO_REQUEST);
       return;
     }
-    dropRequest();
     rpc.accept(message, this);
   }
 

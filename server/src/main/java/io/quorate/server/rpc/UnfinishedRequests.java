@@ -8,12 +8,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Limits the memory of incomplete requests, which clients might never finish. Above a total limit,
-/// the largest request is refused. Used only on the node's loop.
+/// the largest request is refused. All loops share it.
 public final class UnfinishedRequests extends ServerStreamTracer.Factory {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedRequests.class);
   private static final Context.Key<Tracer> TRACER = Context.key("quorate-incoming");
@@ -27,29 +26,26 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
   }
 
   private final long limit;
-  private final Executor later;
   private final Set<Share> unfinished = new LinkedHashSet<>();
   private long bytes;
   private long nextWarning = System.nanoTime();
 
   /// @param limit total number of bytes of incomplete requests
-  /// @param later runs tasks on the loop after the current read
-  UnfinishedRequests(long limit, Executor later) {
+  UnfinishedRequests(long limit) {
     this.limit = limit;
-    this.later = later;
   }
 
   /// The share of the call that is starting. For gRPC, it also counts messages while they arrive.
-  ///
-  /// @param call ends the call if its request is refused
-  public Share ofThisCall(Refusal call) {
+  Share ofThisCall() {
     var tracer = TRACER.get();
-    var share = tracer == null ? new Share() : tracer.share;
-    share.call = call;
-    return share;
+    return tracer == null ? new Share() : tracer.share;
   }
 
-  long bytes() {
+  public Share newShare() {
+    return new Share();
+  }
+
+  synchronized long bytes() {
     return bytes;
   }
 
@@ -66,12 +62,9 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
       }
     }
     if (largest != null) {
-      var call = largest.call;
       largest.hold(0);
       largest.isRefused = true;
-      if (call != null) {
-        later.execute(() -> call.fail(Status.Code.RESOURCE_EXHAUSTED.value(), TOO_MANY));
-      }
+      largest.refusal.run();
     }
     long now = System.nanoTime();
     if (now - nextWarning >= 0) {
@@ -82,32 +75,53 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
 
   /// The bytes of one call.
   public final class Share {
-    private @Nullable Refusal call;
+    private Runnable refusal = () -> {};
     private long held;
-    private boolean isRefused;
+    private volatile boolean isRefused;
 
     private Share() {}
 
-    /// Whether the call is about to fail. Then its request must not be run.
+    /// Sets how the call ends if its request is refused, or has been.
+    ///
+    /// @param loop that of the call; runs a task after the current one
+    public Share onRefusal(Executor loop, Refusal call) {
+      synchronized (UnfinishedRequests.this) {
+        refusal =
+            () -> loop.execute(() -> call.fail(Status.Code.RESOURCE_EXHAUSTED.value(), TOO_MANY));
+        if (isRefused) {
+          refusal.run();
+        }
+      }
+      return this;
+    }
+
+    /// Whether the call is about to fail. Then its request must not be run. Another loop may refuse
+    /// it as long as it holds bytes.
     public boolean isRefused() {
       return isRefused;
     }
 
     /// Sets the number of bytes that the call keeps now. It must be 0 in the end.
     public void hold(long now) {
-      long more = now - held;
-      if (more == 0) {
-        return;
+      synchronized (UnfinishedRequests.this) {
+        add(now - held);
       }
-      if (held == 0) {
-        unfinished.add(this);
-      } else if (now == 0) {
-        unfinished.remove(this);
-      }
-      held = now;
-      bytes += more;
-      if (more > 0 && bytes > limit) {
-        refuseLargest();
+    }
+
+    private void add(long more) {
+      synchronized (UnfinishedRequests.this) {
+        if (more == 0) {
+          return;
+        } else if (held == 0) {
+          unfinished.add(this);
+        } else if (held + more == 0) {
+          unfinished.remove(this);
+        }
+        held += more;
+        bytes += more;
+        if (more > 0 && bytes > limit) {
+          refuseLargest();
+        }
       }
     }
   }
@@ -122,7 +136,7 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
 
     @Override
     public void inboundWireSize(long more) {
-      share.hold(share.held + more);
+      share.add(more);
     }
 
     @Override

@@ -1,5 +1,9 @@
 /// The client port: gRPC and HTTP on one socket.
 ///
+/// The handlers of calls, [UnaryCall] and [StreamCall], run on the node loop. A connection is on
+/// that loop too, or on one of the [ClientLoops]. Then a [CrossingCall] stands between it and the
+/// handler.
+///
 /// [UnfinishedRequests] limits the memory of requests that arrive, and [Unread] that of responses
 /// that clients have not read. Each may take a quarter of the maximum heap size, outside the heap.
 @NullMarked

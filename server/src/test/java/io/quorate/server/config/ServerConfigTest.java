@@ -117,6 +117,7 @@ class ServerConfigTest {
           Example.of("--max-request-bytes=1024", config -> config.calls().maxRequestBytes(), 1024),
           Example.of("--max-txn-ops=1", config -> config.calls().maxTxnOps(), 1),
           Example.of("--max-concurrent-streams=7", config -> config.calls().maxStreams(), 7L),
+          Example.of("--client-loops=11", config -> config.calls().loops(), 11),
           Example.of(
               "--grpc-keepalive-min-time=1s",
               config -> config.calls().keepalive().minTime(),
@@ -353,6 +354,8 @@ class ServerConfigTest {
             + " such as 90s or 1h30m, not \"5ms\"",
         "--watch-progress-notify-interval=99ms | --watch-progress-notify-interval must be a"
             + " duration of at least 100ms, such as 90s or 1h30m, not \"99ms\"",
+        "--client-loops=many | --client-loops must be auto, or a whole number from 0 to 64, not"
+            + " \"many\"",
         "--max-concurrent-streams=0 | --max-concurrent-streams must be a whole number from 1 to"
             + " 4294967295, not \"0\"",
         "--max-learners=-1 | --max-learners must be a whole number from 0 to 1000, not \"-1\"",

@@ -7,10 +7,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.quorate.api.RangeResponse;
@@ -20,6 +18,7 @@ import io.quorate.base.Bytes;
 import io.quorate.server.gateway.Gateway;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
+import io.quorate.server.rpc.TestLoops;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
@@ -52,8 +51,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the gateway's use of a connection. The tests play the node.
+@ParameterizedClass(name = "{0} client loops")
+@ValueSource(ints = {0, 2})
 class GatewayConnectionTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final int MAX_REQUEST = MEBIBYTE / 2;
@@ -92,9 +95,8 @@ class GatewayConnectionTest {
     }
   }
 
-  private final MultiThreadIoEventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-  private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
+  private final TestLoops loops;
+  private final ChannelGroup connections;
   private final RpcCounters counters = new RpcCounters();
   private final BlockingQueue<Unary> calls = new LinkedBlockingQueue<>();
   private final BlockingQueue<Stream> streams = new LinkedBlockingQueue<>();
@@ -103,6 +105,11 @@ class GatewayConnectionTest {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private Gateway gateway;
   private InetSocketAddress address;
+
+  GatewayConnectionTest(int clientLoops) {
+    loops = TestLoops.withClientLoops(clientLoops);
+    connections = new DefaultChannelGroup(loops.node().next());
+  }
 
   @BeforeEach
   void open() throws Exception {
@@ -119,10 +126,17 @@ class GatewayConnectionTest {
         new RpcMethods(
             Map.of("etcdserverpb.KV/Range", range, "etcdserverpb.KV/Put", put),
             Map.of("etcdserverpb.Watch/Watch", watch));
-    var services = new RpcServices(rpcs, counters, Runnable::run, loop, 8 * MEBIBYTE, true);
+    var services =
+        new RpcServices(rpcs, counters, Runnable::run, loops.clients(), 8 * MEBIBYTE, true);
     gateway = new Gateway(services, MAX_REQUEST);
     var pages = new HttpPages(Map.of()).with(gateway);
-    var port = new HttpPort(loop, NioServerSocketChannel::new, pages, Runnable::run, connections);
+    var port =
+        new HttpPort(
+            loops.clients().group(),
+            NioServerSocketChannel::new,
+            pages,
+            Runnable::run,
+            connections);
     port.listen(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     address = (InetSocketAddress) port.addresses().getFirst();
   }
@@ -134,7 +148,7 @@ class GatewayConnectionTest {
       socket.close();
     }
     gateway.close();
-    loop.shutdownGracefully(0, 1, SECONDS).sync();
+    loops.end();
   }
 
   private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
@@ -142,11 +156,11 @@ class GatewayConnectionTest {
   }
 
   private void onLoop(Runnable task) throws Exception {
-    loop.submit(task).get(20, SECONDS);
+    loops.node().submit(task).get(20, SECONDS);
   }
 
   private <T> T ask(Callable<T> question) throws Exception {
-    return loop.submit(question).get(20, SECONDS);
+    return loops.node().submit(question).get(20, SECONDS);
   }
 
   private Socket send(String text) throws IOException {

@@ -12,8 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
@@ -38,18 +36,20 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests clients that bend gRPC's protocol, and what the node learns about a caller.
+@ParameterizedClass(name = "{0} client loops")
+@ValueSource(ints = {0, 2})
 class GrpcProtocolTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final String PUT = "etcdserverpb.KV/Put";
   private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
   private static final String WATCH = "etcdserverpb.Watch/Watch";
 
-  private final MultiThreadIoEventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final TestLoops loops;
   private final LinkedBlockingQueue<Rpc.Metadata> served = new LinkedBlockingQueue<>();
   private final CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
   private final Metadata headers = new Metadata();
@@ -87,11 +87,16 @@ class GrpcProtocolTest {
     return rpcs;
   }
 
+  GrpcProtocolTest(int clientLoops) {
+    loops = TestLoops.withClientLoops(clientLoops);
+  }
+
   @BeforeEach
   void open() throws Exception {
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     services =
-        new RpcServices(methods(), new RpcCounters(), Runnable::run, loop, 3 * MEBIBYTE, true);
+        new RpcServices(
+            methods(), new RpcCounters(), Runnable::run, loops.clients(), 3 * MEBIBYTE, true);
     port =
         new ClientPort(
             List.of(at),
@@ -99,7 +104,8 @@ class GrpcProtocolTest {
                 MEBIBYTE,
                 100,
                 new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
-            new ClientPort.Parts(loop, NioServerSocketChannel::new, services, List::of));
+            new ClientPort.Parts(
+                loops.clients().group(), NioServerSocketChannel::new, services, List::of));
     port.start();
     channel =
         NettyChannelBuilder.forAddress(at).usePlaintext().compressorRegistry(compressors).build();
@@ -109,7 +115,7 @@ class GrpcProtocolTest {
   void close() throws Exception {
     channel.shutdownNow();
     port.stop();
-    loop.shutdownGracefully(0, 1, SECONDS).sync();
+    loops.end();
   }
 
   /// A call that may send any number of messages.
@@ -194,7 +200,7 @@ class GrpcProtocolTest {
     for (var call : calls) {
       call.finish();
     }
-    assertThat(loop.submit(() -> services.unfinished().bytes()).get()).isZero();
+    assertThat(loops.node().submit(() -> services.unfinished().bytes()).get()).isZero();
   }
 
   @Test

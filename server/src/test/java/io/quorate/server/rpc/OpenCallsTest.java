@@ -9,8 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeRequest;
@@ -33,19 +31,26 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests open and new calls when the server stops.
+@ParameterizedClass(name = "{0} client loops")
+@ValueSource(ints = {0, 2})
 class OpenCallsTest {
   private static final String STOPPED = "etcdserver: server stopped";
 
-  private final MultiThreadIoEventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final TestLoops loops;
   private final RpcCounters counters = new RpcCounters();
   private final LinkedBlockingQueue<Rpc.Reply> asked = new LinkedBlockingQueue<>();
   private final LinkedBlockingQueue<StreamRpc.Responses> streams = new LinkedBlockingQueue<>();
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private ClientPort port;
   private ManagedChannel channel;
+
+  OpenCallsTest(int clientLoops) {
+    loops = TestLoops.withClientLoops(clientLoops);
+  }
 
   @BeforeEach
   void open() throws Exception {
@@ -64,7 +69,7 @@ class OpenCallsTest {
                 100,
                 new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
             new ClientPort.Parts(
-                loop,
+                loops.clients().group(),
                 NioServerSocketChannel::new,
                 new RpcServices(
                     new RpcMethods(
@@ -72,7 +77,7 @@ class OpenCallsTest {
                         Map.of("etcdserverpb.KV/RangeStream", watch)),
                     counters,
                     Runnable::run,
-                    loop,
+                    loops.clients(),
                     1 << 20,
                     false),
                 List::of));
@@ -84,7 +89,7 @@ class OpenCallsTest {
   void close() throws Exception {
     channel.shutdownNow();
     port.stop();
-    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    loops.end();
   }
 
   private final class IgnoredEvents implements StreamRpc.Requests {
@@ -130,7 +135,7 @@ class OpenCallsTest {
   }
 
   private void onLoop(Runnable task) throws Exception {
-    loop.submit(task).get(10, TimeUnit.SECONDS);
+    loops.node().submit(task).get(10, TimeUnit.SECONDS);
   }
 
   @Test

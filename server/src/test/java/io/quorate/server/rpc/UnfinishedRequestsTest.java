@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests requests that arrive slowly or never completely.
 class UnfinishedRequestsTest {
-  private final UnfinishedRequests requests = new UnfinishedRequests(100, Runnable::run);
+  private final UnfinishedRequests requests = new UnfinishedRequests(100);
   private final List<String> refused = new ArrayList<>();
 
   private ServerStreamTracer begin(String name) {
@@ -20,10 +20,14 @@ class UnfinishedRequestsTest {
     tracer
         .filterContext(Context.ROOT)
         .run(() ->
-            requests.ofThisCall((code, text) -> {
-              assertThat(code).isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
-              refused.add(name);
-            }));
+            requests
+                .ofThisCall()
+                .onRefusal(
+                    Runnable::run,
+                    (code, text) -> {
+                      assertThat(code).isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
+                      refused.add(name);
+                    }));
     return tracer;
   }
 
@@ -40,6 +44,15 @@ class UnfinishedRequestsTest {
     small.inboundWireSize(1);
     assertThat(refused).containsExactly("large");
     assertThat(requests.bytes()).isEqualTo(41);
+  }
+
+  /// On a client loop, bytes arrive before the node loop has started the call.
+  @Test
+  void callLearnsOfARefusalBeforeItsStart() {
+    var share = requests.newShare();
+    share.hold(101);
+    share.onRefusal(Runnable::run, (code, text) -> refused.add("late"));
+    assertThat(refused).containsExactly("late");
   }
 
   @Test

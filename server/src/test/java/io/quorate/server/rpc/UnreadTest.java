@@ -9,8 +9,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeRequest;
@@ -34,19 +32,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests clients that do not read their responses.
+@ParameterizedClass(name = "{0} client loops")
+@ValueSource(ints = {0, 2})
 class UnreadTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final int LIMIT = 3 * MEBIBYTE;
   private static final int PART = MEBIBYTE / 2;
   private static final int STREAMS = 20;
 
-  private final MultiThreadIoEventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final TestLoops loops;
   private final AtomicLong sent = new AtomicLong();
   private ClientPort port;
   private ManagedChannel channel;
+
+  UnreadTest(int clientLoops) {
+    loops = TestLoops.withClientLoops(clientLoops);
+  }
 
   @BeforeEach
   void open() throws Exception {
@@ -64,9 +69,10 @@ class UnreadTest {
                 100,
                 new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20))),
             new ClientPort.Parts(
-                loop,
+                loops.clients().group(),
                 NioServerSocketChannel::new,
-                new RpcServices(rpcs, new RpcCounters(), Runnable::run, loop, LIMIT, false),
+                new RpcServices(
+                    rpcs, new RpcCounters(), Runnable::run, loops.clients(), LIMIT, false),
                 List::of));
     port.start();
     // A small window, so that unread responses wait at the server.
@@ -92,7 +98,7 @@ class UnreadTest {
   void close() throws Exception {
     channel.shutdownNow();
     port.stop();
-    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    loops.end();
   }
 
   private static final class Asked extends ClientCall.Listener<RangeResponse> {

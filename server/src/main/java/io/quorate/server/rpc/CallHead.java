@@ -1,0 +1,63 @@
+package io.quorate.server.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.quorate.api.connection.Headers;
+import io.quorate.services.rpc.Rpc;
+import org.jspecify.annotations.Nullable;
+
+/// What the node needs of a call's headers and connection. It is read on the connection's loop.
+///
+/// @param metadata a status if a header is not valid
+/// @param clientVersion null if the client has sent none
+/// @param request counts the bytes of the request while it arrives
+record CallHead(
+    StatusOr<Rpc.Metadata> metadata,
+    @Nullable String clientVersion,
+    UnfinishedRequests.Share request) {
+  private static final Metadata.Key<String> CLIENT_VERSION =
+      MetadataKeys.named(Headers.CLIENT_VERSION);
+
+  static CallHead of(ServerCall<?, ?> call, Metadata headers, UnfinishedRequests unfinished) {
+    return new CallHead(parse(call, headers), headers.get(CLIENT_VERSION), unfinished.ofThisCall());
+  }
+
+  /// @return null if a header is not valid; then the call has been refused
+  Rpc.@Nullable Metadata metadataOr(UnfinishedRequests.Refusal refusal) {
+    if (metadata.hasValue()) {
+      return metadata.getValue();
+    }
+    var status = metadata.getStatus();
+    refusal.fail(status.getCode().value(), String.valueOf(status.getDescription()));
+    return null;
+  }
+
+  private static StatusOr<Rpc.Metadata> parse(ServerCall<?, ?> call, Metadata headers) {
+    var timeout = GrpcTimeout.malformed(headers);
+    if (timeout != null) {
+      return StatusOr.fromStatus(
+          Status.INTERNAL.withDescription("quorate: malformed grpc-timeout: " + timeout));
+    }
+    var caller = Caller.of(call.getAttributes());
+    try {
+      return StatusOr.fromValue(
+          Rpc.Metadata.parse(key -> valueOf(key, headers))
+              .from(caller.address(), caller.commonName()));
+    } catch (IllegalArgumentException e) {
+      return StatusOr.fromStatus(
+          Status.INVALID_ARGUMENT.withDescription("quorate: " + e.getMessage()));
+    }
+  }
+
+  /// Of several tokens the first counts, as in etcd. Of other repeated values, the last counts.
+  private static @Nullable String valueOf(String name, Metadata headers) {
+    var key = MetadataKeys.named(name);
+    if (name.equals(Headers.TOKEN) || name.equals(Headers.AUTHORIZATION)) {
+      var all = headers.getAll(key);
+      return all == null ? null : all.iterator().next();
+    }
+    return headers.get(key);
+  }
+}

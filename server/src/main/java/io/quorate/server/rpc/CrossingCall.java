@@ -1,0 +1,278 @@
+package io.quorate.server.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.quorate.base.Bytes;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A call whose connection is on a client loop. Its two halves share no mutable state, and talk
+/// through the mailboxes of that loop.
+///
+/// Both directions have a window, so that no message waits for a round trip between the loops. The
+/// receiving half returns credit whenever it has passed on half a window.
+final class CrossingCall {
+  /// The window for requests. One request of any size may exceed it.
+  private static final int READ_AHEAD_BYTES = 32 << 10;
+
+  /// What a request counts for the window, without its bytes.
+  private static final int REQUEST_OVERHEAD = 100;
+
+  private final ClientLoops.Link link;
+  private final ServerCall<InputStream, Bytes> call;
+  private final UnfinishedRequests unfinished;
+  private final OnClientLoop client = new OnClientLoop();
+  private final OnNodeLoop node = new OnNodeLoop();
+
+  private record Request(InputStream message, int bytes) {}
+
+  CrossingCall(
+      ClientLoops.Link link, ServerCall<InputStream, Bytes> call, UnfinishedRequests unfinished) {
+    this.link = link;
+    this.call = call;
+    this.unfinished = unfinished;
+  }
+
+  /// Called on the client loop.
+  ///
+  /// @param handler starts the call on the node loop
+  ServerCall.Listener<InputStream> start(
+      Function<ServerCall<InputStream, Bytes>, ServerCall.Listener<InputStream>> handler) {
+    link.toNode().post(() -> node.handler = handler.apply(node));
+    call.request(1);
+    return client;
+  }
+
+  /// Listens to the connection.
+  private final class OnClientLoop extends ServerCall.Listener<InputStream> {
+    /// The requests for which the node has not returned credit.
+    private long requestBytes;
+
+    /// The responses for which the node has not got credit.
+    private long responseBytes;
+
+    private long responseWindow = Long.MAX_VALUE;
+
+    @Override
+    public void onMessage(InputStream stream) {
+      var message = BytesMarshaller.detached(stream);
+      var request = new Request(message, REQUEST_OVERHEAD + message.available());
+      link.toNode().post(() -> node.onRequest(request), request.bytes);
+      requestBytes += request.bytes;
+      if (requestBytes < READ_AHEAD_BYTES) {
+        call.request(1);
+      }
+    }
+
+    void onRequestsTaken(long bytes) {
+      boolean wasPaused = requestBytes >= READ_AHEAD_BYTES;
+      requestBytes -= bytes;
+      if (wasPaused && requestBytes < READ_AHEAD_BYTES) {
+        call.request(1);
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      link.toNode().post(node::onHalfClose);
+    }
+
+    @Override
+    public void onCancel() {
+      link.toNode().post(node::onCancel);
+    }
+
+    @Override
+    public void onComplete() {
+      link.toNode().post(node::onComplete);
+    }
+
+    void setResponseWindow(int bytes) {
+      responseWindow = bytes;
+      call.setOnReadyThreshold(bytes / 2);
+    }
+
+    void send(Bytes response) {
+      call.sendMessage(response);
+      responseBytes += response.length();
+      onReady();
+    }
+
+    @Override
+    public void onReady() {
+      if (responseBytes >= responseWindow / 2 && call.isReady()) {
+        long bytes = responseBytes;
+        responseBytes = 0;
+        link.toNode().post(() -> node.onResponsesTaken(bytes));
+      }
+    }
+  }
+
+  /// Stands for the connection. Like gRPC, it never calls the handler from within one of the
+  /// handler's own calls.
+  private final class OnNodeLoop extends ServerCall<InputStream, Bytes> {
+    private ServerCall.@Nullable Listener<InputStream> handler;
+
+    /// Requests that the handler has not asked for yet.
+    private final ArrayDeque<Request> waiting = new ArrayDeque<>(2);
+
+    private long waitingBytes;
+    private UnfinishedRequests.@Nullable Share memory;
+    private int demand;
+    private long takenBytes;
+    private boolean isEndWaiting;
+    private boolean isDelivering;
+
+    private long responseBytes;
+    private long responseWindow = Long.MAX_VALUE;
+    private boolean isClosed;
+    private boolean isCancelled;
+
+    void onRequest(Request request) {
+      if (!isClosed) {
+        waiting.add(request);
+        waitingBytes += request.bytes;
+        deliver();
+      }
+    }
+
+    void onHalfClose() {
+      isEndWaiting = true;
+      deliver();
+    }
+
+    private void deliver() {
+      isDelivering = true;
+      try {
+        while (handler != null && demand > 0 && !waiting.isEmpty()) {
+          demand--;
+          var request = waiting.remove();
+          waitingBytes -= request.bytes;
+          takenBytes += request.bytes;
+          handler.onMessage(request.message);
+        }
+        if (handler != null && isEndWaiting && waiting.isEmpty() && !isClosed) {
+          isEndWaiting = false;
+          handler.onHalfClose();
+        }
+      } finally {
+        isDelivering = false;
+      }
+      countWaiting();
+      if (takenBytes >= READ_AHEAD_BYTES / 2 && !isClosed) {
+        long bytes = takenBytes;
+        takenBytes = 0;
+        link.toClient().post(() -> client.onRequestsTaken(bytes));
+      }
+    }
+
+    private void countWaiting() {
+      if (memory == null && waitingBytes > 0) {
+        memory = unfinished.newShare().onRefusal(link.node(), this::refuse);
+      }
+      if (memory != null) {
+        memory.hold(waitingBytes);
+      }
+    }
+
+    private void refuse(int code, String text) {
+      if (!isClosed) {
+        close(Statuses.of(code, text), new Metadata());
+        onCancel();
+      }
+    }
+
+    void onResponsesTaken(long bytes) {
+      boolean wasReady = isReady();
+      responseBytes -= bytes;
+      if (handler != null && !wasReady && isReady()) {
+        handler.onReady();
+      }
+    }
+
+    void onCancel() {
+      isCancelled = true;
+      var ended = end();
+      if (ended != null) {
+        ended.onCancel();
+      }
+    }
+
+    void onComplete() {
+      var ended = end();
+      if (ended != null) {
+        ended.onComplete();
+      }
+    }
+
+    private ServerCall.@Nullable Listener<InputStream> end() {
+      dropRequests();
+      var ended = handler;
+      handler = null;
+      return ended;
+    }
+
+    private void dropRequests() {
+      isClosed = true;
+      waiting.clear();
+      waitingBytes = 0;
+      countWaiting();
+    }
+
+    @Override
+    public void request(int count) {
+      demand += count;
+      if (!isDelivering && !waiting.isEmpty()) {
+        link.node().execute(this::deliver);
+      }
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+      if (!isClosed) {
+        link.toClient().post(() -> call.sendHeaders(headers));
+      }
+    }
+
+    @Override
+    public void sendMessage(Bytes response) {
+      if (!isClosed) {
+        responseBytes += response.length();
+        link.toClient().post(() -> client.send(response));
+      }
+    }
+
+    @Override
+    public void setOnReadyThreshold(int bytes) {
+      responseWindow = bytes;
+      link.toClient().post(() -> client.setResponseWindow(bytes));
+    }
+
+    @Override
+    public boolean isReady() {
+      return !isClosed && responseBytes < responseWindow;
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (!isClosed) {
+        dropRequests();
+        link.toClient().post(() -> call.close(status, trailers));
+      }
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return isCancelled;
+    }
+
+    @Override
+    public MethodDescriptor<InputStream, Bytes> getMethodDescriptor() {
+      return call.getMethodDescriptor();
+    }
+  }
+}
