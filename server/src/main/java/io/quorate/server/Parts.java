@@ -23,6 +23,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.store.KvStore;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.values.PointerCache;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
@@ -90,7 +91,12 @@ final class Parts {
 
     stores =
         new KvStores(
-            new KvStore.Ports(engines, storageWorker, readers.readers(), null),
+            new KvStore.Ports(
+                engines,
+                storageWorker,
+                readers.readers(),
+                null,
+                new PointerCache(config.storage().caches().pointers()).of(Node.DEFAULT_GROUP)),
             new GroupEngines(engines.in(config.dataDir().resolve("groups"))),
             KvStore.Limits.forHeap(Runtime.getRuntime().maxMemory())
                 .withCaches(

@@ -30,6 +30,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.StoreInstallation;
 import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import io.quorate.store.watch.History;
 import io.quorate.store.watch.WriteObserver;
@@ -57,11 +58,16 @@ public final class KvStore implements StateMachine<Outcome> {
   /// @param storage writes to engines
   /// @param readers read from engines
   /// @param shared the memory that the store shares with others, if any
+  /// @param pointers the store's part of the node's cache of pointers
   public record Ports(
-      Engines engines, Worker storage, Readers readers, @Nullable SharedMemory shared) {
+      Engines engines,
+      Worker storage,
+      Readers readers,
+      @Nullable SharedMemory shared,
+      PointerCache.Part pointers) {
     /// The ports of a store that has one reader, and shares no memory.
     public Ports(Engines engines, Worker storage, Worker reader) {
-      this(engines, storage, Readers.of(reader), null);
+      this(engines, storage, Readers.of(reader), null, PointerCache.small());
     }
   }
 
@@ -196,7 +202,8 @@ public final class KvStore implements StateMachine<Outcome> {
   ///
   /// @throws EngineException if it cannot be read
   public static KvStore open(Ports ports, Limits limits, String directory) {
-    var engine = ValueLog.open(ports.engines().open(directory), limits.valueFiles());
+    var engine =
+        ValueLog.open(ports.engines().open(directory), limits.valueFiles(), ports.pointers());
     return new KvStore(
         ports, limits, new SharedEngine(ports.engines(), ports.storage(), directory, engine));
   }
@@ -262,7 +269,8 @@ public final class KvStore implements StateMachine<Outcome> {
 
   @Override
   public Installation install(String directory) {
-    return new StoreInstallation(ports.engines(), ports.storage(), directory, limits.valueFiles());
+    return new StoreInstallation(
+        ports.engines(), ports.storage(), directory, limits.valueFiles(), ports.pointers());
   }
 
   @Override

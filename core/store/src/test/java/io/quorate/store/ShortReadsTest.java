@@ -6,6 +6,7 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
 import io.quorate.store.engine.Readers;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.values.PointerCache;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +29,10 @@ class ShortReadsTest {
     store.flush();
     var readers = new Readers(List.of(store.reader), List.of(scans), store.reader, store.reader);
     store.store =
-        KvStore.open(new KvStore.Ports(store.engines, store.storage, readers, null), LIMITS, "1");
+        KvStore.open(
+            new KvStore.Ports(store.engines, store.storage, readers, null, PointerCache.small()),
+            LIMITS,
+            "1");
     store.store.range(StoreHarness.parsed(StoreHarness.rangeOf("k", "l")), longAnswers::add);
     store.settle();
   }

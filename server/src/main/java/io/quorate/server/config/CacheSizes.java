@@ -10,7 +10,9 @@ import java.lang.management.ManagementFactory;
 /// @param versions the live versions of the keys in the group `default`
 /// @param values the frequently read values of the group `default`
 /// @param otherGroups the versions and values of all other groups together
-public record CacheSizes(long storage, long versions, long values, long otherGroups) {
+/// @param pointers the places of large values in their files, for all groups
+public record CacheSizes(
+    long storage, long versions, long values, long otherGroups, long pointers) {
   private static final long MIB = 1 << 20;
   private static final long MIN_BUDGET = 32 * MIB;
   private static final long MAX_BUDGET = 1L << 40;
@@ -68,7 +70,9 @@ public record CacheSizes(long storage, long versions, long values, long otherGro
     long onHeap = Math.min(budget - part(budget, 4, 48 * MIB), part(heapBytes, 8, 32 * MIB));
     long otherGroups = onHeap / 4;
     long values = part(onHeap - otherGroups, 8, 16 * MIB);
-    return new CacheSizes(budget - onHeap, onHeap - otherGroups - values, values, otherGroups);
+    long pointers = Math.min((budget - onHeap) / 8, heapBytes / 64);
+    return new CacheSizes(
+        budget - onHeap - pointers, onHeap - otherGroups - values, values, otherGroups, pointers);
   }
 
   /// A fraction of a total. A small fraction is raised to `least`, but not above half of the total.
@@ -78,6 +82,6 @@ public record CacheSizes(long storage, long versions, long values, long otherGro
 
   /// The whole budget.
   public long total() {
-    return storage + versions + values + otherGroups;
+    return storage + versions + values + otherGroups + pointers;
   }
 }

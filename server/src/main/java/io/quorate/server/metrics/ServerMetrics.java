@@ -178,6 +178,7 @@ public final class ServerMetrics {
         List.of("cache"),
         limits -> {
           limits.add((double) sizes.storage(), "storage");
+          limits.add((double) sizes.pointers(), "pointers");
           limits.add((double) sizes.versions(), "versions");
           limits.add((double) sizes.values(), "values");
           limits.add((double) sizes.otherGroups(), "other_groups");

@@ -42,16 +42,16 @@ class CacheSizesTest {
   @Test
   void budgetIsDividedAsDocumented() {
     assertThat(sizes("96MiB", 1024, 1))
-        .isEqualTo(new CacheSizes(48 * MIB, 20 * MIB, 16 * MIB, 12 * MIB));
+        .isEqualTo(new CacheSizes(42 * MIB, 20 * MIB, 16 * MIB, 12 * MIB, 6 * MIB));
     assertThat(sizes("1GiB", 16_384, 1))
-        .isEqualTo(new CacheSizes(256 * MIB, 504 * MIB, 72 * MIB, 192 * MIB));
+        .isEqualTo(new CacheSizes(224 * MIB, 504 * MIB, 72 * MIB, 192 * MIB, 32 * MIB));
   }
 
   @Test
   void storageGetsWhatTheHeapHasNoRoomFor() {
-    assertThat(sizes("512MiB", 512, 1).storage()).isEqualTo((512 - 64) * MIB);
-    assertThat(sizes("256MiB", 1024, 2).storage()).isEqualTo((256 - 64) * MIB);
-    assertThat(sizes("auto", 32, 1).storage()).isEqualTo((96 - 16) * MIB);
+    assertThat(sizes("512MiB", 512, 1).storage()).isEqualTo((512 - 64 - 8) * MIB);
+    assertThat(sizes("256MiB", 1024, 2).storage()).isEqualTo((256 - 64 - 8) * MIB);
+    assertThat(sizes("auto", 32, 1).storage()).isEqualTo((96 - 16) * MIB - MIB / 2);
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import java.util.Collections;
 import java.util.List;
@@ -100,7 +101,12 @@ public final class KvMachines {
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
     var ports =
-        new KvStore.Ports(storage(host, Node.DEFAULT_GROUP), host.storage(), host.readers(), null);
+        new KvStore.Ports(
+            storage(host, Node.DEFAULT_GROUP),
+            host.storage(),
+            host.readers(),
+            null,
+            PointerCache.small());
     var opener = new KvStores(ports, storageOfOthers(host), limits, opened::put);
     openers.put(host.id(), opener);
     return opener;

@@ -55,7 +55,11 @@ public final class KvStores implements Node.StateMachines<Outcome> {
             ? KvStore.open(ports, limits, directory)
             : KvStore.open(
                 new KvStore.Ports(
-                    ofOthers.of(group), ports.storage(), ports.readers().rotated(group), shared),
+                    ofOthers.of(group),
+                    ports.storage(),
+                    ports.readers().rotated(group),
+                    shared,
+                    ports.pointers().ofGroup(group)),
                 limits.ofOneGroup(),
                 directory);
     unserved.put(group, store);

@@ -30,7 +30,8 @@ public final class Fetcher {
 
   private record Fetch(ReadSet readSet, Runnable then) {}
 
-  private record KeyToFetch(Bytes key, boolean withValue) {}
+  /// @param cached the live version, or a delete; null if the cache does not know the key
+  private record KeyToFetch(Bytes key, boolean withValue, @Nullable Version cached) {}
 
   private record Fetched(List<@Nullable Version> versions, List<@Nullable Bytes> keyValues) {}
 
@@ -105,7 +106,7 @@ public final class Fetcher {
     var keys = new ArrayList<KeyToFetch>(values.size());
     values.forEach((key, withValue) -> {
       cache.onFetchStart(key);
-      keys.add(new KeyToFetch(key, withValue));
+      keys.add(new KeyToFetch(key, withValue, cache.version(key)));
     });
     engine.run(
         reader,
@@ -115,12 +116,14 @@ public final class Fetcher {
 
   private Fetched fetch(
       Engine from, List<KeyToFetch> keys, List<ReadSet.Range> ranges, List<Long> leases) {
-    try (var snapshot = from.snapshot()) {
-      var engineKeys = new EngineKeys(snapshot);
-      leases.forEach(lease -> readAhead(engineKeys, lease));
-      ranges.forEach(range -> readAhead(engineKeys, range));
-      return fetch(engineKeys, keys);
+    if (!ranges.isEmpty() || !leases.isEmpty()) {
+      try (var snapshot = from.snapshot()) {
+        var engineKeys = new EngineKeys(snapshot);
+        leases.forEach(lease -> readAhead(engineKeys, lease));
+        ranges.forEach(range -> readAhead(engineKeys, range));
+      }
     }
+    return fetch(new EngineKeys(from), keys);
   }
 
   private void readAhead(EngineKeys from, ReadSet.Range range) {
@@ -146,8 +149,26 @@ public final class Fetcher {
     }
   }
 
+  private static List<@Nullable Version> versions(EngineKeys from, List<KeyToFetch> keys) {
+    var unknown = new ArrayList<Bytes>();
+    for (var each : keys) {
+      if (each.cached == null) {
+        unknown.add(each.key);
+      }
+    }
+    var stored = from.live(unknown).iterator();
+    var versions = new ArrayList<@Nullable Version>(keys.size());
+    for (var each : keys) {
+      var version = each.cached == null ? stored.next() : each.cached;
+      versions.add(version == null || version.isDelete() ? null : version);
+    }
+    return versions;
+  }
+
+  /// Needs no snapshot. A value is missing only if its key has changed, and then the cache ignores
+  /// the result.
   private static Fetched fetch(EngineKeys from, List<KeyToFetch> keys) {
-    var versions = from.live(keys.stream().map(KeyToFetch::key).toList());
+    var versions = versions(from, keys);
     var places = new ArrayList<Integer>();
     var found = new ArrayList<Found>();
     var budget = new ResponseBudget(VALUE_BYTES);
@@ -159,7 +180,7 @@ public final class Fetcher {
       }
     }
     var keyValues = new ArrayList<@Nullable Bytes>(Collections.nCopies(keys.size(), null));
-    var values = from.keyValues(found);
+    var values = from.retainedKeyValues(found);
     for (int i = 0; i < places.size(); i++) {
       keyValues.set(places.get(i), values.get(i));
     }

@@ -117,16 +117,21 @@ public class EngineKeys implements Keys {
     var keyValues = new ArrayList<Bytes>(found.size());
     for (int from = 0; from < found.size(); from += VALUE_BATCH) {
       var part = found.subList(from, Math.min(from + VALUE_BATCH, found.size()));
-      var revisions = new ArrayList<Bytes>(part.size());
-      for (var each : part) {
-        revisions.add(Layout.revision(each.version().mod(), each.version().sub()));
-      }
-      var values = view.getAll(Family.REV, revisions);
+      var values = retainedKeyValues(part);
       for (int i = 0; i < part.size(); i++) {
         keyValues.add(required(values.get(i), part.get(i).key(), part.get(i).version()));
       }
     }
     return keyValues;
+  }
+
+  /// Like [#keyValues], but null stands for a version that a compaction has discarded.
+  public List<@Nullable Bytes> retainedKeyValues(List<Found> found) {
+    var revisions = new ArrayList<Bytes>(found.size());
+    for (var each : found) {
+      revisions.add(Layout.revision(each.version().mod(), each.version().sub()));
+    }
+    return view.getAll(Family.REV, revisions);
   }
 
   @Override

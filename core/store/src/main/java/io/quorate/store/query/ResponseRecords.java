@@ -9,6 +9,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.request.Request.SortTarget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The `mvccpb.KeyValue` records of a response. They are read and encoded in batches, so that at
 /// most one batch is in memory twice.
@@ -16,12 +17,19 @@ public final class ResponseRecords {
   private static final int PART = 256;
   private static final long PART_BYTES = 1 << 20;
 
+  /// Records of this size are kept as they were read. Joining them would cost a copy, and hardly
+  /// save memory.
+  private static final long LARGE = 512;
+
   private final Keys keys;
   private final int field;
   private final boolean withValues;
   private final boolean withLeases;
   private final ResponseBudget budget;
-  private final List<Bytes> encoded = new ArrayList<>();
+
+  /// Each writes a batch that has been read.
+  private final List<Consumer<ProtoWriter>> done = new ArrayList<>();
+
   private final List<Found> part = new ArrayList<>();
 
   private int count;
@@ -65,7 +73,7 @@ public final class ResponseRecords {
       return false;
     }
     if (part.size() == PART || partSize >= PART_BYTES) {
-      encodePart();
+      endPart();
     }
     part.add(found);
     count++;
@@ -84,14 +92,20 @@ public final class ResponseRecords {
   }
 
   void writeTo(ProtoWriter out) {
-    encoded.forEach(out::raw);
+    done.forEach(batch -> batch.accept(out));
     writePart(out);
   }
 
-  private void encodePart() {
-    var out = new ProtoWriter((int) partSize);
-    writePart(out);
-    encoded.add(out.done());
+  private void endPart() {
+    if (withValues && partSize >= LARGE * part.size()) {
+      var keyValues = keys.keyValues(part);
+      done.add(out -> keyValues.forEach(keyValue -> out.message(field, keyValue)));
+    } else {
+      var encoder = new ProtoWriter((int) partSize);
+      writePart(encoder);
+      var encoded = encoder.done();
+      done.add(out -> out.raw(encoded));
+    }
     part.clear();
     partSize = 0;
   }

@@ -12,6 +12,7 @@ import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome.Settled;
 import io.quorate.store.session.SessionState;
+import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,9 @@ public final class SnapshotReader {
   ///
   /// @param directory an empty directory
   public SnapshotReader(Engines engines, String directory) {
-    filled = new StoreInstallation(engines, AT_ONCE, directory, ValueLog.Sizes.DEFAULT);
+    filled =
+        new StoreInstallation(
+            engines, AT_ONCE, directory, ValueLog.Sizes.DEFAULT, PointerCache.small());
     pieces = filled.pieces();
   }
 

@@ -20,6 +20,7 @@ import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome.Settled;
 import io.quorate.store.session.SessionState;
+import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,19 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   private final Worker storage;
   private final String directory;
   private final ValueLog.Sizes valueFiles;
+  private final PointerCache.Part pointers;
 
   private @Nullable Engine engine;
   private final ImageReader pieces = new ImageReader(this);
   private Memtable changes = new Memtable();
 
   public StoreInstallation(
-      Engines engines, Worker storage, String directory, ValueLog.Sizes valueFiles) {
+      Engines engines,
+      Worker storage,
+      String directory,
+      ValueLog.Sizes valueFiles,
+      PointerCache.Part pointers) {
+    this.pointers = pointers;
     this.valueFiles = valueFiles;
     this.engines = engines;
     this.storage = storage;
@@ -58,7 +65,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   private Engine engine() {
     if (engine == null) {
       engines.delete(directory);
-      engine = ValueLog.open(engines.open(directory), valueFiles);
+      engine = ValueLog.open(engines.open(directory), valueFiles, pointers);
     }
     return engine;
   }

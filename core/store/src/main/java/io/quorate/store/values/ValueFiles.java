@@ -14,6 +14,7 @@ import io.quorate.store.mvcc.Layout;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.ValueFile;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -23,9 +24,6 @@ import java.util.regex.Pattern;
 /// The files of a store, and how much of each is live. Every change also goes into a batch, which
 /// the caller has to write next. Only the thread that writes to the engine may change them.
 final class ValueFiles {
-  /// The key and the length before each value.
-  static final int HEAD = Layout.REVISION_LENGTH + Integer.BYTES;
-
   private static final String SUFFIX = ".values";
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
 
@@ -41,6 +39,11 @@ final class ValueFiles {
   private final Folder folder;
   private final long fileBytes;
   private final TreeMap<Long, ValueFile> files;
+  private final PointerCache.Part cache;
+
+  /// The keys of [#files], for other threads.
+  private volatile long[] live = {};
+
   private final TreeSet<Long> due = new TreeSet<>();
 
   /// Files without live values. The durable state may still point to them.
@@ -53,7 +56,8 @@ final class ValueFiles {
   private volatile long liveBytes;
 
   /// @throws EngineException if a file is missing or too short
-  ValueFiles(Engine engine, long fileBytes) {
+  ValueFiles(Engine engine, long fileBytes, PointerCache.Part cache) {
+    this.cache = cache;
     this.folder = engine.folder();
     this.fileBytes = fileBytes;
     this.files = Meta.valueFiles(engine);
@@ -74,6 +78,13 @@ final class ValueFiles {
       count(number, ValueFile.EMPTY, file);
     });
     unused.addAll(present);
+    publish();
+  }
+
+  private void publish() {
+    if (live.length != files.size()) {
+      live = files.keySet().stream().mapToLong(Long::longValue).toArray();
+    }
   }
 
   static String nameOf(long file) {
@@ -86,16 +97,14 @@ final class ValueFiles {
       return;
     }
     var file = files.getOrDefault(newest, ValueFile.EMPTY);
-    var out = new WireWriter(values.stream().mapToInt(each -> HEAD + each.bytes.length()).sum());
+    var out =
+        new WireWriter(values.stream().mapToInt(each -> Records.HEAD + each.bytes.length()).sum());
     for (var value : values) {
       require(value.key.length() == Layout.REVISION_LENGTH, "%s is no revision", value.key);
-      int length = value.bytes.length();
-      out.raw(value.key);
-      out.u32(length);
       var pointer =
-          new Pointer(
-              newest, file.length() + out.length(), length, Pointer.checksumOf(value.bytes));
-      out.raw(value.bytes);
+          new Pointer(newest, file.length() + out.length(), Records.HEAD + value.bytes.length());
+      Records.write(value.key, value.bytes, out);
+      cache.put(value.key, pointer);
       batch.put(Family.REV, value.key, pointer.encode());
     }
     folder.append(nameOf(newest), Bytes.of(out.array(), 0, out.length()));
@@ -109,7 +118,7 @@ final class ValueFiles {
   /// Notes that a batch removes or replaces these pointers.
   void release(List<Pointer> pointers, Batch batch) {
     var released = new TreeMap<Long, Long>();
-    pointers.forEach(each -> released.merge(each.file(), (long) HEAD + each.length(), Long::sum));
+    pointers.forEach(each -> released.merge(each.file(), (long) each.length(), Long::sum));
     released.forEach((number, dead) -> {
       var file = files.getOrDefault(number, ValueFile.EMPTY);
       require(dead <= file.live(), "%s has %s, but loses %s bytes", nameOf(number), file, dead);
@@ -130,6 +139,7 @@ final class ValueFiles {
       Meta.putValueFile(batch, number, null);
       count(number, before, ValueFile.EMPTY);
     }
+    publish();
   }
 
   private void count(long number, ValueFile before, ValueFile now) {
@@ -154,9 +164,9 @@ final class ValueFiles {
     return files.isEmpty();
   }
 
-  /// Whether a file has live values.
+  /// Whether a file has live values. Any thread may ask.
   boolean isLive(long number) {
-    return files.containsKey(number);
+    return Arrays.binarySearch(live, number) >= 0;
   }
 
   /// The length of a file that has live values.

@@ -36,6 +36,7 @@ public final class ValueLog extends ValueView implements Engine {
 
   private final Engine engine;
   private final Sizes sizes;
+  private final Sources sources;
   private final Pins pins;
   private final ValueFiles files;
   private boolean isEnabled;
@@ -54,17 +55,19 @@ public final class ValueLog extends ValueView implements Engine {
   private volatile boolean hasWork;
 
   /// @throws io.quorate.journal.FormatException if this version does not support the store
-  public static ValueLog open(Engine engine, Sizes sizes) {
+  public static ValueLog open(Engine engine, Sizes sizes, PointerCache.Part cache) {
     Meta.claim(engine);
-    return new ValueLog(engine, sizes, new Pins());
+    var files = new ValueFiles(engine, sizes.fileBytes, cache);
+    return new ValueLog(engine, sizes, new Sources(engine.folder(), files, cache, new Pins()));
   }
 
-  private ValueLog(Engine engine, Sizes sizes, Pins pins) {
-    super(engine, engine.folder(), pins);
+  private ValueLog(Engine engine, Sizes sizes, Sources sources) {
+    super(engine, sources);
     this.engine = engine;
     this.sizes = sizes;
-    this.pins = pins;
-    this.files = new ValueFiles(engine, sizes.fileBytes);
+    this.sources = sources;
+    this.pins = sources.pins();
+    this.files = sources.files();
     noteWork();
   }
 
@@ -101,6 +104,7 @@ public final class ValueLog extends ValueView implements Engine {
       unsweptBytes += bytes;
     }
     if (!removed.isEmpty() && !files.isEmpty()) {
+      removed.forEach(sources.cache()::remove);
       files.release(pointersAt(List.copyOf(removed)), written);
     }
     engine.write(written);
@@ -152,7 +156,7 @@ public final class ValueLog extends ValueView implements Engine {
       engine.sync();
       pins.retire(files.takeUnused());
     }
-    pins.takeFreeFiles(file -> engine.folder().delete(ValueFiles.nameOf(file)));
+    pins.takeFreeFiles().forEach(file -> engine.folder().delete(ValueFiles.nameOf(file)));
     if (!defragmented.isEmpty() && toDefragment.isEmpty() && !hasEvacuated && !hasSwept) {
       var waiting = List.copyOf(defragmented);
       defragmented.clear();
@@ -216,7 +220,7 @@ public final class ValueLog extends ValueView implements Engine {
 
   @Override
   public Snapshot snapshot() {
-    return new OfSnapshot(pins.pin(), engine.snapshot(), engine.folder(), pins);
+    return new OfSnapshot(pins.pin(), engine.snapshot(), sources);
   }
 
   @Override

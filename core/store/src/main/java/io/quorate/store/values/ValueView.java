@@ -10,34 +10,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads an inner engine or its snapshot, and replaces pointers by their values.
+///
+/// A lookup in `REV` may find a value that the view lacks, because the cache of pointers knows no
+/// snapshots. That value is still the only one that its key ever had. Cursors are exact.
 class ValueView implements EngineView {
+  /// What all views of a store share.
+  record Sources(Folder folder, ValueFiles files, PointerCache.Part cache, Pins pins) {}
+
   private final EngineView view;
-  private final Folder folder;
-  private final Pins pins;
+  private final Sources sources;
 
-  ValueView(EngineView view, Folder folder, Pins pins) {
+  ValueView(EngineView view, Sources sources) {
     this.view = view;
-    this.folder = folder;
-    this.pins = pins;
-  }
-
-  private Bytes resolved(Bytes stored) {
-    var pointer = Pointer.in(stored);
-    return pointer == null ? stored : pointer.read(folder);
+    this.sources = sources;
   }
 
   @Override
   public @Nullable Bytes get(Family family, Bytes key) {
-    if (family != Family.REV) {
-      return view.get(family, key);
-    }
-    var pinned = pins.pin();
-    try {
-      var stored = view.get(family, key);
-      return stored == null ? null : resolved(stored);
-    } finally {
-      pinned.unpin();
-    }
+    return family == Family.REV ? getAll(family, List.of(key)).getFirst() : view.get(family, key);
   }
 
   @Override
@@ -45,16 +35,44 @@ class ValueView implements EngineView {
     if (family != Family.REV) {
       return view.getAll(family, keys);
     }
-    var pinned = pins.pin();
+    var pinned = sources.pins.pin();
     try {
       var values = new ArrayList<@Nullable Bytes>(keys.size());
-      for (var stored : view.getAll(family, keys)) {
-        values.add(stored == null ? null : resolved(stored));
+      var missed = new ArrayList<Bytes>();
+      for (var key : keys) {
+        var value = byCache(key);
+        values.add(value);
+        if (value == null) {
+          missed.add(key);
+        }
+      }
+      var stored = view.getAll(family, missed).iterator();
+      for (int i = 0; i < keys.size(); i++) {
+        if (values.get(i) == null) {
+          values.set(i, byEngine(keys.get(i), stored.next()));
+        }
       }
       return values;
     } finally {
       pinned.unpin();
     }
+  }
+
+  /// A file that is live during a pin stays until the pin ends.
+  private @Nullable Bytes byCache(Bytes key) {
+    var hint = sources.cache.get(key);
+    return hint != null && sources.files.isLive(hint.file())
+        ? hint.tryRead(key, sources.folder)
+        : null;
+  }
+
+  private @Nullable Bytes byEngine(Bytes key, @Nullable Bytes stored) {
+    var pointer = Pointer.in(stored);
+    if (pointer == null) {
+      return stored;
+    }
+    sources.cache.put(key, pointer);
+    return pointer.read(key, sources.folder);
   }
 
   @Override
@@ -63,7 +81,7 @@ class ValueView implements EngineView {
   }
 
   private final class ValueCursor implements Cursor {
-    private final Pins.Generation pinned = pins.pin();
+    private final Pins.Generation pinned = sources.pins.pin();
     private final Cursor cursor;
     private boolean isClosed;
 
@@ -87,7 +105,9 @@ class ValueView implements EngineView {
     @Override
     public Bytes value() {
       if (value == null) {
-        value = resolved(cursor.value());
+        var stored = cursor.value();
+        var pointer = Pointer.in(stored);
+        value = pointer == null ? stored : pointer.read(cursor.key(), sources.folder);
       }
       return value;
     }
@@ -121,8 +141,8 @@ class ValueView implements EngineView {
     private boolean isClosed;
 
     /// @param pinned before the snapshot was taken
-    OfSnapshot(Pins.Generation pinned, Engine.Snapshot snapshot, Folder folder, Pins pins) {
-      super(snapshot, folder, pins);
+    OfSnapshot(Pins.Generation pinned, Engine.Snapshot snapshot, Sources sources) {
+      super(snapshot, sources);
       this.pinned = pinned;
       this.snapshot = snapshot;
     }

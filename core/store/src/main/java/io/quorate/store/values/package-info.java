@@ -3,7 +3,8 @@
 ///
 /// [ValueLog] is an engine around another one. In the family `REV`, the inner engine holds a
 /// [Pointer] in place of a large value. The rest of the store never sees pointers, so images,
-/// snapshots and hashes do not depend on where a value is.
+/// snapshots and hashes do not depend on where a value is. [PointerCache] spares most reads the
+/// lookup of the pointer.
 ///
 /// | event | what happens |
 /// | --- | --- |
@@ -18,15 +19,15 @@
 ///    time.
 /// 2. A file is deleted only when no pointer to it can be read: neither after a crash, nor through
 ///    an open snapshot or cursor ([Pins]).
-/// 3. A pointer has the CRC-32C of its value, and each read checks it.
+/// 3. Each read checks the key and the CRC-32C of its record.
 /// 4. Pointers are written only from the feature level `VALUE_FILES` on. Earlier versions refuse a
 ///    store with that level.
 ///
 /// **Format**
 ///
-/// A file is named `NUMBER.values`. Each record has the value's key in `REV` (12 bytes), its length
-/// (4 bytes), and the value. The family `META` lists the files, each with its length and its live
-/// bytes. A file is never appended to after a restart, so the bytes of a torn append stay unused.
+/// A file is named `NUMBER.values`, and consists of [Records]. The family `META` lists the files,
+/// each with its length and its live bytes. A file is never appended to after a restart, so the
+/// bytes of a torn append stay unused.
 @NullMarked
 package io.quorate.store.values;
 

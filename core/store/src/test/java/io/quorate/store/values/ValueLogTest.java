@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ValueLogTest {
   private static final int VALUE = 100;
-  private static final int RECORD = ValueFiles.HEAD + VALUE;
+  private static final int RECORD = Records.HEAD + VALUE;
 
   /// An append needs four values, and a file ends after twenty.
   private static final ValueLog.Sizes SIZES = new ValueLog.Sizes(VALUE, 4 * VALUE, 20 * RECORD);
@@ -57,12 +57,13 @@ class ValueLogTest {
       };
 
   private Engines place = new HeapEngines(medium);
+  private final PointerCache.Part pointers = PointerCache.small();
   private Engine inner;
   private ValueLog log;
 
   private void open() {
     inner = place.open("1");
-    log = ValueLog.open(inner, SIZES);
+    log = ValueLog.open(inner, SIZES, pointers);
   }
 
   private void openAt(FeatureLevel level) {
@@ -268,19 +269,33 @@ class ValueLogTest {
   }
 
   @Test
-  void everyFlippedBitOfAValueIsFound() {
+  void wrongHintsAreIgnored() {
+    openAt(FeatureLevel.VALUE_FILES);
+    put(0, 5);
+    pointers.put(key(0), new Pointer(1, RECORD, RECORD));
+    pointers.put(key(1), new Pointer(1, RECORD, RECORD - 1));
+    pointers.put(key(2), new Pointer(1, 100 * RECORD, RECORD));
+    pointers.put(key(3), new Pointer(9, 0, RECORD));
+    pointers.put(key(9), new Pointer(1, 0, RECORD));
+
+    assertThat(read(log)).hasSize(5);
+    assertThat(log.get(Family.REV, key(9))).isNull();
+  }
+
+  @Test
+  void everyFlippedBitOfARecordIsFound() {
     openAt(FeatureLevel.VALUE_FILES);
     put(0, 4);
-    for (int at = ValueFiles.HEAD; at < RECORD; at++) {
+    for (int at = 0; at < RECORD; at++) {
       damage("1.values", flip(at));
       assertDamage(() -> log.get(Family.REV, key(0)));
       damage("1.values", flip(at));
     }
   }
 
-  /// The positions are in the key, the length and the value of a live record.
+  /// The positions are in the checksum, the length, the key and the value of a live record.
   @ParameterizedTest
-  @ValueSource(ints = {7, 12, 15, 50})
+  @ValueSource(ints = {0, 4, 7, 15, 50})
   void evacuationDoesNotHideDamage(int at) {
     openAt(FeatureLevel.VALUE_FILES);
     put(0, 20);

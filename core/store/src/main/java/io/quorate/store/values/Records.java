@@ -1,0 +1,71 @@
+package io.quorate.store.values;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.store.engine.EngineException;
+import io.quorate.store.mvcc.Layout;
+import java.util.zip.CRC32C;
+
+/// The records of a value file.
+///
+/// | bytes | what |
+/// | --- | --- |
+/// | 4 | CRC-32C of the rest of the record |
+/// | 4 | length of the value |
+/// | 12 | its key in `REV` |
+/// | | the value |
+final class Records {
+  private static final int LENGTH = Integer.BYTES;
+  private static final int KEY = LENGTH + Integer.BYTES;
+
+  /// The length of a record without its value.
+  static final int HEAD = KEY + Layout.REVISION_LENGTH;
+
+  private Records() {}
+
+  static void write(Bytes key, Bytes value, WireWriter out) {
+    int start = out.length();
+    out.u32(0);
+    out.u32(value.length());
+    out.raw(key);
+    out.raw(value);
+    out.u32At(start, checksum(Bytes.of(out.array(), start, out.length() - start)));
+  }
+
+  private static int checksum(Bytes record) {
+    var crc = new CRC32C();
+    crc.update(record.array(), record.offset() + LENGTH, record.length() - LENGTH);
+    return (int) crc.getValue();
+  }
+
+  private static int number(Bytes record, int at) {
+    return record.slice(at, Integer.BYTES).asByteBuffer().getInt();
+  }
+
+  /// The length of the record with which these bytes begin. They must include its head.
+  static long length(Bytes start) {
+    return HEAD + Integer.toUnsignedLong(number(start, LENGTH));
+  }
+
+  static Bytes key(Bytes record) {
+    return record.slice(KEY, Layout.REVISION_LENGTH);
+  }
+
+  static Bytes value(Bytes record) {
+    return record.from(HEAD);
+  }
+
+  /// Whether these bytes are exactly one undamaged record, which has this key.
+  static boolean isIntact(Bytes record, Bytes key) {
+    return record.length() >= HEAD
+        && length(record) == record.length()
+        && key(record).equals(key)
+        && number(record, 0) == checksum(record);
+  }
+
+  static EngineException damage(long file, long position) {
+    return EngineException.damage(
+        "the store cannot be read: the record at byte %s of %s is damaged"
+            .formatted(position, ValueFiles.nameOf(file)));
+  }
+}
