@@ -1,6 +1,10 @@
 package io.quorate.server.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.store.engine.Engine.Family;
+import java.time.Duration;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
@@ -46,6 +50,11 @@ final class RocksSettings implements AutoCloseable {
   /// The size of the index's first level, which each such compaction rewrites. The default is 256
   /// MiB.
   private static final long INDEX_LEVEL = 32L << 20;
+
+  /// When a snapshot is released, RocksDB rewrites each file that was moved to the last level, in
+  /// case it has entries that only snapshots needed. Reads release snapshots all the time, and the
+  /// files of a load have no such entries.
+  private static final Duration LAST_LEVEL_DELAY = Duration.ofDays(1);
 
   private static final double MEMTABLE_BLOOM = 0.05;
   private static final int BLOOM_BITS = 10;
@@ -123,7 +132,12 @@ final class RocksSettings implements AutoCloseable {
   }
 
   private static ColumnFamilyOptions family(BlockBasedTableConfig table) {
-    return new ColumnFamilyOptions()
+    // The Java API has no setter for this option.
+    var delay = new Properties();
+    delay.setProperty(
+        "bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_DELAY.toSeconds()));
+    return requireNonNull(
+            ColumnFamilyOptions.getColumnFamilyOptionsFromProps(delay), "RocksDB lacks an option")
         .setTableFormatConfig(table)
         .setWriteBufferSize(MEMTABLE)
         .setMaxWriteBufferNumber(MEMTABLES)
