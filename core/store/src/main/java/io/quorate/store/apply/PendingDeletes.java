@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// each large delete. Each slice is a memtable that records the remaining keys. So the work
 /// continues after a crash, without the log.
 ///
+/// The next slice is read while one is written.
+///
 /// Until the last slice is in the engine, no command is applied and reads of the keys wait.
 public final class PendingDeletes {
   /// @param rest null after the last slice of a delete
@@ -30,6 +32,12 @@ public final class PendingDeletes {
   private final List<PendingDelete> pending = new ArrayList<>();
 
   private final List<Runnable> waiters = new ArrayList<>();
+
+  /// The slice that waits until the one before it is in the engine.
+  private @Nullable Slice next;
+
+  private boolean isReading;
+  private boolean isWriting;
   private boolean stopped;
 
   /// Continues the deletes that are pending in the engine.
@@ -75,18 +83,38 @@ public final class PendingDeletes {
     stopped = true;
   }
 
+  /// No slice is being written.
   private void proceed() {
     if (stopped) {
       return;
+    }
+    isWriting = false;
+    var ready = next;
+    next = null;
+    if (ready != null) {
+      write(ready);
     } else if (pending.isEmpty()) {
       layers.flusher().endSlices();
-    } else {
-      var delete = pending.getLast();
-      layers.engine().run(layers.readers().preparer(), from -> slice(from, delete), this::write);
+    } else if (!isReading) {
+      read(pending.getLast());
     }
     var due = List.copyOf(waiters);
     waiters.clear();
     due.forEach(Runnable::run);
+  }
+
+  private void read(PendingDelete delete) {
+    isReading = true;
+    layers.engine().run(layers.readers().preparer(), from -> slice(from, delete), this::onRead);
+  }
+
+  private void onRead(Slice slice) {
+    isReading = false;
+    if (isWriting) {
+      next = slice;
+    } else if (!stopped) {
+      write(slice);
+    }
   }
 
   private Slice slice(Engine from, PendingDelete delete) {
@@ -109,13 +137,12 @@ public final class PendingDeletes {
   }
 
   private void write(Slice slice) {
-    if (stopped) {
-      return;
-    }
+    isWriting = true;
     pending.removeLast();
     slice.changes.putPendingDelete(pending.size(), slice.rest);
     if (slice.rest != null) {
       pending.add(slice.rest);
+      read(slice.rest);
     }
     layers.flusher().writeSlice(slice.changes, this::proceed);
   }
