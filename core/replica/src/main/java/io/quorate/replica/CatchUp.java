@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Fetches decided entries that this replica lacks, from any replica that still has them. If none
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
-/// sent to another member.
+/// sent to another member. The next piece of an image is asked for while one is being stored.
 final class CatchUp implements ImageLimits.Receiver {
   /// The replica that catches up.
   interface Target extends ReplicaMessage.Sender {
@@ -77,10 +77,13 @@ final class CatchUp implements ImageLimits.Receiver {
   private long nextPiece;
   private boolean isStoring;
 
+  /// The next piece, if it has arrived before its turn.
+  private ReplicaMessage.@Nullable Piece early;
+
   /// Whether the replica waits for its turn to receive an image.
   private boolean isQueued;
 
-  /// Whether [#deadline] is the time to ask for the next piece.
+  /// Whether [#deadline] is the time to go on with the next piece.
   private boolean isPaced;
 
   private boolean isStopped;
@@ -177,7 +180,7 @@ final class CatchUp implements ImageLimits.Receiver {
       return;
     }
     if (isPaced) {
-      askPiece();
+      awaitPiece();
     } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
       retries++;
       repeat();
@@ -341,15 +344,35 @@ final class CatchUp implements ImageLimits.Receiver {
     if (filling == null
         || !isAsked(from)
         || piece.image() != image
-        || piece.number() != nextPiece
-        || isStoring) {
+        || piece.number() != nextPiece) {
       return;
+    } else if (isStoring || isPaced) {
+      early = piece;
+    } else {
+      store(filling, piece);
     }
+  }
+
+  /// Goes on with the piece that was asked for ahead.
+  private void awaitPiece() {
+    isPaced = false;
+    if (installation != null && early != null) {
+      store(installation, early);
+    } else {
+      deadline = clock.getAsLong() + timeoutNanos;
+    }
+  }
+
+  private void store(StateMachine.Installation filling, ReplicaMessage.Piece piece) {
+    early = null;
     deadline = Long.MAX_VALUE;
     isStoring = true;
     nextPiece++;
     retries = 0;
     long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
+    if (!piece.last()) {
+      replica.send(source(), new ReplicaMessage.PullPiece(image, nextPiece));
+    }
     var stored = new StoredPiece(filling, piece);
     storage.run(stored, () -> onStored(filling, stored, nextAt));
   }
@@ -404,7 +427,7 @@ final class CatchUp implements ImageLimits.Receiver {
       isPaced = true;
       deadline = nextAt;
     } else if (result.state == null) {
-      askPiece();
+      awaitPiece();
     } else {
       dropInstallation();
       pull();
@@ -429,6 +452,7 @@ final class CatchUp implements ImageLimits.Receiver {
 
   private void dropInstallation() {
     isPaced = false;
+    early = null;
     if (installation != null) {
       installation.abandon();
       installation = null;

@@ -8,6 +8,7 @@ import io.netty.handler.codec.TooLongFrameException;
 import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Splits a stream into frames of four bytes of length and the content. Each frame is copied from
 /// the network buffers once, and everything decoded from it shares that copy.
@@ -16,6 +17,12 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   private int limit = HELLO_BYTES;
 
+  /// The frame that is arriving. It takes its bytes at once, so that they are not collected in a
+  /// growing buffer first.
+  private byte @Nullable [] frame;
+
+  private int filled;
+
   /// Allows large frames after the hello was accepted.
   void onGreeted() {
     limit = Network.MAX_FRAME_BYTES;
@@ -23,22 +30,30 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (in.readableBytes() < 4) {
+    if (frame == null && in.readableBytes() < Integer.BYTES) {
       return;
     }
-    int length = in.getInt(in.readerIndex());
+    var bytes = frame == null ? new byte[length(in)] : frame;
+    int count = Math.min(bytes.length - filled, in.readableBytes());
+    in.readBytes(bytes, filled, count);
+    filled += count;
+    frame = bytes;
+    if (filled == bytes.length) {
+      frame = null;
+      filled = 0;
+      out.add(Bytes.of(bytes));
+    }
+  }
+
+  private int length(ByteBuf in) {
+    int length = in.readInt();
     if (length < 0 || length > limit) {
       in.skipBytes(in.readableBytes());
       throw new TooLongFrameException(
           "a frame of %s bytes exceeds the limit of %s; is this a Quorate node?"
               .formatted(Integer.toUnsignedString(length), limit));
     }
-    if (in.readableBytes() < 4 + length) {
-      return;
-    }
-    var bytes = new byte[length];
-    in.skipBytes(4).readBytes(bytes);
-    out.add(Bytes.of(bytes));
+    return length;
   }
 
   static ByteBuf encode(ByteBufAllocator allocator, Bytes frame) {

@@ -118,7 +118,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   @Override
   public void change(Version version, Bytes key, Bytes keyValue) {
-    changes.add(version, keyValue.compact(), superseded(key, version));
+    changes.add(version, keyValue, superseded(key, version));
   }
 
   /// The live version of a key before this change; null if the change created the key.
