@@ -47,6 +47,13 @@ public final class LimitedView implements EngineView {
     return stepsLeft;
   }
 
+  /// Ends a read at once if it is going to need more values than its limit allows.
+  public void expectValues(long count) {
+    if (count > stepsLeft / VALUE_STEPS) {
+      throw new ExceededException();
+    }
+  }
+
   private void take(long steps) {
     stepsLeft -= steps;
     if (stepsLeft < 0 || isAbandoned.getAsBoolean()) {

@@ -76,6 +76,10 @@ public final class RangeQuery {
     } else if (keys instanceof SpannedKeys spanned && !range.isSingle() && canSearch()) {
       count = keys.count(range, revision);
       return search(spanned, revision);
+    } else if (keys instanceof SpannedKeys spanned
+        && !request.keysOnly()
+        && !request.isFiltered()) {
+      spanned.expectValues(range, revision, limit);
     }
     try (var walk = keys.walk(range, revision)) {
       while (walk.next()) {

@@ -1,6 +1,7 @@
 package io.quorate.store.spans;
 
 import io.quorate.store.engine.EngineView;
+import io.quorate.store.engine.LimitedView;
 import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.request.KeyRange;
@@ -44,6 +45,7 @@ public final class SpannedKeys extends EngineKeys {
         }
       };
 
+  private final EngineView snapshot;
   private final long newest;
   private final SpanTree tree;
   private final RecentCounts counts;
@@ -62,6 +64,7 @@ public final class SpannedKeys extends EngineKeys {
       RecentCounts counts,
       Consumer<KeyRange> onLoose) {
     super(snapshot);
+    this.snapshot = snapshot;
     this.newest = newest;
     this.tree = tree;
     this.counts = counts;
@@ -113,6 +116,27 @@ public final class SpannedKeys extends EngineKeys {
       changedSpans += part.summary().isKnown() ? 1 : FEW_SPANS + 1;
     }
     return Keys.count(scan(common, revision));
+  }
+
+  /// The values of a range are about to be read. A short read ends here if they are too many.
+  ///
+  /// @param limit how many of them at most
+  public void expectValues(KeyRange range, long revision, long limit) {
+    if (snapshot instanceof LimitedView limited) {
+      limited.expectValues(Math.min(limit, atLeast(tree, range, Math.min(revision, newest))));
+    }
+  }
+
+  /// Counts the keys of those spans that need no scan.
+  private static long atLeast(SpanTree part, KeyRange range, long revision) {
+    if (!part.keys().overlaps(range)) {
+      return 0;
+    } else if (part.keys().intersect(range).equals(part.keys())) {
+      return part.summary().isExactAt(revision) ? part.summary().live() : 0;
+    }
+    return part instanceof SpanTree.Fork fork
+        ? atLeast(fork.left(), range, revision) + atLeast(fork.right(), range, revision)
+        : 0;
   }
 
   private Walk scan(KeyRange range, long revision) {
