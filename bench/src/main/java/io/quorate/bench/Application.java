@@ -1,27 +1,35 @@
 package io.quorate.bench;
 
-import java.io.IOException;
+import static io.quorate.bench.Generator.during;
+import static io.quorate.bench.Rows.Unit.MILLIS;
+import static io.quorate.bench.Rows.Unit.P50;
+import static io.quorate.bench.Rows.Unit.P99;
+import static io.quorate.bench.Rows.Unit.RATE;
+
+import io.quorate.bench.Load.Result;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// The work of an application on a new cluster: it creates, updates, counts, lists and watches
-/// objects of some kilobytes. All requests are spread over all nodes.
-final class Application {
+/// The work of an application: it creates, updates, counts, lists and watches objects of some
+/// kilobytes. All requests are spread over all nodes.
+final class Application implements Workload {
   /// With fewer keys, two updates of a key could be in flight.
   static final int MIN_KEYS = 1_000;
 
   /// Starts the names of the rows that show how a count depends on the size of its range.
   static final String COUNT_OF_RANGE = "count a range of ";
 
-  /// Ends the names of the rows with the CPU time of all nodes.
-  static final String CPU = ": CPU \u00b5s each";
+  private static final String CREATIONS = "creations by transaction, 64 in flight";
+  private static final String UPDATES = "updates by transaction, 64 in flight";
+  private static final String GETS = "random gets, 64 in flight";
 
   private static final int VALUE_BYTES = 3_000;
   private static final int IN_FLIGHT = 64;
@@ -37,114 +45,172 @@ final class Application {
     void run() throws InterruptedException;
   }
 
-  /// @param value in the unit of the row
-  /// @param operations the number among which the CPU time is divided
-  private record Measured(double value, long operations) {}
-
-  private final Contender contender;
+  private final List<String> addresses;
   private final RoundRobin client;
-  private final Table table;
-  private final Pattern rows;
   private final Duration time;
   private final Dataset data;
+  private final Dataset status = new Dataset("/status/", 1, VALUE_BYTES);
+  private final RangeReads reads;
+  private final SplittableRandom random = new SplittableRandom(42);
+  private @Nullable WorkQueue queue;
 
-  /// @param rows selects the rows whose names contain a match
   /// @param time duration of a row. Rows of single reads take half of it.
-  Application(
-      Contender contender, RoundRobin client, Table table, Pattern rows, int keys, Duration time) {
-    this.contender = contender;
-    this.client = client;
-    this.table = table;
-    this.rows = rows;
+  Application(List<String> addresses, int keys, Duration time) {
+    this.addresses = addresses;
+    this.client = new RoundRobin(addresses);
     this.time = time;
     this.data = new Dataset(keys, VALUE_BYTES);
+    this.reads = new RangeReads(client, keys);
   }
 
-  void measure() throws Exception {
-    row("an update every 20 ms on a new cluster", "p50 ms", this::slowUpdates);
-    swaps("creations by transaction, 64 in flight", data.keys);
-    swaps("updates by transaction, 64 in flight", data.keys / 5 * 3);
-    row("random gets, 64 in flight", "per second", this::randomGets);
-    rangeReads();
-    oldestKey();
-    row("get while another client lists", "p99 ms", () -> besideList(data::get));
-    row("update while another client lists", "p99 ms", () -> besideList(data::swap));
-    var memory = "memory of three nodes: MB";
-    if (rows.matcher(memory).find()) {
-      table.report(memory, contender.system, Usage.of(contender.pids()).residentBytes() / 1e6);
+  @Override
+  public void measureNew(Rows rows) throws Exception {
+    slowUpdates(rows);
+    alwaysSwap(rows, CREATIONS, data.keys);
+    alwaysSwap(rows, UPDATES, data.keys / 5 * 3);
+    rows.measure(GETS, this::secondOfTwoRunsOfGets, RATE);
+    remainingRows(rows);
+  }
+
+  @Override
+  public void fill() throws InterruptedException {
+    Batches.of(VALUE_BYTES).write(client, data.keys, (_, count) -> data.putMany(count));
+  }
+
+  /// Writes go to other keys. Otherwise the faster system would get more old versions to skip.
+  @Override
+  public void warmUp(Duration duration) throws InterruptedException {
+    var other = new Dataset("/warm-up/", Math.max(MIN_KEYS, data.keys / 5), VALUE_BYTES);
+    var queue = queue();
+    var twentieth = duration.dividedBy(20L * WARM_UP_LAPS);
+    var goesOn = during(duration);
+    for (int lap = 0; lap == 0 || goesOn.test(lap); lap++) {
+      send(IN_FLIGHT, twentieth.multipliedBy(4), other::swap);
+      send(1, twentieth.multipliedBy(2), other::swap);
+      send(IN_FLIGHT, twentieth.multipliedBy(7), data::get);
+      repeat(
+          twentieth.multipliedBy(2),
+          () -> {
+            reads.count(1 + random.nextInt(data.keys));
+            reads.first();
+            queue.oldest();
+          });
+      repeat(twentieth.multipliedBy(2), this::list);
+      besideList(twentieth, data::get);
+      besideList(twentieth, other::swap);
+      watchedKey(twentieth);
     }
-    row("a put reaches 1,000 watchers of its key", "ms", this::watchedKey);
   }
 
-  private Measured slowUpdates() throws InterruptedException {
-    var one = new Dataset("/status/", 1, VALUE_BYTES);
-    var result = new Generator(client, 1, SLOW_PACE).run(Generator.during(time), _ -> one.swap());
-    return new Measured(result.p50() / 1e3, result.count());
+  /// The new keys have another prefix, so the reads find as many keys as on the new cluster.
+  @Override
+  public void measureWarm(Rows rows) throws Exception {
+    int writes = data.keys / 5;
+    var created = new Dataset("/created/", writes, VALUE_BYTES);
+    slowUpdates(rows);
+    rows.measure(CREATIONS, () -> swap(created, writes), RATE);
+    rows.measure(UPDATES, () -> swap(data, writes), RATE);
+    rows.measure(GETS, () -> send(IN_FLIGHT, time, data::get), RATE);
+    remainingRows(rows);
+  }
+
+  private void remainingRows(Rows rows) throws Exception {
+    rangeReads(rows);
+    oldestKey(rows);
+    rows.measure("get while another client lists", () -> besideList(time, data::get), P50, P99);
+    rows.measure("update while another client lists", () -> besideList(time, data::swap), P99);
+    rows.measure("one write at a time", () -> send(1, time, data::swap), P50);
+    rows.measureMemory();
+    rows.measure("a put reaches 1,000 watchers of its key", () -> watchedKey(time), MILLIS);
+  }
+
+  private void slowUpdates(Rows rows) throws Exception {
+    var generator = new Generator(client, 1, SLOW_PACE);
+    rows.measure(
+        "an update every 20 ms", () -> generator.run(during(time), _ -> status.swap()), P50);
   }
 
   /// Writes the keys even if the row is not selected, because the later rows read them.
-  private void swaps(String name, int count) throws Exception {
-    Callable<Measured> swaps =
-        () -> rate(new Generator(client, IN_FLIGHT).run(sent -> sent < count, _ -> data.swap()));
-    if (!row(name, "per second", swaps)) {
-      swaps.call();
+  private void alwaysSwap(Rows rows, String name, int count) throws Exception {
+    if (rows.isSelected(name, RATE)) {
+      rows.measure(name, () -> swap(data, count), RATE);
+    } else {
+      swap(data, count);
     }
   }
 
-  private Measured randomGets() throws InterruptedException {
-    var generator = new Generator(client, IN_FLIGHT);
-    var warmUp = generator.run(Generator.during(time), _ -> data.get());
-    var result = generator.run(Generator.during(time), _ -> data.get());
-    return new Measured(result.perSecond(), warmUp.count() + result.count());
+  private Result swap(Dataset objects, int count) throws InterruptedException {
+    return new Generator(client, IN_FLIGHT).run(sent -> sent < count, _ -> objects.swap());
   }
 
-  private static Measured rate(Load.Result result) {
-    return new Measured(result.perSecond(), result.count());
+  private Result send(int inFlight, Duration duration, Supplier<Generator.Call<?, ?>> calls)
+      throws InterruptedException {
+    return new Generator(client, inFlight).run(during(duration), _ -> calls.get());
   }
 
-  private void rangeReads() throws Exception {
-    var reads = new RangeReads(client, data.keys);
+  private Result secondOfTwoRunsOfGets() throws InterruptedException {
+    var first = send(IN_FLIGHT, time, data::get);
+    var second = send(IN_FLIGHT, time, data::get);
+    return second.withCount(first.count() + second.count());
+  }
+
+  private void rangeReads(Rows rows) throws Exception {
     var half = time.dividedBy(2);
-    row("count the keys", "ms", () -> repeat(half, () -> reads.count(data.keys)));
+    rows.measure("count the keys", () -> repeat(half, () -> reads.count(data.keys)), MILLIS);
     for (int part = 1_000; part >= 1; part /= 10) {
       int size = data.keys / part;
-      row(
+      rows.measure(
           String.format(Locale.ROOT, "%s%,d keys", COUNT_OF_RANGE, size),
-          "ms",
-          () -> repeat(time.dividedBy(6), () -> reads.count(size)));
+          () -> repeat(time.dividedBy(6), () -> reads.count(size)),
+          MILLIS);
     }
-    row("first key (limit 1)", "ms", () -> repeat(half, reads::first));
-    var random = new SplittableRandom(42);
-    row(
-        "list 1,000 keys",
-        "ms",
-        () -> repeat(half, () -> reads.list(random.nextInt(data.keys - LIST + 1), LIST)));
-    row("list all in pages of 500", "ms", () -> repeat(time, () -> reads.listInPages(() -> false)));
+    rows.measure("first key (limit 1)", () -> repeat(half, reads::first), MILLIS);
+    rows.measure("list 1,000 keys", () -> repeat(half, this::list), MILLIS);
+    rows.measure(
+        "list all in pages of 500",
+        () -> repeat(time, () -> reads.listInPages(() -> false)),
+        MILLIS);
   }
 
-  private void oldestKey() throws Exception {
-    int deleted = data.keys / 5 * 2;
-    var name = String.format(Locale.ROOT, "oldest key of a prefix with %,d deleted keys", deleted);
-    if (isSelected(name, "ms")) {
-      var queue = new WorkQueue(client, deleted);
-      row(name, "ms", () -> repeat(time.dividedBy(2), queue::oldest));
+  private void list() {
+    reads.list(random.nextInt(data.keys - LIST + 1), LIST);
+  }
+
+  private void oldestKey(Rows rows) throws Exception {
+    var name =
+        String.format(Locale.ROOT, "oldest key of a prefix with %,d deleted keys", deleted());
+    if (rows.isSelected(name, MILLIS)) {
+      var queue = queue();
+      rows.measure(name, () -> repeat(time.dividedBy(2), queue::oldest), MILLIS);
     }
   }
 
-  /// The CPU time of the lists would count as that of the calls, so this reports no operations.
-  private Measured besideList(Supplier<Generator.Call<?, ?>> calls) throws InterruptedException {
-    try (var other = new RoundRobin(contender.addresses())) {
-      var reads = new RangeReads(other, data.keys);
+  private int deleted() {
+    return data.keys / 5 * 2;
+  }
+
+  private WorkQueue queue() {
+    if (queue == null) {
+      queue = new WorkQueue(client, deleted());
+    }
+    return queue;
+  }
+
+  /// The CPU time of the lists would count as that of the calls, so the result has no count.
+  private Result besideList(Duration duration, Supplier<Generator.Call<?, ?>> calls)
+      throws InterruptedException {
+    try (var other = new RoundRobin(addresses)) {
+      var pages = new RangeReads(other, data.keys);
       var isDone = new AtomicBoolean();
       var lists =
           CompletableFuture.runAsync(() -> {
             while (!isDone.get()) {
-              reads.listInPages(isDone::get);
+              pages.listInPages(isDone::get);
             }
           });
       try {
         var generator = new Generator(client, IN_FLIGHT, PACE_BESIDE_LIST);
-        return new Measured(generator.run(Generator.during(time), _ -> calls.get()).p99() / 1e3, 0);
+        return generator.run(during(duration), _ -> calls.get()).withCount(0);
       } finally {
         isDone.set(true);
         lists.join();
@@ -152,46 +218,31 @@ final class Application {
     }
   }
 
-  private Measured watchedKey() throws InterruptedException {
+  private Result watchedKey(Duration duration) throws InterruptedException {
     try (var key = new WatchedKey(client, VALUE_BYTES)) {
-      return repeat(time, key::put);
+      return repeat(duration, key::put);
     }
   }
 
-  /// Repeats a step for some time. The result is its median duration in milliseconds, without the
-  /// first third of the repeats, which are the warm-up.
-  private static Measured repeat(Duration time, Step step) throws InterruptedException {
-    var millis = new ArrayList<Double>();
-    var goesOn = Generator.during(time).or(done -> done < MIN_REPEATS);
-    while (goesOn.test(millis.size())) {
+  /// Repeats a step for some time. The latencies are without the first third of the repeats, which
+  /// fill the caches.
+  private static Result repeat(Duration duration, Step step) throws InterruptedException {
+    var micros = new ArrayList<Long>();
+    var goesOn = during(duration).or(done -> done < MIN_REPEATS);
+    while (goesOn.test(micros.size())) {
       long start = System.nanoTime();
       step.run();
-      millis.add((System.nanoTime() - start) / 1e6);
+      micros.add((System.nanoTime() - start) / 1_000);
     }
-    int count = millis.size();
-    return new Measured(Table.median(millis.subList(count / 3, count)), count);
+    int count = micros.size();
+    var counted = micros.stream().skip(count / 3).mapToLong(Long::longValue).toArray();
+    var median = Table.median(Arrays.stream(counted).asDoubleStream().boxed().toList());
+    var result = Load.of(counted, Arrays.stream(counted).sum() / 1e6);
+    return new Result(count, result.perSecond(), Math.round(median), result.p99());
   }
 
-  private boolean isSelected(String name, String unit) {
-    return rows.matcher(name + ": " + unit).find();
-  }
-
-  /// @return whether the row is selected
-  private boolean row(String name, String unit, Callable<Measured> measurement) throws Exception {
-    if (!isSelected(name, unit)) {
-      return false;
-    }
-    long before = cpuMicros();
-    var measured = measurement.call();
-    double used = (double) (cpuMicros() - before);
-    table.report(name + ": " + unit, contender.system, measured.value);
-    if (measured.operations > 0) {
-      table.add(name + CPU, contender.system, used / measured.operations);
-    }
-    return true;
-  }
-
-  private long cpuMicros() throws IOException {
-    return Usage.of(contender.pids()).cpuMicros();
+  @Override
+  public void close() {
+    client.close();
   }
 }

@@ -17,17 +17,22 @@ import org.jspecify.annotations.Nullable;
 final class Contender extends ConnectedCluster {
   /// The compared systems.
   enum Product {
-    QUORATE("quorate"),
-    ETCD("etcd"),
+    QUORATE("quorate", "Quorate"),
+    ETCD("etcd", "etcd"),
     /// Another build of Quorate.
-    BASELINE("baseline"),
-    /// Only for locks: [ZooKeeper] starts it.
-    ZOOKEEPER("zookeeper");
+    BASELINE("baseline", "baseline"),
+    /// Only for small requests and locks: [ZooKeeper] starts it.
+    ZOOKEEPER("zookeeper", "ZooKeeper");
 
+    /// The name in options and data files.
     final String label;
 
-    Product(String label) {
+    /// The name in tables and plots.
+    final String title;
+
+    Product(String label, String title) {
       this.label = label;
+      this.title = title;
     }
 
     static Optional<Product> withLabel(String label) {

@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 /// Draws how the time of a count depends on the number of keys in its range.
 final class CountPlot {
   private static final String UNIT = ": ms";
+  private static final int WIDTH = 800;
   private static final int LEFT = 70;
-  private static final int RIGHT = Svg.WIDTH - 30;
+  private static final int RIGHT = WIDTH - 30;
   private static final int TOP = 76;
   private static final int BOTTOM = 330;
 
@@ -20,14 +21,16 @@ final class CountPlot {
   private final List<String> rows;
 
   private final LogAxis millis;
-  private final Svg svg =
-      new Svg(
-          "Milliseconds to count a range of keys",
-          "Medians, and the spread of the rounds. Both axes are logarithmic. Lower is better.",
-          BOTTOM + 40);
+  private final Svg svg;
 
-  private CountPlot(Table table) {
+  private CountPlot(Table table, Column column) {
     this.table = table;
+    svg =
+        new Svg(
+            "Milliseconds to count a range of keys (%s)".formatted(column.label),
+            "Medians, and the spread of the rounds. Both axes are logarithmic. Lower is better.",
+            WIDTH,
+            BOTTOM + 40);
     rows =
         table.rowNames().stream()
             .filter(row -> row.startsWith(Application.COUNT_OF_RANGE) && row.endsWith(UNIT))
@@ -45,11 +48,11 @@ final class CountPlot {
     millis = new LogAxis(values, BOTTOM, TOP);
   }
 
-  static Svg draw(Table table) {
-    var plot = new CountPlot(table);
+  static Svg draw(Table table, Column column) {
+    var plot = new CountPlot(table.in(column), column);
     plot.drawAxes();
-    plot.drawSeries(Product.ETCD, "etcd", Svg.ORANGE, RIGHT - 40);
-    plot.drawSeries(Product.QUORATE, "Quorate", Svg.BLUE, RIGHT - 125);
+    plot.drawSeries(Product.ETCD, Svg.ORANGE, RIGHT - 40);
+    plot.drawSeries(Product.QUORATE, Svg.BLUE, RIGHT - 125);
     return plot.svg;
   }
 
@@ -69,9 +72,9 @@ final class CountPlot {
     }
   }
 
-  private void drawSeries(Product system, String name, String colour, int legend) {
+  private void drawSeries(Product system, String colour, int legend) {
     svg.dot(legend, 26, 5, colour);
-    svg.label(legend + 10, 30, Anchor.START, colour, name);
+    svg.label(legend + 10, 30, Anchor.START, colour, system.title);
     double previous = 0;
     for (int i = 0; i < rows.size(); i++) {
       var values = table.values(rows.get(i), system);

@@ -13,6 +13,7 @@ import io.quorate.api.TxnResponse;
 import io.quorate.bench.Generator.Call;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /// The numbered objects of an application, and the requests for them. Each call checks its answer.
 /// One thread at a time may make writes and gets.
@@ -31,7 +32,7 @@ final class Dataset {
   private final JsonText values;
   private final SplittableRandom random = new SplittableRandom(42);
 
-  /// The revision of the last [#swap] of each key, or 0.
+  /// The revision of the last [#swap] or transaction of puts for each key, or 0.
   private final AtomicLongArray revisions;
 
   private long writes;
@@ -117,13 +118,29 @@ final class Dataset {
     return new Call<>(KVGrpc.getPutMethod(), putOf(key(prefix, nextToWrite())));
   }
 
-  /// Puts the next keys in one transaction. A later [#swap] of them fails.
+  /// Puts the next keys in one transaction.
   Call<TxnRequest, TxnResponse> putMany(int count) {
+    return putAll(IntStream.range(0, count).map(_ -> nextToWrite()).toArray());
+  }
+
+  /// Puts neighbouring keys in one transaction, which is the fastest way to load a store.
+  Call<TxnRequest, TxnResponse> putInOrder(int first, int count) {
+    return putAll(IntStream.range(first, first + count).toArray());
+  }
+
+  private Call<TxnRequest, TxnResponse> putAll(int[] numbers) {
     var request = TxnRequest.newBuilder();
-    for (int i = 0; i < count; i++) {
-      request.addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key(prefix, nextToWrite()))));
+    for (int number : numbers) {
+      request.addSuccess(RequestOp.newBuilder().setRequestPut(putOf(key(prefix, number))));
     }
-    return new Call<>(KVGrpc.getTxnMethod(), request.build());
+    return new Call<>(
+        KVGrpc.getTxnMethod(),
+        request.build(),
+        response -> {
+          for (int number : numbers) {
+            revisions.set(number, response.getHeader().getRevision());
+          }
+        });
   }
 
   private PutRequest putOf(ByteString key) {

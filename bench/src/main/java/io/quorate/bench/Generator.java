@@ -7,14 +7,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /// Sends requests with grpc-java, and measures their latency. All systems get this generator. Its
 /// CPU time is not counted, but it shares the machine.
@@ -45,61 +41,39 @@ record Generator(Channel channel, int inFlight, Duration interval) {
   /// @param goesOn tells from the number of calls so far whether to make another
   /// @param calls makes the call with a number, from 0 on
   Load.Result run(IntPredicate goesOn, IntFunction<Call<?, ?>> calls) throws InterruptedException {
-    var run = new Run();
-    long start = System.nanoTime();
-    for (int number = 0; goesOn.test(number) && run.failure.get() == null; number++) {
-      long due = start + number * interval.toNanos();
-      while (System.nanoTime() < due) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
-      run.permits.acquire();
-      run.send(calls.apply(number));
-    }
-    run.permits.acquire(inFlight);
-    if (run.failure.get() != null) {
-      throw new IllegalStateException("a call failed", run.failure.get());
-    }
-    double seconds = (System.nanoTime() - start) / 1e9;
-    return Load.of(run.micros.build().toArray(), seconds);
+    return new InFlight(inFlight, interval)
+        .run(
+            goesOn,
+            number -> {
+              var call = calls.apply(number);
+              return () -> send(call);
+            });
   }
 
-  private final class Run {
-    private final Semaphore permits = new Semaphore(inFlight);
-    private final LongStream.Builder micros = LongStream.builder();
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private <Q, R> CompletableFuture<?> send(Call<Q, R> call) {
+    var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
+    var answer = new CompletableFuture<R>();
+    ClientCalls.asyncUnaryCall(
+        channel.newCall(call.method, options),
+        call.request,
+        new StreamObserver<R>() {
+          @Override
+          public void onNext(R response) {
+            answer.complete(response);
+          }
 
-    private synchronized void onAnswer(long nanos) {
-      micros.add(nanos / 1_000);
-    }
+          @Override
+          public void onError(Throwable e) {
+            answer.completeExceptionally(e);
+          }
 
-    private <Q, R> void send(Call<Q, R> call) {
-      var options = CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor());
-      long sent = System.nanoTime();
-      ClientCalls.asyncUnaryCall(
-          channel.newCall(call.method, options),
-          call.request,
-          new StreamObserver<R>() {
-            @Override
-            public void onNext(R response) {
-              onAnswer(System.nanoTime() - sent);
-              try {
-                call.check.accept(response);
-              } catch (RuntimeException e) {
-                failure.compareAndSet(null, e);
-              }
+          @Override
+          public void onCompleted() {
+            if (!answer.isDone()) {
+              answer.completeExceptionally(new IllegalStateException("the call has no answer"));
             }
-
-            @Override
-            public void onError(Throwable e) {
-              failure.compareAndSet(null, e);
-              permits.release();
-            }
-
-            @Override
-            public void onCompleted() {
-              permits.release();
-            }
-          });
-    }
+          }
+        });
+    return answer.thenAccept(call.check);
   }
 }

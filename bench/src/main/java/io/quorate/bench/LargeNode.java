@@ -1,15 +1,12 @@
 package io.quorate.bench;
 
 import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.SnapshotRequest;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,12 +15,7 @@ import java.util.function.IntPredicate;
 /// One node with much data: its memory, its restart, and the latency of requests during a
 /// compaction and a snapshot.
 final class LargeNode {
-  private static final int MAX_BATCH = 100;
-  private static final int BATCH_BYTES = 200_000;
-  private static final int BATCHES_IN_FLIGHT = 8;
   private static final int REST_SECONDS = 10;
-  private static final int RESTART_MINUTES = 30;
-  private static final int POLL_MILLIS = 20;
 
   /// Gets and puts each keep this pace without waiting for answers, so that a stall shows in their
   /// percentile.
@@ -78,19 +70,7 @@ final class LargeNode {
 
   /// @return seconds
   private double write(Channel channel, int keys) throws InterruptedException {
-    int batch = Math.clamp(BATCH_BYTES / size.valueBytes, 1, MAX_BATCH);
-    int batches = Math.ceilDiv(keys, batch);
-    long start = System.nanoTime();
-    new Generator(channel, BATCHES_IN_FLIGHT)
-        .run(
-            sent -> sent < batches,
-            number -> {
-              if (number > 0 && number % 10_000 == 0) {
-                System.err.printf("  %s of %s keys are written%n", number * batch, keys);
-              }
-              return data.putMany(Math.min(batch, keys - number * batch));
-            });
-    return secondsSince(start);
+    return Batches.of(size.valueBytes).write(channel, keys, (_, count) -> data.putMany(count));
   }
 
   /// Measures a task, and the gets and puts that are sent while it runs.
@@ -128,40 +108,16 @@ final class LargeNode {
   }
 
   private void restart() throws Exception {
-    contender.kill(0);
-    long start = System.nanoTime();
-    contender.start(0);
-    var channel = contender.channel(0);
-    while (!answers()) {
-      if (!contender.isAlive(0) || secondsSince(start) > RESTART_MINUTES * 60) {
-        throw new IllegalStateException("the node did not restart; see " + contender.directory());
-      }
-      Thread.sleep(POLL_MILLIS);
-      channel.resetConnectBackoff();
-    }
-    report("restart after SIGKILL: seconds until a get succeeds", secondsSince(start));
-    report("restart after SIGKILL: CPU seconds", cpuSeconds());
-    var reads = new RangeReads(channel, size.keys);
-    for (var which : List.of("first", "second")) {
-      long asked = System.nanoTime();
-      reads.count(size.keys);
-      report(which + " count of all keys after the restart: ms", secondsSince(asked) * 1e3);
-    }
+    var restart = Restart.measure(contender, data);
+    report("restart after SIGKILL: seconds until a get succeeds", restart.getSeconds());
+    report("restart after SIGKILL: CPU seconds", restart.cpuSeconds());
+    double firstCount = restart.countSeconds() - restart.getSeconds();
+    report("first count of all keys after the restart: ms", firstCount * 1e3);
+    long asked = System.nanoTime();
+    new RangeReads(contender.channel(0), size.keys).count(size.keys);
+    report("second count of all keys after the restart: ms", secondsSince(asked) * 1e3);
     TimeUnit.SECONDS.sleep(REST_SECONDS);
     report("memory after the restart: MB", residentMegabytes());
-  }
-
-  private boolean answers() {
-    var get = data.get();
-    try {
-      get.check().accept(KVGrpc.newBlockingStub(contender.channel(0)).range(get.request()));
-      return true;
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-        throw e;
-      }
-      return false;
-    }
   }
 
   private double cpuSeconds() throws IOException {

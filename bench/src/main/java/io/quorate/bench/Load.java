@@ -41,7 +41,11 @@ final class Load {
   /// @param perSecond answers per second
   /// @param p50 microseconds
   /// @param p99 microseconds
-  record Result(long count, double perSecond, long p50, long p99) {}
+  record Result(long count, double perSecond, long p50, long p99) {
+    Result withCount(long other) {
+      return new Result(other, perSecond, p50, p99);
+    }
+  }
 
   private static final String KEY = "hot";
   private static final int VALUE = 256;

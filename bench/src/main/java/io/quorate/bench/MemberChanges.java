@@ -3,17 +3,17 @@ package io.quorate.bench;
 import com.google.protobuf.ByteString;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
 import io.quorate.bench.Contender.Product;
 import io.quorate.client.Changes;
 import io.quorate.client.Membership;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
-import java.util.concurrent.Future;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /// Measures how [Writers] at the leader fare while the protocol is switched, and while a node is
@@ -21,6 +21,9 @@ import java.util.function.BooleanSupplier;
 final class MemberChanges {
   /// The data and the writers' history exceed the default quota.
   static final String QUOTA_FLAG = "--quota-backend-bytes=" + (8L << 30);
+
+  /// Starts the names of the rows of [#switches].
+  static final String SWITCH = "switch of protocol, %s writers: ".formatted(Writers.COUNT);
 
   /// From Raft, these are all six directions.
   private static final List<String> TOUR = List.of("paxos", "zab", "raft", "zab", "paxos", "raft");
@@ -31,7 +34,6 @@ final class MemberChanges {
   private static final Duration SETTLING = Duration.ofMillis(500);
 
   private static final int VALUE_BYTES = 10_000;
-  private static final int LARGE_PUTS_IN_FLIGHT = 32;
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofMinutes(15);
 
@@ -62,7 +64,6 @@ final class MemberChanges {
   /// The first tour is a warm-up.
   void switches() throws Exception {
     int leader = contender.awaitLeader();
-    var name = "switch of protocol, %s writers: ".formatted(Writers.COUNT);
     try (var client = connect(leader);
         var writers = new Writers(contender.channel(leader))) {
       for (var protocol : TOUR) {
@@ -78,12 +79,17 @@ final class MemberChanges {
         Thread.sleep(SETTLING);
         var during = writers.lap();
         System.err.println("  to " + protocol);
-        add(name + "longest pause, ms", during.pauseMillis());
-        add(name + "longest pause just before, ms", before.pauseMillis());
-        add(name + "slowest put, ms", during.slowestMillis());
-        add(name + "failed puts", during.failures());
+        add(SWITCH + "longest pause, ms", during.pauseMillis());
+        add(SWITCH + "longest pause just before, ms", before.pauseMillis());
+        add(SWITCH + "slowest put, ms", during.slowestMillis());
+        add(SWITCH + "failed puts", during.failures());
       }
     }
+  }
+
+  /// Starts the names of the rows of [#replacement].
+  static String replacementName(int megabytes) {
+    return "replacing a node with %s MB, %s writers: ".formatted(megabytes, Writers.COUNT);
   }
 
   /// Kills a follower and deletes its data. The time runs from the first command until the empty
@@ -107,7 +113,7 @@ final class MemberChanges {
         replace(client.membership(), victim, id);
       }
       var during = writers.lap();
-      var name = "replacing a node with %s MB, %s writers: ".formatted(megabytes, Writers.COUNT);
+      var name = replacementName(megabytes);
       add(name + "seconds until it votes", during.seconds());
       add(name + "puts per second before", before.perSecond());
       add(name + "puts per second meanwhile", during.perSecond());
@@ -118,23 +124,24 @@ final class MemberChanges {
 
   /// The values are random, so that no system can compress them.
   private void fill(int megabytes) throws Exception {
-    var stub = KVGrpc.newFutureStub(contender.channel(contender.awaitLeader()));
-    var random = new Random(42);
+    var leader = contender.channel(contender.awaitLeader());
+    var random = new SplittableRandom(42);
+    int keys = Math.toIntExact(megabytes * 1_000_000L / VALUE_BYTES);
+    Batches.of(VALUE_BYTES).write(leader, keys, (first, count) -> puts(first, count, random));
+  }
+
+  private static Generator.Call<?, ?> puts(int first, int count, SplittableRandom random) {
+    var request = TxnRequest.newBuilder();
     var value = new byte[VALUE_BYTES];
-    var inFlight = new ArrayDeque<Future<?>>();
-    for (long i = 0; i < megabytes * 1_000_000L / VALUE_BYTES; i++) {
+    for (int number = first; number < first + count; number++) {
       random.nextBytes(value);
-      var key = ByteString.copyFromUtf8(String.format(Locale.ROOT, "data/%07d", i));
-      inFlight.add(
-          stub.put(
-              PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value)).build()));
-      if (inFlight.size() == LARGE_PUTS_IN_FLIGHT) {
-        inFlight.remove().get();
-      }
+      var put =
+          PutRequest.newBuilder()
+              .setKey(Dataset.key("data/", number))
+              .setValue(ByteString.copyFrom(value));
+      request.addSuccess(RequestOp.newBuilder().setRequestPut(put));
     }
-    for (var put : inFlight) {
-      put.get();
-    }
+    return new Generator.Call<>(KVGrpc.getTxnMethod(), request.build());
   }
 
   private void replace(Membership membership, int node, long id) throws Exception {

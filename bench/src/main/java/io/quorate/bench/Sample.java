@@ -12,8 +12,8 @@ import java.util.Locale;
 /// One measurement. A data file has a line for each, with tabs between the fields.
 ///
 /// @param row the name of the row, which includes the unit
-record Sample(String row, Product system, int round, double value) {
-  private static final String HEADER = "row\tsystem\tround\tvalue";
+record Sample(String row, Column column, Product system, int round, double value) {
+  private static final String HEADER = "row\tcolumn\tsystem\tround\tvalue";
 
   static void write(List<Sample> samples, Path file) throws IOException {
     var lines = new ArrayList<>(List.of(HEADER));
@@ -23,7 +23,8 @@ record Sample(String row, Product system, int round, double value) {
   }
 
   private String line() {
-    return String.format(Locale.ROOT, "%s\t%s\t%d\t%.3f", row, system.label, round, value);
+    return String.format(
+        Locale.ROOT, "%s\t%s\t%s\t%d\t%.3f", row, column.label, system.label, round, value);
   }
 
   static List<Sample> read(Path file) throws IOException {
@@ -40,7 +41,7 @@ record Sample(String row, Product system, int round, double value) {
         samples.add(parse(lines.get(i)));
       } catch (IllegalArgumentException e) {
         throw new IOException(
-            "%s, line %s: expected a row, a system, a round and a value, with tabs between them"
+            "%s, line %s: expected a row, a column, a system, a round and a value, separated by tabs"
                 .formatted(file, i + 1),
             e);
       }
@@ -50,11 +51,12 @@ record Sample(String row, Product system, int round, double value) {
 
   private static Sample parse(String line) {
     var fields = line.split("\t", -1);
-    if (fields.length != 4) {
+    if (fields.length != 5) {
       throw new IllegalArgumentException(line);
     }
-    var system = Product.withLabel(fields[1]).orElseThrow(() -> new IllegalArgumentException(line));
-    double value = new BigDecimal(fields[3]).doubleValue(); // refuses NaN and Infinity
-    return new Sample(fields[0], system, Integer.parseInt(fields[2]), value);
+    var column = Column.withLabel(fields[1]).orElseThrow(() -> new IllegalArgumentException(line));
+    var system = Product.withLabel(fields[2]).orElseThrow(() -> new IllegalArgumentException(line));
+    double value = new BigDecimal(fields[4]).doubleValue(); // refuses NaN and Infinity
+    return new Sample(fields[0], column, system, Integer.parseInt(fields[3]), value);
   }
 }

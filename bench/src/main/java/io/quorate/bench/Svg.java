@@ -4,7 +4,6 @@ import java.util.Locale;
 
 /// A picture. It has its own white background, so it is legible on light and on dark pages.
 final class Svg {
-  static final int WIDTH = 800;
   static final String INK = "#1f2328";
   static final String MUTED = "#59636e";
   static final String GRID = "#d8dee4";
@@ -23,7 +22,7 @@ final class Svg {
 
   private final StringBuilder text = new StringBuilder();
 
-  Svg(String title, String subtitle, int height) {
+  Svg(String title, String subtitle, int width, int height) {
     text.append(
         """
         <svg xmlns="http://www.w3.org/2000/svg" width="%1$s" height="%2$s" viewBox="0 0 %1$s %2$s" \
@@ -32,7 +31,7 @@ final class Svg {
         <rect width="%1$s" height="%2$s" rx="8" fill="#ffffff"/>
         <text x="20" y="30" font-size="16" font-weight="bold" fill="%4$s">%3$s</text>
         """
-            .formatted(WIDTH, height, escaped(title), INK));
+            .formatted(width, height, escaped(title), INK));
     label(20, 50, Anchor.START, MUTED, subtitle);
   }
 

@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,8 @@ final class Writers implements AutoCloseable {
       double seconds, double perSecond, double pauseMillis, double slowestMillis, int failures) {}
 
   private final KVGrpc.KVStub stub;
-  private final Semaphore idle = new Semaphore(COUNT);
+  private final Semaphore idle;
+  private final Duration rest;
   private final Thread sender;
 
   private long lapStart = System.nanoTime();
@@ -36,6 +38,13 @@ final class Writers implements AutoCloseable {
   private int failures;
 
   Writers(Channel channel) {
+    this(channel, COUNT, Duration.ZERO);
+  }
+
+  /// @param rest the time before each put
+  Writers(Channel channel, int count, Duration rest) {
+    this.idle = new Semaphore(count);
+    this.rest = rest;
     stub = KVGrpc.newStub(channel).withExecutor(MoreExecutors.directExecutor());
     sender = Thread.ofPlatform().daemon().name("writers").start(this::send);
   }
@@ -45,6 +54,9 @@ final class Writers implements AutoCloseable {
     try {
       while (true) {
         idle.acquire();
+        if (rest.isPositive()) {
+          Thread.sleep(rest);
+        }
         var key = ManyKeys.key(random.nextInt(ManyKeys.KEYS));
         stub.withDeadlineAfter(30, TimeUnit.SECONDS)
             .put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build(), new Put());

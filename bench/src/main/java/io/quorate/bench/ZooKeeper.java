@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 
-/// Three ZooKeeper processes on loopback, from the jars of this benchmark.
+/// ZooKeeper processes on loopback, from the jars of this benchmark.
 final class ZooKeeper implements AutoCloseable {
   private static final int FIRST_PORT = 26_790;
   private static final int SECONDS = 30;
@@ -27,13 +27,19 @@ final class ZooKeeper implements AutoCloseable {
   private static final int WARM_UP_BYTES = 256;
 
   private final List<NodeProcess> processes = new ArrayList<>();
+  private final int nodes;
 
-  /// Starts the servers on an empty directory, and returns once one of them leads.
+  /// Starts three servers on an empty directory, and returns once one of them leads.
   ZooKeeper(Path parent) throws IOException, InterruptedException {
+    this(parent, Contender.NODES);
+  }
+
+  ZooKeeper(Path parent, int nodes) throws IOException, InterruptedException {
+    this.nodes = nodes;
     var directory = parent.resolve("zookeeper");
     Trees.delete(directory);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-    for (int node = 1; node <= Contender.NODES; node++) {
+    for (int node = 1; node <= nodes; node++) {
       start(node, directory.resolve("n" + node));
     }
     awaitLeader();
@@ -43,8 +49,8 @@ final class ZooKeeper implements AutoCloseable {
     return FIRST_PORT + 3 * node;
   }
 
-  private static String servers(String line, String separator) {
-    return IntStream.rangeClosed(1, Contender.NODES)
+  private String servers(String line, String separator) {
+    return IntStream.rangeClosed(1, nodes)
         .mapToObj(node ->
             String.format(Locale.ROOT, line, node, port(node), port(node) + 1, port(node) + 2))
         .collect(Collectors.joining(separator));
@@ -55,9 +61,17 @@ final class ZooKeeper implements AutoCloseable {
     return "127.0.0.1:" + port(node + 1);
   }
 
+  List<String> addresses() {
+    return IntStream.range(0, nodes).mapToObj(this::address).toList();
+  }
+
+  long[] pids() {
+    return processes.stream().mapToLong(each -> each.process().pid()).toArray();
+  }
+
   /// The number of the leader, from 0.
   int leader() {
-    return IntStream.range(0, Contender.NODES)
+    return IntStream.range(0, nodes)
         .filter(node -> says(node + 1, "Mode: leader"))
         .findFirst()
         .orElseThrow();
@@ -86,7 +100,10 @@ final class ZooKeeper implements AutoCloseable {
     process.start(
         List.of(
             ProcessHandle.current().info().command().orElse("java"),
+            "-Xms1g",
             "-Xmx1g",
+            "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent collector
+            "-XX:+UseCompactObjectHeaders",
             "-cp",
             System.getProperty("java.class.path"),
             "org.apache.zookeeper.server.quorum.QuorumPeerMain"),
@@ -115,7 +132,7 @@ final class ZooKeeper implements AutoCloseable {
   private void awaitLeader() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     while (System.nanoTime() < end) {
-      if (IntStream.rangeClosed(1, Contender.NODES).allMatch(node -> says(node, "Mode: "))) {
+      if (IntStream.rangeClosed(1, nodes).allMatch(node -> says(node, "Mode: "))) {
         return;
       }
       Thread.sleep(100);

@@ -33,6 +33,14 @@ class DatasetTest {
   }
 
   @Test
+  void anUpdateCanFollowATransactionOfPuts() {
+    var data = new Dataset(2, 100);
+    var header = ResponseHeader.newBuilder().setRevision(7);
+    data.putMany(2).check().accept(TxnResponse.newBuilder().setHeader(header).build());
+    assertThat(data.swap().request().getCompare(0).getModRevision()).isEqualTo(7);
+  }
+
+  @Test
   void wrongAnswersAreRefused() {
     var data = new Dataset(1, 100);
     assertThatThrownBy(() -> data.swap().check().accept(TxnResponse.getDefaultInstance()))

@@ -11,17 +11,40 @@ import org.junit.jupiter.api.Test;
 class TableTest {
   @Test
   void aRowHasMediansWithTheirSpreadAndTheRatio() {
-    var table = new Table(List.of(Product.ETCD));
+    var table = new Table();
     for (double value : new double[] {30, 10, 20}) {
       table.add("puts", Product.QUORATE, value);
     }
     table.add("puts", Product.ETCD, 40);
-    assertThat(table.markdown())
+    assertThat(new Report(table).markdown())
         .isEqualTo(
             """
             |  | Quorate | etcd | ratio |
             | --- | ---: | ---: | ---: |
             | puts | 20 (10.00–30) | 40 | 0.50 |
+            """);
+  }
+
+  @Test
+  void columnsStandSideBySideAndClientsHaveATableOfTheirOwn() {
+    var table = new Table();
+    var writes = "Java client, writes: per second";
+    table.in(Column.WARM).add(writes, Product.QUORATE, 600);
+    table.in(Column.WARM).add(writes, Product.ZOOKEEPER, 300);
+    table.in(Column.WARM).add(writes, Product.ETCD, 200);
+    table.in(Column.WARM).add("list: ms", Product.QUORATE, 20);
+    table.in(Column.WARM).add("list: ms", Product.ETCD, 40);
+    table.in(Column.FIRST).add("list: ms", Product.QUORATE, 80);
+    assertThat(new Report(table).markdown())
+        .isEqualTo(
+            """
+            |  | first minutes: Quorate | etcd | times as good | warm: Quorate | etcd | times as good |
+            | --- | ---: | ---: | ---: | ---: | ---: | ---: |
+            | list: ms | 80 | – | – | 20 | 40 | 2.00 |
+
+            |  | warm: Quorate | etcd | times as good | ZooKeeper | times as good |
+            | --- | ---: | ---: | ---: | ---: | ---: |
+            | Java client, writes: per second | 600 | 200 | 3.00 | 300 | 2.00 |
             """);
   }
 

@@ -1,0 +1,80 @@
+package io.quorate.bench;
+
+import io.quorate.bench.Contender.Product;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/// Lets this JVM compile the code of the scenes `objects` and `clients` before any row counts. It
+/// calls each of the systems, because their answers take different paths. Each has only one node
+/// here, which leaves more CPU time to the compilers.
+final class GeneratorWarmUp {
+  private static final Duration MAX_LOAD = Duration.ofSeconds(34);
+  private static final Duration MAX_REST = Duration.ofSeconds(3);
+
+  private final boolean hasObjects;
+  private final boolean hasClients;
+  private final Options options;
+  private final long start = System.nanoTime();
+  private final Duration load;
+
+  /// A part is one scene with one system.
+  private long partsLeft;
+
+  private GeneratorWarmUp(Options options) {
+    this.options = options;
+    hasObjects = options.scenes.contains(Scene.OBJECTS);
+    hasClients = options.scenes.contains(Scene.CLIENTS);
+    load = Collections.min(List.of(MAX_LOAD, options.warmUp().multipliedBy(2)));
+    for (var system : options.systems()) {
+      partsLeft += (hasObjects && system != Product.ZOOKEEPER ? 1 : 0) + (hasClients ? 1 : 0);
+    }
+  }
+
+  static void run(Options options) throws Exception {
+    var warmUp = new GeneratorWarmUp(options);
+    if (warmUp.partsLeft > 0) {
+      System.err.println("warm-up of the load generator, which does not count");
+      for (var system : options.systems().reversed()) {
+        warmUp.call(system);
+      }
+      CompileTime.awaitIdle(MAX_REST);
+      System.err.printf("  it took %s s%n", warmUp.elapsed().toSeconds());
+    }
+  }
+
+  private void call(Product system) throws Exception {
+    if (system != Product.ZOOKEEPER) {
+      try (var node = new Contender(system, options.withoutQuota(system), Options.DATA, 1, false)) {
+        node.awaitLeader();
+        var addresses = thrice(node.addresses());
+        if (hasObjects) {
+          exercise(new Application(addresses, Application.MIN_KEYS, Duration.ZERO));
+        }
+        if (hasClients) {
+          exercise(Clients.connect(system, addresses, Duration.ZERO));
+        }
+      }
+    } else if (hasClients) {
+      try (var node = new ZooKeeper(Options.DATA, 1)) {
+        exercise(Clients.connect(system, thrice(node.addresses()), Duration.ZERO));
+      }
+    }
+  }
+
+  private static List<String> thrice(List<String> addresses) {
+    return Collections.nCopies(Contender.NODES, addresses.getFirst());
+  }
+
+  /// Takes an equal share of the time that is left.
+  private void exercise(Workload workload) throws Exception {
+    try (workload) {
+      workload.fill();
+      workload.warmUp(load.minus(elapsed()).dividedBy(partsLeft--));
+    }
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+}

@@ -1,0 +1,242 @@
+package io.quorate.bench;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.quorate.bench.Contender.Product;
+import io.quorate.bench.LargeNode.Size;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// The options of the command line, and the sizes and programs that follow from them.
+final class Options {
+  /// Holds the data of the nodes.
+  static final Path DATA = Path.of("target", "bench").toAbsolutePath();
+
+  private static final int OBJECT_KEYS = 50_000;
+  private static final int LARGE_KEYS = 10_000_000;
+
+  @Option(names = "--quick", description = "One short round.")
+  boolean quick;
+
+  @Option(
+      names = "--scenes",
+      paramLabel = "SCENE",
+      split = ",",
+      description =
+          "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but small,"
+              + " bulk and large).")
+  Set<Scene> scenes = EnumSet.complementOf(EnumSet.of(Scene.SMALL, Scene.BULK, Scene.LARGE));
+
+  @Option(
+      names = "--once",
+      paramLabel = "SCENE",
+      split = ",",
+      description = "Those of the scenes that run only in the last round, such as bulk,members.")
+  Set<Scene> once = EnumSet.noneOf(Scene.class);
+
+  @Option(
+      names = "--column",
+      paramLabel = "COLUMN",
+      description = "Measure only this column of the scenes objects and clients: first or warm.")
+  @Nullable Column column;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "N",
+      description = "Seconds of load before the column warm (default: 60, with --quick 30).")
+  @Nullable Integer warmUpSeconds;
+
+  @Option(
+      names = "--rows",
+      paramLabel = "REGEX",
+      description =
+          "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
+              + " clients, small, load, levels, members and bulk.")
+  Pattern rows = Pattern.compile("");
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Number of rounds. Each starts all systems (default: 3, with --quick 1).")
+  int rounds;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      description = "Duration of each row (default: 4, with --quick 2).")
+  int seconds;
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description =
+          "Number of keys in the scenes objects (default: 50000), bulk and large (default:"
+              + " 10000000). The delete of bulk has a tenth of them.")
+  @Nullable Integer keys;
+
+  @Option(
+      names = "--gigabytes",
+      paramLabel = "N",
+      description = "Size of all values in the scene large, such as 0.5 (default: 20).")
+  double gigabytes = 20;
+
+  @Option(
+      names = "--megabytes",
+      paramLabel = "N",
+      description =
+          "Data of the node that the scene members replaces (default: 1000, with --quick 100).")
+  int megabytes;
+
+  @Option(
+      names = "--only",
+      paramLabel = "SYSTEM",
+      description = "Measure only this system: quorate, etcd, zookeeper or baseline.")
+  String only = "";
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "PROGRAM",
+      description =
+          "Compare with another build of Quorate instead of etcd: the path of its bin/quorate.")
+  @Nullable Path baseline;
+
+  @Option(
+      names = "--markdown",
+      paramLabel = "FILE",
+      description = "The file for the table (default: ${DEFAULT-VALUE}).")
+  Path markdown = Path.of("target", "bench", "table.md");
+
+  @Option(
+      names = "--data",
+      paramLabel = "FILE",
+      description = "The file for the single measurements (default: ${DEFAULT-VALUE}).")
+  Path dataFile = Path.of("target", "bench", "rows.tsv");
+
+  @Option(
+      names = "--draw",
+      paramLabel = "FILE",
+      description =
+          "Measure nothing. Print the table of a data file, and draw its plots beside it.")
+  @Nullable Path draw;
+
+  @Spec(Spec.Target.MIXEE)
+  @Nullable CommandSpec spec;
+
+  void check() throws IOException {
+    require(
+        only.isEmpty() || Product.withLabel(only).isPresent(),
+        "--only must be quorate, etcd, baseline or zookeeper");
+    require(
+        keys == null || keys >= Application.MIN_KEYS,
+        "--keys must be at least " + Application.MIN_KEYS);
+    require(!systems().isEmpty(), "these options do not measure " + only + ": change --only");
+    require(scenes.containsAll(once), "--once may only name scenes of --scenes");
+    require(column != Column.NONE, "--column must be first or warm");
+    require(warmUp().isPositive(), "--warm-up must be at least 1");
+    if (scenes.contains(Scene.LARGE)) {
+      var size = largeSize();
+      require(
+          size.valueBytes() >= Size.MIN_VALUE_BYTES && size.valueBytes() <= Size.MAX_VALUE_BYTES,
+          "a value would have %s bytes, but needs %s to %s: change --gigabytes or --keys"
+              .formatted(size.valueBytes(), Size.MIN_VALUE_BYTES, Size.MAX_VALUE_BYTES));
+      long free = Files.getFileStore(Files.createDirectories(DATA)).getUsableSpace();
+      require(
+          free >= 2 * size.bytes(),
+          "the scene large needs %s MB in %s, but %s MB are free: lower --gigabytes"
+              .formatted(2 * size.bytes() / 1_000_000, DATA, free / 1_000_000));
+    }
+  }
+
+  private void require(boolean condition, String message) {
+    if (!condition) {
+      throw new ParameterException(requireNonNull(spec).commandLine(), message);
+    }
+  }
+
+  Size largeSize() {
+    int count = largeKeys();
+    return new Size(count, (int) Math.rint(gigabytes * 1e9 / count));
+  }
+
+  int objectKeys() {
+    return requireNonNullElse(keys, OBJECT_KEYS);
+  }
+
+  int largeKeys() {
+    return requireNonNullElse(keys, LARGE_KEYS);
+  }
+
+  int secondsOr(int fallback) {
+    return seconds > 0 ? seconds : fallback;
+  }
+
+  int lastRound() {
+    return rounds > 0 ? rounds : quick ? 1 : 3;
+  }
+
+  /// The last round has the scenes of `--once`, so that their failure costs no other round.
+  Set<Scene> scenesOf(int round) {
+    var result = EnumSet.copyOf(scenes);
+    if (round < lastRound()) {
+      result.removeAll(once);
+    }
+    return result;
+  }
+
+  /// The systems to measure, Quorate first.
+  List<Product> systems() {
+    var systems = new ArrayList<>(List.of(Product.QUORATE));
+    systems.add(baseline == null ? Product.ETCD : Product.BASELINE);
+    if (baseline == null && (scenes.contains(Scene.CLIENTS) || scenes.contains(Scene.LOCKS))) {
+      systems.add(Product.ZOOKEEPER);
+    }
+    return systems.stream().filter(each -> only.isEmpty() || only.equals(each.label)).toList();
+  }
+
+  boolean hasColumn(Column wanted) {
+    return column == null || column == wanted;
+  }
+
+  boolean selectsAny(List<String> names) {
+    return names.stream().anyMatch(rows.asPredicate());
+  }
+
+  Duration warmUp() {
+    return Duration.ofSeconds(requireNonNullElse(warmUpSeconds, quick ? 30 : 60));
+  }
+
+  Scenes.Sizes sizes() {
+    return quick
+        ? new Scenes.Sizes(secondsOr(2), 2, 20, 2)
+        : new Scenes.Sizes(secondsOr(4), 3, 30, 3);
+  }
+
+  List<String> withoutQuota(Product product, String... flags) {
+    var program = new ArrayList<>(program(product));
+    program.add("--quota-backend-bytes=-1");
+    program.addAll(List.of(flags));
+    return program;
+  }
+
+  List<String> program(Product product) {
+    return switch (product) {
+      case QUORATE -> List.of(Path.of("quorate").toAbsolutePath().toString(), "server");
+      case ETCD -> List.of("etcd", "--logger=zap", "--log-level=error");
+      case BASELINE -> List.of(requireNonNull(baseline).toAbsolutePath().toString(), "server");
+      case ZOOKEEPER -> throw new IllegalArgumentException("ZooKeeper has its own class");
+    };
+  }
+}

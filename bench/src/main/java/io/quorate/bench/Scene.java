@@ -1,0 +1,41 @@
+package io.quorate.bench;
+
+/// The measurements, in the order in which they run.
+enum Scene {
+  /// Creations, updates, counts, lists and watches of objects of some kilobytes.
+  OBJECTS,
+  /// Small writes, reads and watches through the Java client of each system, also of ZooKeeper.
+  CLIENTS,
+  /// Three rows of [#LOAD], in less time.
+  SMALL,
+  /// Every kind of request, through leader and follower.
+  LOAD,
+  /// Reads at each consistency level. Only Quorate has all of them.
+  LEVELS,
+  /// Puts of the Java client with and without a session.
+  SESSIONS,
+  /// The Java client beside that of the baseline.
+  CLIENT,
+  /// Transactions across groups. Only Quorate has them.
+  TRANSACTIONS,
+  /// Puts to several groups at the same time.
+  GROUPS,
+  /// Puts beside many watchers and leases.
+  CROWD,
+  /// The time without writes after the leader is killed.
+  KILL,
+  /// Writes during a switch of protocol, and during the replacement of a node.
+  MEMBERS,
+  /// Puts and gets with mutual TLS and a user, beside the same without.
+  SECURITY,
+  /// The first minute of a new cluster.
+  START,
+  /// The memory of a new cluster with a million keys.
+  MEMORY,
+  /// A delete of a million keys, and a restart with ten million.
+  BULK,
+  /// One node with many gigabytes.
+  LARGE,
+  /// Locks, also of ZooKeeper.
+  LOCKS
+}

@@ -1,0 +1,278 @@
+package io.quorate.bench;
+
+import static io.quorate.bench.Options.DATA;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.bench.Contender.Product;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The turn of one system in a round: it starts the clusters that the scenes need, and runs them.
+final class Turn {
+  private final Options options;
+  private final Set<Scene> scenes;
+  private final Product system;
+  private final Load load;
+  private final Table table;
+  private final CompileTime compileTime;
+  private int elections;
+
+  Turn(Options options, int round, Product system, Table table, CompileTime compileTime)
+      throws IOException {
+    this.options = options;
+    this.scenes = options.scenesOf(round);
+    this.system = system;
+    this.load = new Load(DATA);
+    this.table = table.inRound(round);
+    this.compileTime = compileTime;
+  }
+
+  void run() throws Exception {
+    if (system != Product.ZOOKEEPER) {
+      play();
+    } else if (scenes.contains(Scene.CLIENTS)) {
+      try (var servers = new ZooKeeper(DATA)) {
+        clients(servers.addresses(), servers.pids());
+      }
+    }
+    if (scenes.contains(Scene.LOCKS)) {
+      locks();
+    }
+  }
+
+  /// The number of Quorate's elections during the scene `load`.
+  int elections() {
+    return elections;
+  }
+
+  private void play() throws Exception {
+    if (scenes.contains(Scene.OBJECTS)) {
+      objects();
+    }
+    if (scenes.contains(Scene.CLIENTS)) {
+      try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
+        contender.awaitLeader();
+        clients(contender.addresses(), contender.pids());
+      }
+    }
+    if (scenes.contains(Scene.SMALL)) {
+      try (var contender = newCluster()) {
+        new Scenes(contender, load, table.in(Column.WARM), options.rows, options.sizes()).small();
+      }
+    }
+    if (scenes.stream()
+        .anyMatch(Set.of(Scene.LOAD, Scene.LEVELS, Scene.CROWD, Scene.KILL)::contains)) {
+      try (var contender = newCluster()) {
+        var on = new Scenes(contender, load, table, options.rows, options.sizes());
+        on.warmUp();
+        if (scenes.contains(Scene.LOAD)) {
+          long risen = on.load();
+          elections += system == Product.QUORATE ? (int) risen : 0;
+        }
+        if (scenes.contains(Scene.LEVELS) && system != Product.ETCD) {
+          on.levels();
+        }
+        if (scenes.contains(Scene.CROWD)) {
+          on.crowd();
+        }
+        if (scenes.contains(Scene.KILL)) {
+          on.failOver(4);
+        }
+      }
+    }
+    if (scenes.contains(Scene.SESSIONS) && system != Product.ETCD) {
+      try (var contender = newCluster()) {
+        new SessionCost(
+                contender,
+                table,
+                options.quick ? 15 : 30,
+                options.secondsOr(options.quick ? 5 : 20))
+            .measure();
+      }
+    }
+    if (scenes.contains(Scene.CLIENT) && system == Product.QUORATE && options.baseline != null) {
+      try (var contender = newCluster()) {
+        new ClientVersions(contender, table).measure(options.baseline);
+      }
+    }
+    if (scenes.contains(Scene.TRANSACTIONS) && system != Product.ETCD) {
+      try (var contender = newCluster()) {
+        new TransactionLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5))
+            .measure();
+      }
+    }
+    if (scenes.contains(Scene.GROUPS) && system != Product.ETCD) {
+      try (var contender = newCluster()) {
+        new GroupLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5)).measure();
+      }
+    }
+    if (scenes.contains(Scene.MEMBERS)) {
+      members();
+    }
+    if (scenes.contains(Scene.SECURITY) && system != Product.BASELINE) {
+      security();
+    }
+    if (scenes.contains(Scene.START)) {
+      ClientWarmUp.run();
+      long start = System.nanoTime();
+      try (var contender = newCluster()) {
+        var on = new Scenes(contender, load, table, options.rows, options.sizes());
+        new FirstMinute(contender, on, load, table).measure(start);
+      }
+    }
+    if (scenes.contains(Scene.MEMORY)) {
+      try (var contender = newCluster()) {
+        new Scenes(contender, load, table, options.rows, options.sizes()).memory();
+      }
+    }
+    if (scenes.contains(Scene.BULK)) {
+      bulk();
+    }
+    if (scenes.contains(Scene.LARGE)) {
+      try (var contender = new Contender(system, options.withoutQuota(system), DATA, 1, false)) {
+        new LargeNode(contender, table, options.largeSize()).measure();
+        contender.wipe(0); // leaves room for the next system
+      }
+    }
+  }
+
+  private void objects() throws Exception {
+    try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
+      contender.awaitLeader();
+      try (var application =
+          new Application(contender.addresses(), options.objectKeys(), rowTime())) {
+        columns(application, contender.pids());
+      }
+    }
+  }
+
+  private void clients(List<String> addresses, long[] pids) throws Exception {
+    try (var clients = Clients.connect(system, addresses, rowTime().dividedBy(2))) {
+      columns(clients, pids);
+    }
+  }
+
+  private Duration rowTime() {
+    return Duration.ofSeconds(options.sizes().seconds());
+  }
+
+  private void columns(Workload workload, long[] pids) throws Exception {
+    if (options.hasColumn(Column.FIRST)) {
+      System.err.println(" " + Column.FIRST.label);
+      workload.measureNew(rows(Column.FIRST, pids));
+    } else {
+      workload.fill();
+    }
+    if (options.hasColumn(Column.WARM)) {
+      System.err.printf(
+          " %s, after %s s of load%n", Column.WARM.label, options.warmUp().toSeconds());
+      workload.warmUp(options.warmUp());
+      workload.measureWarm(rows(Column.WARM, pids));
+    }
+  }
+
+  private Rows rows(Column column, long[] pids) {
+    return new Rows(table.in(column), system, pids, options.rows, compileTime);
+  }
+
+  private void bulk() throws Exception {
+    var program = options.withoutQuota(system, Bulk.TXN_FLAG);
+    int keys = options.largeKeys();
+    if (options.selectsAny(Bulk.deleteRows(keys / 10))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new Bulk(contender, table, keys / 10).delete();
+      }
+    }
+    if (options.selectsAny(Bulk.restartRows(keys))) {
+      try (var contender = new Contender(system, program, DATA, 1, false)) {
+        new Bulk(contender, table, keys).restart();
+        contender.wipe(0); // leaves room for the next system
+      }
+    }
+  }
+
+  private void security() throws Exception {
+    Map<String, Double> plain;
+    try (var contender = newCluster()) {
+      var leader = contender.channel(contender.awaitLeader());
+      plain =
+          new Scenes(contender, load, table, options.rows, options.sizes())
+              .putsAndGets(leader, "plain");
+    }
+    try (var contender =
+        new Contender(system, options.program(system), DATA, Contender.NODES, true)) {
+      var leader = Security.logIn(contender.channel(contender.awaitLeader()));
+      var how = "mutual TLS and a user";
+      var secure =
+          new Scenes(contender, load, table, options.rows, options.sizes())
+              .putsAndGets(leader, how);
+      plain.forEach((name, rate) ->
+          table.add(
+              "%s, %s: rate relative to plain".formatted(name, how),
+              system,
+              requireNonNull(secure.get(name)) / rate));
+    }
+  }
+
+  /// Each part has a cluster of its own, so that all systems replace the same amount of data.
+  private void members() throws Exception {
+    int warmUp = options.quick ? 10 : 30;
+    int rowSeconds = options.secondsOr(options.quick ? 5 : 15);
+    var program = new ArrayList<>(options.program(system));
+    program.add(MemberChanges.QUOTA_FLAG);
+    if (system != Product.ETCD && options.selectsAny(List.of(MemberChanges.SWITCH))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new MemberChanges(contender, table, warmUp, rowSeconds).switches();
+      }
+    }
+    int megabytes = options.megabytes > 0 ? options.megabytes : options.quick ? 100 : 1_000;
+    if (options.selectsAny(List.of(MemberChanges.replacementName(megabytes)))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new MemberChanges(contender, table, warmUp, rowSeconds).replacement(megabytes);
+      }
+    }
+  }
+
+  /// The servers get a load first, because locks alone would warm them up for minutes.
+  private void locks() throws Exception {
+    int warmUp = options.quick ? 20 : 40;
+    int rowSeconds = options.secondsOr(10);
+    if (system == Product.ZOOKEEPER) {
+      try (var servers = new ZooKeeper(DATA)) {
+        servers.warmUp(options.sizes().warmUp() * 6 + options.sizes().manyKeysWarmUp() * 2);
+        new Locks(
+                system,
+                table,
+                warmUp,
+                rowSeconds,
+                servers.leader(),
+                node -> new Locker.OfCurator(servers.address(node), "bench"))
+            .measure();
+      }
+      return;
+    }
+    try (var contender = newCluster()) {
+      new Scenes(contender, load, table, options.rows, options.sizes()).warmUp();
+      var addresses = contender.addresses();
+      new Locks(
+              system,
+              table,
+              warmUp,
+              rowSeconds,
+              contender.awaitLeader(),
+              node ->
+                  system == Product.ETCD
+                      ? new Locker.OfEtcd(addresses.get(node), "bench")
+                      : new Locker.OfQuorate(addresses, node, "bench"))
+          .measure();
+    }
+  }
+
+  private Contender newCluster() throws IOException {
+    return new Contender(system, options.program(system), DATA);
+  }
+}
