@@ -89,6 +89,17 @@ public final class Bytes implements Comparable<Bytes> {
     return ByteBuffer.wrap(array, offset, length).asReadOnlyBuffer();
   }
 
+  /// These bytes, followed by others. Copies only if neither are empty.
+  public Bytes concat(Bytes next) {
+    if (isEmpty() || next.isEmpty()) {
+      return isEmpty() ? next : this;
+    }
+    var joined = new byte[length + next.length];
+    System.arraycopy(array, offset, joined, 0, length);
+    System.arraycopy(next.array, next.offset, joined, length, next.length);
+    return of(joined);
+  }
+
   public boolean startsWith(Bytes prefix) {
     return length >= prefix.length
         && Arrays.equals(

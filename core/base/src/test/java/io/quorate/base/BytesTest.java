@@ -27,6 +27,14 @@ class BytesTest {
   }
 
   @Test
+  void concatJoinsSlices() {
+    var text = Bytes.utf8("abcdef");
+    assertThat(text.slice(4, 1).concat(text.slice(1, 2))).isEqualTo(Bytes.utf8("ebc"));
+    assertThat(Bytes.EMPTY.concat(text)).isEqualTo(text);
+    assertThat(text.concat(Bytes.EMPTY)).isEqualTo(text);
+  }
+
+  @Test
   void equalityDependsOnlyOnContent() {
     var random = new Random(1);
     for (int i = 0; i < 20_000; i++) {

@@ -8,11 +8,11 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.quorate.base.Bytes;
 import io.quorate.server.http.Exchange;
 import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.server.rpc.Caller;
 import io.quorate.server.rpc.GrpcTimeout;
+import io.quorate.server.rpc.Response;
 import io.quorate.server.rpc.Statuses;
 import io.quorate.server.rpc.UnfinishedRequests;
 import java.io.InputStream;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// An HTTP exchange as a gRPC call. Used only on the connection's loop.
 ///
 /// The call's handler is never called from within one of its own calls, as gRPC promises.
-final class JsonCall extends ServerCall<InputStream, Bytes>
+final class JsonCall extends ServerCall<InputStream, Response>
     implements Exchange.Listener, JsonRequests.Receiver, JsonResponses.Sender {
   private static final String METADATA_PREFIX = "Grpc-Metadata-";
 
@@ -209,9 +209,9 @@ final class JsonCall extends ServerCall<InputStream, Bytes>
   public void sendHeaders(Metadata headers) {}
 
   @Override
-  public void sendMessage(Bytes response) {
+  public void sendMessage(Response response) {
     if (!isClosed) {
-      responses.add(response);
+      responses.add(response.joined());
       wasBehind |= !isReady();
     }
   }
@@ -252,7 +252,7 @@ final class JsonCall extends ServerCall<InputStream, Bytes>
   }
 
   @Override
-  public MethodDescriptor<InputStream, Bytes> getMethodDescriptor() {
+  public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
     return route.served().getMethodDescriptor();
   }
 }

@@ -4,12 +4,12 @@ import com.google.protobuf.Descriptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.quorate.base.Bytes;
+import io.quorate.server.rpc.Response;
 import java.io.InputStream;
 import java.util.Objects;
 
 /// A method that the gateway serves.
-record Route(MethodDescriptor<?, ?> method, ServerMethodDefinition<InputStream, Bytes> served) {
+record Route(MethodDescriptor<?, ?> method, ServerMethodDefinition<InputStream, Response> served) {
   boolean streamsRequests() {
     return !method.getType().clientSendsOneMessage();
   }

@@ -4,7 +4,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.quorate.base.Bytes;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.function.Function;
@@ -23,7 +22,7 @@ final class CrossingCall {
   private static final int REQUEST_OVERHEAD = 100;
 
   private final ClientLoops.Link link;
-  private final ServerCall<InputStream, Bytes> call;
+  private final ServerCall<InputStream, Response> call;
   private final UnfinishedRequests unfinished;
   private final OnClientLoop client = new OnClientLoop();
   private final OnNodeLoop node = new OnNodeLoop();
@@ -31,7 +30,9 @@ final class CrossingCall {
   private record Request(InputStream message, int bytes) {}
 
   CrossingCall(
-      ClientLoops.Link link, ServerCall<InputStream, Bytes> call, UnfinishedRequests unfinished) {
+      ClientLoops.Link link,
+      ServerCall<InputStream, Response> call,
+      UnfinishedRequests unfinished) {
     this.link = link;
     this.call = call;
     this.unfinished = unfinished;
@@ -41,7 +42,7 @@ final class CrossingCall {
   ///
   /// @param handler starts the call on the node loop
   ServerCall.Listener<InputStream> start(
-      Function<ServerCall<InputStream, Bytes>, ServerCall.Listener<InputStream>> handler) {
+      Function<ServerCall<InputStream, Response>, ServerCall.Listener<InputStream>> handler) {
     link.toNode().post(() -> node.handler = handler.apply(node));
     call.request(1);
     return client;
@@ -96,7 +97,7 @@ final class CrossingCall {
       call.setOnReadyThreshold(bytes / 2);
     }
 
-    void send(Bytes response) {
+    void send(Response response) {
       call.sendMessage(response);
       responseBytes += response.length();
       onReady();
@@ -114,7 +115,7 @@ final class CrossingCall {
 
   /// Stands for the connection. Like gRPC, it never calls the handler from within one of the
   /// handler's own calls.
-  private final class OnNodeLoop extends ServerCall<InputStream, Bytes> {
+  private final class OnNodeLoop extends ServerCall<InputStream, Response> {
     private ServerCall.@Nullable Listener<InputStream> handler;
 
     /// Requests that the handler has not asked for yet.
@@ -239,7 +240,7 @@ final class CrossingCall {
     }
 
     @Override
-    public void sendMessage(Bytes response) {
+    public void sendMessage(Response response) {
       if (!isClosed) {
         responseBytes += response.length();
         link.toClient().post(() -> client.send(response));
@@ -271,7 +272,7 @@ final class CrossingCall {
     }
 
     @Override
-    public MethodDescriptor<InputStream, Bytes> getMethodDescriptor() {
+    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
       return call.getMethodDescriptor();
     }
   }

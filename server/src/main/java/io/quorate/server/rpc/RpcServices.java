@@ -8,7 +8,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.quorate.base.Bytes;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
@@ -47,7 +46,8 @@ public final class RpcServices {
   private final boolean certificatesNameUsers;
   private final OpenCalls open = new OpenCalls();
   private final List<ServerServiceDefinition> services = new ArrayList<>();
-  private final Map<String, ServerMethodDefinition<InputStream, Bytes>> methods = new HashMap<>();
+  private final Map<String, ServerMethodDefinition<InputStream, Response>> methods =
+      new HashMap<>();
 
   /// @param node runs the handlers; a stopped node runs none and never answers
   /// @param waitingBytes limit for unread responses, and also for incomplete requests
@@ -69,7 +69,7 @@ public final class RpcServices {
   }
 
   /// The node's methods by full name, such as `etcdserverpb.KV/Put`.
-  public Map<String, ServerMethodDefinition<InputStream, Bytes>> methods() {
+  public Map<String, ServerMethodDefinition<InputStream, Response>> methods() {
     return Map.copyOf(methods);
   }
 
@@ -102,7 +102,7 @@ public final class RpcServices {
     var descriptor =
         ServiceDescriptor.newBuilder(service.getName())
             .setSchemaDescriptor(service.getSchemaDescriptor());
-    var definitions = new ArrayList<ServerMethodDefinition<InputStream, Bytes>>();
+    var definitions = new ArrayList<ServerMethodDefinition<InputStream, Response>>();
     for (var method : offered) {
       var defined = ServerMethodDefinition.create(raw(method), handler(method, rpcs));
       descriptor.addMethod(defined.getMethodDescriptor());
@@ -116,8 +116,8 @@ public final class RpcServices {
 
   /// Declares each method as one that streams its requests. Otherwise gRPC keeps a complete request
   /// in direct memory until the client ends its side, and resets a call with a second request.
-  private static MethodDescriptor<InputStream, Bytes> raw(MethodDescriptor<?, ?> method) {
-    return method.toBuilder(UNREAD, BytesMarshaller.INSTANCE)
+  private static MethodDescriptor<InputStream, Response> raw(MethodDescriptor<?, ?> method) {
+    return method.toBuilder(UNREAD, Response.MARSHALLER)
         .setType(
             method.getType().serverSendsOneMessage()
                 ? MethodDescriptor.MethodType.CLIENT_STREAMING
@@ -125,7 +125,7 @@ public final class RpcServices {
         .build();
   }
 
-  private ServerCallHandler<InputStream, Bytes> handler(
+  private ServerCallHandler<InputStream, Response> handler(
       MethodDescriptor<?, ?> method, RpcMethods rpcs) {
     var counter = counters.of(method);
     var unary = rpcs.unary().get(method.getFullMethodName());
@@ -140,10 +140,10 @@ public final class RpcServices {
   }
 
   private interface Starter {
-    ServerCall.Listener<InputStream> start(ServerCall<InputStream, Bytes> call, CallHead head);
+    ServerCall.Listener<InputStream> start(ServerCall<InputStream, Response> call, CallHead head);
   }
 
-  private ServerCallHandler<InputStream, Bytes> onNodeLoop(Starter starter) {
+  private ServerCallHandler<InputStream, Response> onNodeLoop(Starter starter) {
     return (call, headers) -> {
       var head = CallHead.of(call, headers, unfinished);
       var link = loops.current();
@@ -154,7 +154,7 @@ public final class RpcServices {
   }
 
   private UnaryCall startUnary(
-      Rpc rpc, RpcCounters.Method counter, ServerCall<InputStream, Bytes> call, CallHead head) {
+      Rpc rpc, RpcCounters.Method counter, ServerCall<InputStream, Response> call, CallHead head) {
     var unaryCall =
         new UnaryCall(
             call,
@@ -177,7 +177,7 @@ public final class RpcServices {
   private StreamCall startStream(
       StreamRpc rpc,
       RpcCounters.Method counter,
-      ServerCall<InputStream, Bytes> call,
+      ServerCall<InputStream, Response> call,
       CallHead head) {
     var streamCall = new StreamCall(call, counter, node, open, unread);
     onStarted(counter, head, streamCall::end);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A call whose requests or responses are streams.
 final class StreamCall extends ServerCall.Listener<InputStream>
     implements StreamRpc.Responses, Unread.Waiter {
-  private final ServerCall<InputStream, Bytes> call;
+  private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final OpenCalls open;
@@ -34,7 +34,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
 
   /// @param node runs the handlers; a stopped node runs none
   StreamCall(
-      ServerCall<InputStream, Bytes> call,
+      ServerCall<InputStream, Response> call,
       RpcCounters.Method counter,
       Executor node,
       OpenCalls open,
@@ -148,7 +148,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   public void send(Bytes response) {
     if (!over) {
       sendHeaders();
-      call.sendMessage(response);
+      call.sendMessage(Response.of(response));
       if (!call.isReady()) {
         unreadBytes += response.length();
         unread.addPart(response.length());

@@ -17,7 +17,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       "quorate: too many large responses are unread; if this request wrote something, the write"
           + " took effect";
 
-  private final ServerCall<InputStream, Bytes> call;
+  private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
   private final OpenCalls open;
@@ -36,7 +36,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   /// @param node runs what the call does when it is cancelled
   /// @param rpc handles the request and answers through this call
   UnaryCall(
-      ServerCall<InputStream, Bytes> call,
+      ServerCall<InputStream, Response> call,
       RpcCounters.Method counter,
       Executor node,
       OpenCalls open,
@@ -143,9 +143,15 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
 
   @Override
   public void complete(Bytes response) {
+    complete(Bytes.EMPTY, response);
+  }
+
+  @Override
+  public void complete(Bytes head, Bytes body) {
     if (over) {
       return;
     }
+    var response = new Response(head, body);
     if (!unread.add(response.length())) {
       trailers = null; // they belong to the response
       close(Status.RESOURCE_EXHAUSTED.withDescription(TOO_MUCH_UNREAD));

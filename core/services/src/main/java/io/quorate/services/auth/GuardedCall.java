@@ -117,14 +117,19 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
 
   @Override
   public void complete(Bytes response) {
+    complete(Bytes.EMPTY, response);
+  }
+
+  @Override
+  public void complete(Bytes head, Bytes body) {
     cancel = null;
     if (isAnswered) {
       return;
     } else if (caller.isCurrent() || demand().answer() == Demand.Answer.UNCHECKED) {
       end(0);
-      reply.complete(response);
+      reply.complete(head, body);
     } else {
-      retry(demand().answer() == Demand.Answer.REPEATED ? this::run : () -> complete(response));
+      retry(demand().answer() == Demand.Answer.REPEATED ? this::run : () -> complete(head, body));
     }
   }
 

@@ -8,7 +8,6 @@ import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.base.WireWriter;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
@@ -187,7 +186,7 @@ final class LeaseService {
                           .setGrantedTTL(state.ttlSeconds())
                           .build();
                   reply.complete(
-                      joined(response.toByteArray(), state.isGone() ? Bytes.EMPTY : keys));
+                      Bytes.of(response.toByteArray()).concat(state.isGone() ? Bytes.EMPTY : keys));
                 },
                 why -> errorOf(why).sendTo(reply)));
   }
@@ -195,13 +194,6 @@ final class LeaseService {
   /// Returns -1 if the lease does not exist, and 0 if it is about to expire (etcd-167).
   private static long secondsLeft(LeaseState state) {
     return state.isGone() ? -1 : Math.max(0, state.remainingNanos() / NANOS);
-  }
-
-  private static Bytes joined(byte[] beginning, Bytes end) {
-    var out = new WireWriter(beginning.length + end.length());
-    out.raw(beginning, 0, beginning.length);
-    out.raw(end);
-    return Bytes.of(out.array());
   }
 
   /// The error of a request that the lessor did not answer (etcd-163, 167).

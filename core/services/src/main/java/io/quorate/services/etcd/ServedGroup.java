@@ -104,6 +104,10 @@ public final class ServedGroup {
 
   /// Encodes a response with a current header.
   public Bytes response(long revision, Bytes body) {
+    return headerField(revision).concat(body);
+  }
+
+  private Bytes headerField(long revision) {
     var header = new WireWriter(80);
     field(header, CLUSTER_ID_TAG, node.members().cluster());
     field(header, MEMBER_ID_TAG, node.id());
@@ -111,11 +115,10 @@ public final class ServedGroup {
     field(header, TERM_TAG, group().leadership().term());
     field(header, DISKS_TAG, disks.encoded());
     field(header, GROUP_TAG, shownNumber());
-    var out = new WireWriter(header.length() + 2 + body.length());
+    var out = new WireWriter(header.length() + 2);
     out.u8(HEADER_TAG);
     out.varint(header.length());
     out.raw(header.array(), 0, header.length());
-    out.raw(body);
     return Bytes.of(out.array(), 0, out.length());
   }
 
@@ -163,7 +166,7 @@ public final class ServedGroup {
 
   public void answer(Outcome outcome, Rpc.Reply reply) {
     switch (outcome) {
-      case Outcome.Done(long revision, Bytes body) -> reply.complete(response(revision, body));
+      case Outcome.Done(long revision, Bytes body) -> reply.complete(headerField(revision), body);
       case Outcome.Failed(var why) -> reply.fail(why);
       case Outcome.Settled(var answer, boolean isCut) -> {
         if (answer instanceof Outcome.Failed) {

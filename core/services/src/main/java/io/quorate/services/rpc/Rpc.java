@@ -114,6 +114,11 @@ public interface Rpc {
 
     void complete(Bytes response);
 
+    /// Answers with a response in two parts. A transport may spare itself the copy that joins them.
+    default void complete(Bytes head, Bytes body) {
+      complete(head.concat(body));
+    }
+
     /// Answers with a response that did not come from the store.
     default void complete(MessageLite.Builder response) {
       complete(Bytes.of(response.build().toByteArray()));

@@ -71,7 +71,7 @@ public final class GroupEngines {
       shared.sync(); // no crash may bring back keys without their files
       files.forEach(shared.folder()::delete);
     }
-    shared.removeRange(Engine.Family.META, joined(MARKERS, from), joined(MARKERS, to));
+    shared.removeRange(Engine.Family.META, MARKERS.concat(from), MARKERS.concat(to));
     isDirty = true;
     if (bytes >= MIN_RECLAIMED_BYTES) {
       shared.reclaim(from, to);
@@ -90,13 +90,6 @@ public final class GroupEngines {
     out.u32(0);
     out.u32(group);
     return out.toBytes();
-  }
-
-  private static Bytes joined(Bytes prefix, Bytes key) {
-    var out = new WireWriter(prefix.length() + key.length());
-    out.raw(prefix);
-    out.raw(key);
-    return Bytes.of(out.array());
   }
 
   /// The first key after all that begin with a prefix.
@@ -119,7 +112,7 @@ public final class GroupEngines {
     }
 
     private Bytes marker(String directory) {
-      return joined(MARKERS, prefix(directory));
+      return MARKERS.concat(prefix(directory));
     }
 
     private Bytes prefix(String directory) {
@@ -176,18 +169,18 @@ public final class GroupEngines {
 
     @Override
     public @Nullable Bytes get(Engine.Family family, Bytes key) {
-      return view.get(family, joined(prefix, key));
+      return view.get(family, prefix.concat(key));
     }
 
     @Override
     public List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys) {
-      return view.getAll(family, keys.stream().map(key -> joined(prefix, key)).toList());
+      return view.getAll(family, keys.stream().map(key -> prefix.concat(key)).toList());
     }
 
     @Override
     public Cursor cursor(Engine.Family family, Bytes from, @Nullable Bytes to) {
-      var end = to == null ? after(prefix) : joined(prefix, to);
-      return new PartCursor(view.cursor(family, joined(prefix, from), end), prefix);
+      var end = to == null ? after(prefix) : prefix.concat(to);
+      return new PartCursor(view.cursor(family, prefix.concat(from), end), prefix);
     }
   }
 
@@ -214,7 +207,7 @@ public final class GroupEngines {
 
     @Override
     public void seek(Bytes key) {
-      cursor.seek(joined(prefix, key));
+      cursor.seek(prefix.concat(key));
     }
 
     @Override
@@ -257,7 +250,7 @@ public final class GroupEngines {
     public void write(Batch batch) {
       var prefixed = new Batch();
       for (var change : batch.changes()) {
-        var key = joined(prefix, change.key());
+        var key = prefix.concat(change.key());
         if (change.value() == null) {
           prefixed.remove(change.family(), key);
         } else {
@@ -284,7 +277,7 @@ public final class GroupEngines {
 
     @Override
     public @Nullable Bytes durable(Bytes key) {
-      return shared.durable(joined(prefix, key));
+      return shared.durable(prefix.concat(key));
     }
 
     /// Reclaims the space of all groups.
