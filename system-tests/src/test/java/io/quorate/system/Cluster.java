@@ -196,6 +196,13 @@ public final class Cluster implements AutoCloseable {
     return machine(node).data();
   }
 
+  /// The files with large values, of all groups.
+  public List<Path> valueFiles(int node) throws IOException {
+    try (var files = Files.walk(data(node))) {
+      return files.filter(file -> file.toString().endsWith(".values")).sorted().toList();
+    }
+  }
+
   /// Changes the data directory of a node before its first start.
   public void data(int node, Path elsewhere) {
     nodes.move(node - 1, machine(node).member(), elsewhere);

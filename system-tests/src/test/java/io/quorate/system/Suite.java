@@ -15,7 +15,17 @@ public final class Suite {
   /// The source of arguments for tests of an API.
   public static final String PROTOCOLS = "io.quorate.system.Suite#protocols";
 
+  /// Runs a node as on a large machine.
+  public static final String CLIENT_LOOPS = "--client-loops=2";
+
   private Suite() {}
+
+  /// The flags for a test with each protocol. Raft's nodes have client loops, and the others none.
+  public static String[] flagsOf(String protocol) {
+    return new String[] {
+      "--protocol=" + protocol, protocol.equals("raft") ? CLIENT_LOOPS : "--client-loops=0"
+    };
+  }
 
   /// Whether tests run with all their variants, as in `.ci/full`.
   public static boolean isFull() {

@@ -12,6 +12,7 @@ import io.quorate.api.election.ResignRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -38,7 +39,8 @@ class AuthDifferentialIT {
   void rightsMatchEtcds() throws Exception {
     EtcdTools.requireCurrent(); // earlier versions have other rules
     try (var etcd = new Etcd("differential-auth-etcd", QUICK_HASHES);
-        var cluster = Cluster.of(1, "differential-auth", QUICK_HASHES).startAll();
+        var cluster =
+            Cluster.of(1, "differential-auth", QUICK_HASHES, Suite.CLIENT_LOOPS).startAll();
         var theirs = new Contestant(etcd.endpoint());
         var ours = new Contestant(cluster.endpoint(1))) {
       for (int number = 1; number <= REQUESTS; number++) {

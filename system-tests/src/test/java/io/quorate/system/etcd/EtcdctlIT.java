@@ -32,7 +32,7 @@ class EtcdctlIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    cluster = Cluster.of(3, "etcdctl", "--protocol=" + protocol).startAll();
+    cluster = Cluster.of(3, "etcdctl", Suite.flagsOf(protocol)).startAll();
   }
 
   @AfterParameterizedClassInvocation

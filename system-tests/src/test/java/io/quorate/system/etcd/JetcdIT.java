@@ -42,7 +42,7 @@ class JetcdIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    var started = Cluster.of(3, "jetcd", "--protocol=" + protocol).startAll();
+    var started = Cluster.of(3, "jetcd", Suite.flagsOf(protocol)).startAll();
     cluster = started;
     client = Client.builder().endpoints(url(started, 1), url(started, 2), url(started, 3)).build();
   }

@@ -48,7 +48,7 @@ class JetcdLocksIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    cluster = Cluster.of(3, "jetcd-locks", "--protocol=" + protocol).startAll();
+    cluster = Cluster.of(3, "jetcd-locks", Suite.flagsOf(protocol)).startAll();
     client = newClient(1, 2, 3);
   }
 

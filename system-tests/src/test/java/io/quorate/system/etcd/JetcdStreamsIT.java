@@ -44,7 +44,7 @@ class JetcdStreamsIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    var started = Cluster.of(3, "jetcd-streams", "--protocol=" + protocol).startAll();
+    var started = Cluster.of(3, "jetcd-streams", Suite.flagsOf(protocol)).startAll();
     cluster = started;
     client = Client.builder().endpoints(urls(started)).build();
   }

@@ -42,7 +42,7 @@ class LeaseIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    cluster = Cluster.of(3, "lease", "--protocol=" + protocol).startAll();
+    cluster = Cluster.of(3, "lease", Suite.flagsOf(protocol)).startAll();
   }
 
   @AfterParameterizedClassInvocation

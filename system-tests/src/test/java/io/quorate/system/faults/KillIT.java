@@ -3,9 +3,11 @@ package io.quorate.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,7 +34,9 @@ class KillIT {
   @MethodSource("io.quorate.node.Protocols#names")
   void acknowledgedWritesSurvive(String protocol) throws Exception {
     System.out.println("kill test of " + protocol + ": seed " + seed + ", " + SECONDS + " s");
-    var flags = new String[] {"--snapshot-bytes=1048576", "--protocol=" + protocol};
+    var flags =
+        Stream.concat(Stream.of("--snapshot-bytes=1048576"), Stream.of(Suite.flagsOf(protocol)))
+            .toArray(String[]::new);
     try (var cluster = Cluster.of(3, "kill", flags);
         var hanging = HangingDisk.mountIfAllowed(cluster.data(1).resolveSibling("hanging"))) {
       if (hanging != null) {

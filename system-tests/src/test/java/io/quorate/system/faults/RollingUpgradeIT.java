@@ -8,6 +8,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
 import io.quorate.system.Suite;
 import java.nio.file.Path;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingUpgradeIT {
   private static final String VERSION_2 = "adb7fa1e";
   private static final String LAST_RELEASE = "3f816535";
+  private static final String LARGE = "x".repeat(600_000);
 
   private static Path build(String commit) throws Exception {
     var script = Built.ROOT.resolve("compat/released/build").toString();
@@ -84,9 +86,18 @@ class RollingUpgradeIT {
         upgrade(cluster, 2, load);
         assertThat(cluster.command("status").success()).contains("0.3.0", Version.QUORATE);
         assertThat(client.groups().switchProtocol("orders", "zab").changed()).isTrue();
+        client.inGroup("orders").put("large", LARGE);
+        cluster.command("defrag", "--group=orders").success();
+        assertThat(cluster.valueFiles(1)).isEmpty();
         restart(cluster, 1, build(LAST_RELEASE), load);
         upgrade(cluster, 3, load);
         upgrade(cluster, 1, load);
+        Awaitility.await("large values reach files after the upgrade")
+            .atMost(Cluster.PATIENCE)
+            .until(() -> {
+              client.inGroup("orders").put("large", LARGE);
+              return !cluster.valueFiles(1).isEmpty();
+            });
         held.guarded().put("owner", "first");
       }
       load.judge(1, 2, 3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import io.quorate.system.WatchCall;
 import java.nio.file.Files;
 import org.awaitility.Awaitility;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class StopIT {
   @Test
   void stopEndsStreamsWithAReasonAndExitsWithZero() throws Exception {
-    try (var cluster = Cluster.of(1, "stop").startAll();
+    try (var cluster = Cluster.of(1, "stop", Suite.CLIENT_LOOPS).startAll();
         var node = Node.at(cluster.endpoint(1));
         var watch = WatchCall.open(node)) {
       assertThat(watch.create(WatchCall.of("a")).getCreated()).isTrue();

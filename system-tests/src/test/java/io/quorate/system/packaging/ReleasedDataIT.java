@@ -157,6 +157,27 @@ class ReleasedDataIT {
   }
 
   @Test
+  void defragmentationMovesOldValuesToFiles() throws Exception {
+    var directory = unpack(RELEASED.resolve("3f81653/raft-1-KILL.tar.gz"));
+    var expected = new ArrayList<>(strip(Files.readAllLines(directory.resolve("expected"))));
+    expected.set(expected.size() - 1, "alarms:");
+    try (var cluster = Cluster.of(1, "released/values")) {
+      var endpoint = start(cluster, directory).getFirst();
+      cluster.awaitLog(1, "the cluster has feature level");
+      for (var command : List.of(List.of("alarm", "disarm"), List.of("defrag"))) {
+        var line = Cluster.quorate(command.toArray(String[]::new));
+        line.add("--endpoints=" + endpoint);
+        Cluster.run(line).success();
+      }
+      cluster.kill(1);
+      start(cluster, directory);
+
+      assertThat(directory.resolve("n1/store")).isDirectoryRecursivelyContaining("glob:**.values");
+      assertThat(describe(endpoint).lines().toList()).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void groupsKeepLocksAndSessionsAndFinishTheirTransactions() throws Exception {
     for (var archive : files("groups-1-prepared.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/groups");

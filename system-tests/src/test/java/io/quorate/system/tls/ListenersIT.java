@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -37,7 +38,7 @@ class ListenersIT {
     int http = FreePorts.next();
     int open = FreePorts.next();
     int metrics = FreePorts.next();
-    try (var cluster = Cluster.of(1, "listeners-" + engine)) {
+    try (var cluster = Cluster.of(1, "listeners-" + engine, Suite.CLIENT_LOOPS)) {
       pki.start(
           cluster,
           1,

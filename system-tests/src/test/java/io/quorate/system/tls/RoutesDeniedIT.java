@@ -27,6 +27,7 @@ import io.quorate.api.AuthenticateRequest;
 import io.quorate.server.gateway.Routes;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -81,7 +82,7 @@ class RoutesDeniedIT {
     pki.files().addNode("n1", List.of(), Pki.inDays(365));
     var audit = folder.resolve("audit.log");
     var tokens = new ArrayList<String>();
-    try (var cluster = Cluster.of(1, "denied")) {
+    try (var cluster = Cluster.of(1, "denied", Suite.CLIENT_LOOPS)) {
       pki.start(cluster, 1, "n1", "--bcrypt-cost=4", "--audit-log=" + audit);
       cluster.awaitReady(1);
       addUsers(cluster, pki);
