@@ -6,6 +6,8 @@ enum Scene {
   OBJECTS,
   /// Small writes, reads and watches through the Java client of each system, also of ZooKeeper.
   CLIENTS,
+  /// The CPU time on the node loop, without and with client loops. Only Quorate has them.
+  LOOPS,
   /// Three rows of [#LOAD], in less time.
   SMALL,
   /// Every kind of request, through leader and follower.

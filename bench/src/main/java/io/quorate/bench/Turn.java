@@ -59,6 +59,9 @@ final class Turn {
         clients(contender.addresses(), contender.pids());
       }
     }
+    if (scenes.contains(Scene.LOOPS) && system != Product.ETCD) {
+      loops();
+    }
     if (scenes.contains(Scene.SMALL)) {
       try (var contender = newCluster()) {
         new Scenes(contender, load, table.in(Column.WARM), options.rows, options.sizes()).small();
@@ -177,6 +180,19 @@ final class Turn {
 
   private Rows rows(Column column, long[] pids) {
     return new Rows(table.in(column), system, pids, options.rows, compileTime);
+  }
+
+  /// A baseline may lack client loops.
+  private void loops() throws Exception {
+    try (var contender = newCluster()) {
+      new LoopCost(contender, table, "default").measure(options.warmUp(), rowTime());
+    }
+    if (system == Product.QUORATE) {
+      var program = options.withoutQuota(system, "--client-loops=2");
+      try (var contender = new Contender(system, program, DATA)) {
+        new LoopCost(contender, table, "two client loops").measure(options.warmUp(), rowTime());
+      }
+    }
   }
 
   private void bulk() throws Exception {

@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// The resources that processes have used since their start, as Linux counts them.
@@ -44,6 +45,26 @@ record Usage(long cpuMicros, long wakeUps, long residentBytes) {
       }
       return 0; // the thread has just ended
     }
+  }
+
+  /// The CPU time of the threads whose names begin with a prefix.
+  static long threadMicros(String prefix, long... pids) throws IOException {
+    long nanos = 0;
+    for (long pid : pids) {
+      try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
+        for (var thread : threads) {
+          try {
+            if (Files.readString(thread.resolve("comm")).startsWith(prefix)) {
+              nanos +=
+                  Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
+            }
+          } catch (NoSuchFileException e) {
+            // The thread has just ended.
+          }
+        }
+      }
+    }
+    return nanos / 1_000;
   }
 
   /// The sum of the highest resident memory of each process since its start.

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -210,7 +211,10 @@ class ClientLoopsTest {
     var client = loops.clients().group().next();
     var ran = new AtomicInteger();
     client
-        .submit(() -> loops.clients().current().toNode().post(ran::incrementAndGet, 2 * MEBIBYTE))
+        .submit(() ->
+            requireNonNull(loops.clients().current())
+                .toNode()
+                .post(ran::incrementAndGet, 2 * MEBIBYTE))
         .sync();
 
     var later = client.submit(() -> {});

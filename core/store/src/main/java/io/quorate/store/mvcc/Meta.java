@@ -25,6 +25,7 @@ import io.quorate.store.session.SessionState;
 import io.quorate.store.session.StoredAnswer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -151,7 +152,7 @@ public final class Meta {
   }
 
   /// The files with live values, by number.
-  public static TreeMap<Long, ValueFile> valueFiles(EngineView view) {
+  public static Map<Long, ValueFile> valueFiles(EngineView view) {
     var files = new TreeMap<Long, ValueFile>();
     try (var cursor =
         view.cursor(Family.META, Layout.META_VALUE_FILES, Layout.META_VALUE_FILES_END)) {

@@ -16,6 +16,7 @@ import io.quorate.store.mvcc.Meta.ValueFile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -60,7 +61,7 @@ final class ValueFiles {
     this.cache = cache;
     this.folder = engine.folder();
     this.fileBytes = fileBytes;
-    this.files = Meta.valueFiles(engine);
+    this.files = new TreeMap<>(Meta.valueFiles(engine));
     var present = new TreeSet<Long>();
     for (var name : folder.list()) {
       var match = NAME.matcher(name);
@@ -183,7 +184,7 @@ final class ValueFiles {
   List<Long> withDeadValues() {
     return files.entrySet().stream()
         .filter(each -> each.getValue().live() < each.getValue().length())
-        .map(each -> each.getKey())
+        .map(Map.Entry::getKey)
         .toList();
   }
 

@@ -58,8 +58,8 @@ class ValueLogTest {
 
   private Engines place = new HeapEngines(medium);
   private final PointerCache.Part pointers = PointerCache.small();
-  private Engine inner;
-  private ValueLog log;
+  private Engine inner = place.open("1");
+  private ValueLog log = ValueLog.open(inner, SIZES, pointers);
 
   private void open() {
     inner = place.open("1");
@@ -158,7 +158,8 @@ class ValueLogTest {
     put(0, 10);
 
     assertThat(fileBytes()).isEqualTo(10 * RECORD);
-    assertThat(inner.get(Family.REV, key(3)).length()).isLessThan(16);
+    assertThat(Pointer.in(inner.get(Family.REV, key(3))))
+        .isEqualTo(new Pointer(1, 3 * RECORD, RECORD));
     assertThat(read(log)).hasSize(10);
     assertThat(log.bytesInUse()).isEqualTo(inner.bytesInUse() + 10 * RECORD);
   }
