@@ -1,7 +1,6 @@
 package io.quorate.system.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.server.disk.Trees;
 import io.quorate.server.net.FreePorts;
@@ -247,18 +246,15 @@ class PackageIT {
         .containsExactly("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
   }
 
-  /// `nproc` obeys this variable. The limit of a container would override it.
   @Test
   void manyCoresGetTheParallelCollectorUnlessAnotherIsChosen() throws Exception {
-    var cpuLimit = Path.of("/sys/fs/cgroup/cpu.max");
-    assumeTrue(!Files.exists(cpuLimit) || Files.readString(cpuLimit).startsWith("max"));
     var options = "-XX:ActiveProcessorCount=16 -Xlog:gc:stderr";
 
-    assertThat(serve("cores", Map.of("OMP_NUM_THREADS", "16", "QUORATE_JAVA_OPTS", options)))
+    assertThat(serve("cores", Map.of("QUORATE_JAVA_OPTS", options)))
         .anyMatch(line -> line.contains("Using Parallel"));
 
     var chosen = options + " -XX:-UseSerialGC -XX:+UseG1GC";
-    var environment = Map.of("OMP_NUM_THREADS", "16", "QUORATE_JAVA_OPTS", chosen);
+    var environment = Map.of("QUORATE_JAVA_OPTS", chosen);
     assertThat(Cluster.run(launch(environment, "server", "--version")).err()).contains("Using G1");
   }
 
