@@ -40,7 +40,6 @@ final class CompactionPurger {
   private final Worker storage;
   private final MemtableFlusher flusher;
   private final LongSupplier compacted;
-  private final Runnable afterStep;
   private final List<Waiter> waiters = new ArrayList<>();
 
   private PurgeProgress progress;
@@ -49,12 +48,7 @@ final class CompactionPurger {
   private boolean stopped;
 
   CompactionPurger(
-      SharedEngine engine,
-      Worker storage,
-      MemtableFlusher flusher,
-      LongSupplier compacted,
-      Runnable afterStep) {
-    this.afterStep = afterStep;
+      SharedEngine engine, Worker storage, MemtableFlusher flusher, LongSupplier compacted) {
     this.engine = engine;
     this.storage = storage;
     this.flusher = flusher;
@@ -111,7 +105,6 @@ final class CompactionPurger {
       purgeIfNeeded();
     }
     runWaiters();
-    afterStep.run();
   }
 
   private void runWaiters() {

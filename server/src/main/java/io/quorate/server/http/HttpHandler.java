@@ -6,8 +6,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -113,6 +115,7 @@ public final class HttpHandler extends ChannelDuplexHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     open.add(context.channel());
+    context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
   @Override
@@ -337,9 +340,24 @@ public final class HttpHandler extends ChannelDuplexHandler {
       }
     } else if (event == Event.CLOSE) {
       context.close();
+    } else if (event instanceof ChannelInputShutdownEvent) {
+      onEndOfInput(context);
     } else if (!(event instanceof IdleStateEvent)) {
       context.fireUserEventTriggered(event);
     } else if (!listener.isWaiting()) {
+      context.close();
+    }
+  }
+
+  /// A probe such as `nc` ends its side, and then reads its page. Any other client has gone.
+  private void onEndOfInput(ChannelHandlerContext context) {
+    if (exchange != null
+        && hasWholeRequest
+        && !isUpgraded
+        && listener.equals(Exchange.Listener.DISCARDING)) {
+      exchange.closeAfterResponse();
+      advance(context);
+    } else {
       context.close();
     }
   }

@@ -43,9 +43,23 @@ final class CrossingCall {
   /// @param handler starts the call on the node loop
   ServerCall.Listener<InputStream> start(
       Function<ServerCall<InputStream, Response>, ServerCall.Listener<InputStream>> handler) {
-    link.toNode().post(() -> node.handler = handler.apply(node));
+    toNode(() -> node.handler = handler.apply(node), 0);
     call.request(1);
     return client;
+  }
+
+  /// Like gRPC, ends a call whose handler throws.
+  private void toNode(Runnable event, int bytes) {
+    Runnable guarded =
+        () -> {
+          try {
+            event.run();
+          } catch (RuntimeException e) {
+            node.close(Status.UNKNOWN, new Metadata());
+            throw e;
+          }
+        };
+    link.toNode().post(guarded, bytes);
   }
 
   /// Listens to the connection.
@@ -62,7 +76,7 @@ final class CrossingCall {
     public void onMessage(InputStream stream) {
       var message = BytesMarshaller.detached(stream);
       var request = new Request(message, REQUEST_OVERHEAD + message.available());
-      link.toNode().post(() -> node.onRequest(request), request.bytes);
+      toNode(() -> node.onRequest(request), request.bytes);
       requestBytes += request.bytes;
       if (requestBytes < READ_AHEAD_BYTES) {
         call.request(1);
@@ -79,7 +93,7 @@ final class CrossingCall {
 
     @Override
     public void onHalfClose() {
-      link.toNode().post(node::onHalfClose);
+      toNode(node::onHalfClose, 0);
     }
 
     @Override
@@ -108,7 +122,7 @@ final class CrossingCall {
       if (responseBytes >= responseWindow / 2 && call.isReady()) {
         long bytes = responseBytes;
         responseBytes = 0;
-        link.toNode().post(() -> node.onResponsesTaken(bytes));
+        toNode(() -> node.onResponsesTaken(bytes), 0);
       }
     }
   }

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,18 @@ class HttpHandlerTest {
       part.release();
     }
     return all.toString();
+  }
+
+  @Test
+  void clientThatEndsItsSideStillGetsItsPage() {
+    send("/slow");
+    client.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+
+    slow.getFirst().answer(HttpPages.Answer.ok(HttpPages.TEXT, "slow"));
+    client.runPendingTasks();
+
+    assertThat(received()).endsWith("slow");
+    assertThat(client.isOpen()).isFalse();
   }
 
   @Test

@@ -53,6 +53,9 @@ class ClientLoopsTest {
   void open() throws Exception {
     Rpc put =
         (metadata, request, reply) -> {
+          if (request.isEmpty()) {
+            throw new IllegalStateException("a bug in the handler");
+          }
           puts.add(request.toUtf8());
           reply.whenCancelled(cancelled::countDown);
         };
@@ -191,6 +194,13 @@ class ClientLoopsTest {
     call.call.cancel("gone", null);
 
     assertThat(cancelled.await(10, SECONDS)).isTrue();
+  }
+
+  @Test
+  void callEndsIfItsHandlerThrows() throws Exception {
+    var call = new Call(PUT, List.of(Bytes.EMPTY));
+
+    assertThat(call.end.get(10, SECONDS).getCode()).isEqualTo(Status.Code.UNKNOWN);
   }
 
   @Test
