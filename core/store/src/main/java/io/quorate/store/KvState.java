@@ -61,6 +61,7 @@ import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.watch.WriteEvent;
 import io.quorate.store.watch.WriteObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -94,6 +95,9 @@ final class KvState {
   private final Alarms alarms;
   private final long origin;
   private final WriteCounts counts;
+
+  /// The callers who wait for a defragmentation.
+  private final List<Consumer<Optional<String>>> defragmenting = new ArrayList<>();
 
   private Revisions revisions;
   private long featureLevel;
@@ -144,7 +148,7 @@ final class KvState {
             Meta.applied(stored),
             () -> revisions,
             sessions::flush,
-            this::resumeUpkeep,
+            this::surveyIfNeeded,
             new MemtableFlusher.Size(limits.flushCommands(), limits.flushBytes()));
     var readers = ports.readers();
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
@@ -159,7 +163,7 @@ final class KvState {
             limits.loopKeys(),
             this::responseBudget);
     this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
-    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::resumeUpkeep);
+    var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
     this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
     this.writes =
         new KvWrites(
@@ -182,20 +186,18 @@ final class KvState {
                 () -> revisions.newest(),
                 flusher::commandPosition));
     this.purger =
-        new CompactionPurger(
-            engine, ports.storage(), flusher, () -> revisions.compacted(), this::resumeUpkeep);
+        new CompactionPurger(engine, ports.storage(), flusher, () -> revisions.compacted());
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
     this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
     this.tidier = new Tidier(engine, ports.storage());
     purger.purgeIfNeeded();
     cacheLoader.loadIfNeeded();
-    resumeUpkeep();
-  }
-
-  /// Starts the background work that writes or reads have caused.
-  private void resumeUpkeep() {
     surveyor.surveyIfNeeded();
     tidier.tidyIfNeeded();
+  }
+
+  private void surveyIfNeeded() {
+    surveyor.surveyIfNeeded();
   }
 
   void observe(WriteObserver by) {
@@ -289,6 +291,9 @@ final class KvState {
     tidier.stop();
     hashJobs.stop();
     if (delete) {
+      var ended = List.copyOf(defragmenting);
+      defragmenting.clear();
+      ended.forEach(done -> done.accept(Optional.empty())); // all of this space will be free
       flusher.whenFlushed(engine::releaseAndDelete);
     } else {
       pendingDeletes.stop();
@@ -623,18 +628,26 @@ final class KvState {
   }
 
   /// Reclaims disk space, including that of everything compacted so far.
-  void defragment(Consumer<Optional<String>> done) {
+  void defragment(long maxBytes, Consumer<Optional<String>> done) {
+    defragmenting.add(done);
+    Consumer<Optional<String>> once =
+        failure -> {
+          if (defragmenting.remove(done)) {
+            done.accept(failure);
+          }
+        };
     purger.whenPurged(
         revisions.compacted(),
         () ->
             engine.run(
                 ports.storage(),
                 to -> {
+                  to.convert(maxBytes);
                   to.defragment(
-                      failure -> ports.storage().run(() -> {}, () -> done.accept(failure)));
+                      failure -> ports.storage().run(() -> {}, () -> once.accept(failure)));
                   return to;
                 },
-                begun -> tidier.tidyIfNeeded()));
+                begun -> {}));
   }
 
   long digest() {

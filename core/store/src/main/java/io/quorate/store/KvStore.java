@@ -630,14 +630,15 @@ public final class KvStore implements StateMachine<Outcome> {
     state.flusher().flushSoon();
   }
 
-  /// Reclaims disk space of deleted data, in the background.
+  /// Reclaims disk space of deleted data, and converts data of earlier formats, in the background.
   ///
+  /// @param maxBytes the conversion ends early if the storage reaches this size
   /// @param done is called on the loop at the end, with the error if there was one
-  public void defragment(Consumer<Optional<String>> done) {
+  public void defragment(long maxBytes, Consumer<Optional<String>> done) {
     if (isDeleted) {
       done.accept(Optional.of(Failure.GROUP_NOT_FOUND.text()));
     } else {
-      state.defragment(done);
+      state.defragment(maxBytes, done);
     }
   }
 

@@ -160,8 +160,8 @@ final class ServerFlags {
       flag("client-loops", autoOrCount(0, 64))
           .byDefault("auto")
           .help(
-              "threads for the connections of clients; 0: the node's main thread has them; auto:"
-                  + " none with up to 4 cores, otherwise one for 3 cores, at most 8");
+              "threads for the connections of clients, up to 64; 0: the node loop has them; auto: 0"
+                  + " with up to 4 cores, otherwise a third of the cores, up to 8");
   static final Flag<Duration> GRPC_KEEPALIVE_MIN_TIME =
       flag("grpc-keepalive-min-time", DURATION)
           .byDefault("5s")

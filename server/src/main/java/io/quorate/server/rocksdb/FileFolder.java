@@ -56,6 +56,11 @@ final class FileFolder implements Folder, AutoCloseable {
   }
 
   @Override
+  public String pathOf(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  @Override
   public long length(String name) {
     try {
       return Files.size(directory.resolve(name));
@@ -65,7 +70,7 @@ final class FileFolder implements Folder, AutoCloseable {
   }
 
   @Override
-  public void append(String name, Bytes bytes) {
+  public void append(String name, long position, Bytes bytes) {
     var path = directory.resolve(name);
     try {
       boolean isNew = !Files.exists(path);
@@ -73,6 +78,11 @@ final class FileFolder implements Folder, AutoCloseable {
         RocksEngines.create(directory.toAbsolutePath());
       }
       try (var file = FileChannel.open(path, Set.of(CREATE, APPEND), OwnerOnly.FILE)) {
+        if (file.size() != position) {
+          throw EngineException.damage(
+              "the store cannot be written: %s has %s bytes instead of %s"
+                  .formatted(path, file.size(), position));
+        }
         for (int at = 0; at < bytes.length(); ) {
           at += file.write(bytes.slice(at, Math.min(STEP, bytes.length() - at)).asByteBuffer());
         }

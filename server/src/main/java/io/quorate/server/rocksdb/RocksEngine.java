@@ -305,17 +305,18 @@ final class RocksEngine implements Engine {
 
   @Override
   public long bytesOnDisk() {
-    return OWN_FILES + property(SIZE_OF_FILES) + bytesInMemtables();
+    return OWN_FILES + property(SIZE_OF_FILES) + bytesUnflushed();
   }
 
   @Override
   public long bytesInUse() {
-    return OWN_FILES + property(SIZE_OF_LIVE_DATA) + bytesInMemtables();
+    return OWN_FILES + property(SIZE_OF_LIVE_DATA) + bytesUnflushed();
   }
 
   /// Memtables are allocated in large blocks. A nearly empty one would make a node seem 400 times
   /// larger than another one with the same data that has flushed them.
-  private long bytesInMemtables() {
+  @Override
+  public long bytesUnflushed() {
     return Math.min(property(SIZE_OF_MEMTABLES), unflushed);
   }
 

@@ -8,6 +8,7 @@ import io.quorate.store.engine.EngineException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -23,9 +24,9 @@ class FileFolderTest {
     new Random(1).nextBytes(large);
     try (var folder = new FileFolder(root.resolve("values"), 2)) {
       assertThat(folder.list()).isEmpty();
-      folder.append("a", Bytes.utf8("head"));
+      folder.append("a", 0, Bytes.utf8("head"));
       assertThat(folder.read("a", 2, 10)).isEqualTo(Bytes.utf8("ad"));
-      folder.append("a", Bytes.of(large).from(1));
+      folder.append("a", 4, Bytes.of(large).from(1));
 
       assertThat(folder.read("a", 4, large.length)).isEqualTo(Bytes.of(large).from(1));
       assertThat(folder.length("a")).isEqualTo(large.length + 3);
@@ -39,9 +40,22 @@ class FileFolderTest {
   }
 
   @Test
+  void fileThatHasChangedGetsNoAppend() throws Exception {
+    try (var folder = new FileFolder(root, 2)) {
+      folder.append("a", 0, Bytes.utf8("head"));
+      for (var content : List.of("head\n", "")) {
+        Files.writeString(root.resolve("a"), content);
+        assertThatThrownBy(() -> folder.append("a", 4, Bytes.utf8("more")))
+            .hasMessageEndingWith(
+                "%s has %s bytes instead of 4", root.resolve("a"), content.length());
+      }
+    }
+  }
+
+  @Test
   void threadsShareFewOpenFiles() {
     try (var folder = new FileFolder(root, 2)) {
-      IntStream.range(0, 5).forEach(i -> folder.append("f" + i, Bytes.utf8("content " + i)));
+      IntStream.range(0, 5).forEach(i -> folder.append("f" + i, 0, Bytes.utf8("content " + i)));
       Runnable reads =
           () ->
               new Random()

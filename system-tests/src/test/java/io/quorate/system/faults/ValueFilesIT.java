@@ -81,6 +81,23 @@ class ValueFilesIT {
     }
   }
 
+  /// Each value first goes to RocksDB, and is then moved.
+  @Test
+  void movedValuesCountOnceForTheQuota() throws Exception {
+    var quota = "--quota-backend-bytes=" + LIVE_BYTES * 5 / 4;
+    try (var cluster = Cluster.of(1, "values-quota", quota).startAll();
+        var node = Node.at(cluster.endpoint(1))) {
+      cluster.awaitLog(1, LEVEL);
+      for (int i = 0; i < KEYS; i++) {
+        node.put("key" + i, "x".repeat(VALUE_BYTES));
+        node.everything(); // flushes the memtable
+      }
+
+      assertThat(cluster.valueFiles(1)).isNotEmpty();
+      assertThat(node.status().getErrorsList()).noneMatch(error -> error.contains("NOSPACE"));
+    }
+  }
+
   @Test
   void damagedValueStopsItsNodeWhichIsThenReplaced() throws Exception {
     try (var cluster = Cluster.of(3, "values-damaged").startAll()) {

@@ -118,8 +118,7 @@ public final class EtcdServices {
         KeyValueService.METHODS,
         new KeyValueService(served, reads, quota, settings.maxTxnOps(), times));
 
-    served.offer(
-        MaintenanceService.METHODS, new MaintenanceService(served, times, settings.quotaBytes()));
+    served.offer(MaintenanceService.METHODS, new MaintenanceService(served, times, quota));
     served.offer(AlarmService.METHODS, new AlarmService(served));
     served.offer(SessionService.METHODS, served.sessions());
     served.offer(SnapshotService.METHODS, new SnapshotService(served, leaderless, times));

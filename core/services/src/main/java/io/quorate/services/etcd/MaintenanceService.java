@@ -48,13 +48,12 @@ final class MaintenanceService {
 
   private final ServedGroup served;
   private final ReadLatencies times;
-  private final long quotaBytes;
+  private final Quota quota;
 
-  /// @param quotaBytes negative: no quota
-  MaintenanceService(ServedGroup served, ReadLatencies times, long quotaBytes) {
+  MaintenanceService(ServedGroup served, ReadLatencies times, Quota quota) {
     this.served = served;
     this.times = times;
-    this.quotaBytes = quotaBytes;
+    this.quota = quota;
   }
 
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -70,7 +69,7 @@ final class MaintenanceService {
             // Never 0, because `etcdctl` divides by it (etcd-M3).
             .setDbSize(Math.max(1, store.bytesOnDisk()))
             .setDbSizeInUse(store.bytesInUse())
-            .setDbSizeQuota(quotaBytes)
+            .setDbSizeQuota(quota.limitBytes())
             .setRaftIndex(replica.decided())
             .setRaftAppliedIndex(replica.applied())
             .setRaftTerm(leadership.term())
@@ -111,11 +110,22 @@ final class MaintenanceService {
   /// continue meanwhile (etcd-M10).
   private void defragment(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
     served.log("defragmenting: the storage frees the space of removed data");
+    long before = served.store().bytesOnDisk();
     served
         .store()
-        .defragment(failure ->
-            failure.ifPresentOrElse(
-                why -> reply.fail(Code.UNKNOWN.number(), why), () -> reply.complete(Bytes.EMPTY)));
+        .defragment(
+            quota.bytesForConversion(),
+            failure -> {
+              quota.measure();
+              if (failure.isPresent()) {
+                reply.fail(Code.UNKNOWN.number(), failure.get());
+                return;
+              }
+              served.log(
+                  "defragmented: the storage takes up %s bytes, before %s"
+                      .formatted(served.store().bytesOnDisk(), before));
+              reply.complete(Bytes.EMPTY);
+            });
   }
 
   private void moveLeader(Rpc.Metadata metadata, MoveLeaderRequest request, Rpc.Reply reply) {

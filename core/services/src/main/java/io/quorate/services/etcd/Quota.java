@@ -40,7 +40,18 @@ public final class Quota {
     measure();
   }
 
-  private void measure() {
+  /// Negative: no quota.
+  long limitBytes() {
+    return limitBytes;
+  }
+
+  /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter
+  /// of the quota.
+  long bytesForConversion() {
+    return limitBytes < 0 ? Long.MAX_VALUE : limitBytes / 4 * 3;
+  }
+
+  void measure() {
     measuredBytes = served.store().bytesOnDisk();
     measuredRevision = served.store().revision();
     admittedBytes = 0;

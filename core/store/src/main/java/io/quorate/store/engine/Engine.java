@@ -61,6 +61,12 @@ public interface Engine extends EngineView, AutoCloseable {
   /// that frees space at once has nothing to do.
   default void reclaim(Bytes from, Bytes to) {}
 
+  /// Starts to rewrite data of earlier formats, which may grow. A following [#defragment] waits for
+  /// that.
+  ///
+  /// @param maxBytes it ends early if [#bytesOnDisk()] reaches this
+  default void convert(long maxBytes) {}
+
   /// Whether [#tidy] has work. Any thread may ask.
   default boolean needsTidying() {
     return false;
@@ -89,7 +95,12 @@ public interface Engine extends EngineView, AutoCloseable {
     return bytes;
   }
 
-  /// How much of it is live data, in bytes: an estimate.
+  /// At most this much of [#bytesOnDisk()] is still in write buffers.
+  default long bytesUnflushed() {
+    return 0;
+  }
+
+  /// How much of the disk space is live data, in bytes: an estimate.
   long bytesInUse();
 
   /// Closes the engine. All snapshots and cursors have to be closed before, and no other method may

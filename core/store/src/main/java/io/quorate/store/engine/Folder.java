@@ -11,12 +11,17 @@ public interface Folder {
   /// The names of all files, in order.
   List<String> list();
 
+  /// Where a file is, for messages.
+  String pathOf(String name);
+
   /// The length of a file that exists.
   long length(String name);
 
   /// Appends to a file, and creates it if necessary. The bytes are durable when the call returns. A
   /// crash during the call may leave any part of them.
-  void append(String name, Bytes bytes);
+  ///
+  /// @param position the length that the file must have. Any other is damage
+  void append(String name, long position, Bytes bytes);
 
   /// Reads `count` bytes, and fewer only at the end of the file.
   Bytes read(String name, long position, int count);

@@ -292,6 +292,11 @@ public final class GroupEngines {
     }
 
     @Override
+    public long bytesUnflushed() {
+      return Math.min(shared.bytesUnflushed(), bytesOnDisk());
+    }
+
+    @Override
     public long bytesInUse() {
       return bytesOnDisk();
     }

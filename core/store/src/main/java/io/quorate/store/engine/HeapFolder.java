@@ -20,16 +20,24 @@ final class HeapFolder implements Folder {
   }
 
   @Override
+  public String pathOf(String name) {
+    return name;
+  }
+
+  @Override
   public synchronized long length(String name) {
     return existing(name).length();
   }
 
   /// Writes in two steps, so that a crash can tear the bytes.
   @Override
-  public synchronized void append(String name, Bytes bytes) {
+  public synchronized void append(String name, long position, Bytes bytes) {
     int half = bytes.length() / 2;
     medium.onWrite("append to " + name);
     var file = files.computeIfAbsent(name, _ -> new WireWriter());
+    if (file.length() != position) {
+      throw EngineException.damage("%s does not have %s bytes".formatted(name, position));
+    }
     file.raw(bytes.slice(0, half));
     medium.onWrite("flush " + name);
     file.raw(bytes.from(half));

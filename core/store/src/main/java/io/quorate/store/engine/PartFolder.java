@@ -35,13 +35,18 @@ final class PartFolder implements Folder {
   }
 
   @Override
+  public String pathOf(String name) {
+    return shared.pathOf(start + name);
+  }
+
+  @Override
   public long length(String name) {
     return shared.length(start + name);
   }
 
   @Override
-  public void append(String name, Bytes bytes) {
-    shared.append(start + name, bytes);
+  public void append(String name, long position, Bytes bytes) {
+    shared.append(start + name, position, bytes);
   }
 
   @Override

@@ -22,6 +22,7 @@ public final class SharedEngine {
   private final Engine engine;
   private int users = 1;
   private boolean delete;
+  private Runnable afterEachUse = () -> {};
 
   /// The caller is the first user.
   ///
@@ -52,7 +53,14 @@ public final class SharedEngine {
     users--;
     if (users == 0) {
       storage.run(this::close, () -> {});
+    } else {
+      afterEachUse.run();
     }
+  }
+
+  /// Sets an action that runs whenever a user is done, and the engine stays open.
+  void afterEachUse(Runnable action) {
+    afterEachUse = action;
   }
 
   private void close() {

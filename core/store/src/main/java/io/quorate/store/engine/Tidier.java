@@ -12,6 +12,7 @@ public final class Tidier {
   public Tidier(SharedEngine engine, Worker storage) {
     this.engine = engine;
     this.storage = storage;
+    engine.afterEachUse(this::tidyIfNeeded); // a write may cause work, and so may the end of a read
   }
 
   /// Starts work if there is some, and none is in progress.
@@ -26,10 +27,7 @@ public final class Tidier {
           in.tidy();
           return in;
         },
-        _ -> {
-          isWorking = false;
-          tidyIfNeeded();
-        });
+        _ -> isWorking = false);
   }
 
   public void stop() {

@@ -1,5 +1,7 @@
 package io.quorate.store.values;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
@@ -7,16 +9,26 @@ import io.quorate.store.engine.Engine.Family;
 import io.quorate.store.values.ValueFiles.Value;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the live values of a file to the newest one, in steps. After a crash, it starts again and
 /// finds the copied values dead.
+///
+/// It walks over the file's records. If a damaged length ends that walk, it searches all of `REV`
+/// for the remaining pointers. So only the damage of a live value stops the node.
 final class Evacuation {
-  private record Found(Pointer place, Bytes record) {}
+  /// How many entries of `REV` a step of the search looks at.
+  private static final int SEARCH_STEP = 4_096;
 
   private final Engine engine;
   private final ValueFiles files;
   private final long file;
+  private final List<Value> live = new ArrayList<>();
+  private final List<Pointer> pointers = new ArrayList<>();
   private long position;
+
+  /// Where the search continues; null during the walk.
+  private @Nullable Bytes searchFrom;
 
   Evacuation(Engine engine, ValueFiles files, long file) {
     this.engine = engine;
@@ -31,53 +43,78 @@ final class Evacuation {
 
   /// @param bytes how much of the file to read; more if one value is larger
   void step(int bytes) {
-    var found = next(bytes);
-    var stored =
-        engine.getAll(Family.REV, found.stream().map(each -> Records.key(each.record)).toList());
-    var live = new ArrayList<Value>();
-    var pointers = new ArrayList<Pointer>();
-    for (int i = 0; i < found.size(); i++) {
-      var each = found.get(i);
-      if (each.place.equals(Pointer.in(stored.get(i)))) {
-        var key = Records.key(each.record).compact();
-        if (!Records.isIntact(each.record, key)) {
-          throw Records.damage(file, each.place.position()); // the copy would get a valid checksum
-        }
-        live.add(new Value(key, Records.value(each.record)));
-        pointers.add(each.place);
-      }
+    if (searchFrom == null) {
+      walk(bytes);
+    } else {
+      search(searchFrom, bytes);
     }
     if (!live.isEmpty()) {
       var batch = new Batch();
       files.append(live, batch);
       files.release(pointers, batch);
       engine.write(batch);
+      live.clear();
+      pointers.clear();
     }
   }
 
-  /// Reads at least one record. As the file has a live value, there must be one.
-  private List<Found> next(int bytes) {
-    long left = files.length(file) - position;
-    long first = left < Records.HEAD ? Long.MAX_VALUE : Records.length(read(Records.HEAD));
-    if (first > Math.min(left, Integer.MAX_VALUE)) {
-      throw Records.damage(file, position);
+  private void walk(int bytes) {
+    var records = nextRecords(bytes);
+    if (records.isEmpty()) {
+      searchFrom = Bytes.EMPTY;
     }
-    var rest = read((int) Math.clamp(bytes, first, left));
-    var found = new ArrayList<Found>();
+    var stored = engine.getAll(Family.REV, records.stream().map(Records::key).toList()).iterator();
+    for (var record : records) {
+      var place = new Pointer(file, position, record.length());
+      if (place.equals(Pointer.in(stored.next()))) {
+        var key = Records.key(record).compact();
+        if (!Records.isIntact(record, key)) {
+          throw place.damage(engine.folder()); // the copy would get a valid checksum
+        }
+        live.add(new Value(key, Records.value(record)));
+        pointers.add(place);
+      }
+      position += record.length();
+    }
+  }
+
+  /// The records from the position on; none if no whole record begins there.
+  private List<Bytes> nextRecords(int bytes) {
+    long left = Math.min(files.length(file) - position, Integer.MAX_VALUE);
+    var head = read(Records.HEAD);
+    if (head.length() < Records.HEAD || Records.length(head) > left) {
+      return List.of();
+    }
+    var rest = read((int) Math.clamp(bytes, Records.length(head), left));
+    var records = new ArrayList<Bytes>();
     while (rest.length() >= Records.HEAD && Records.length(rest) <= rest.length()) {
-      int length = (int) Records.length(rest);
-      found.add(new Found(new Pointer(file, position, length), rest.slice(0, length)));
-      position += length;
-      rest = rest.from(length);
+      records.add(rest.slice(0, (int) Records.length(rest)));
+      rest = rest.from(records.getLast().length());
     }
-    return found;
+    return records;
   }
 
   private Bytes read(int count) {
-    var bytes = engine.folder().read(ValueFiles.nameOf(file), position, count);
-    if (bytes.length() < count) {
-      throw Records.damage(file, position);
+    return engine.folder().read(ValueFiles.nameOf(file), position, count);
+  }
+
+  private void search(Bytes from, int bytes) {
+    try (var cursor = engine.cursor(Family.REV, from, null)) {
+      long taken = 0;
+      for (int i = 0; cursor.isValid() && i < SEARCH_STEP && taken < bytes; i++) {
+        var pointer = Pointer.in(cursor.value());
+        if (pointer != null && pointer.file() == file) {
+          live.add(new Value(cursor.key(), pointer.read(cursor.key(), engine.folder())));
+          pointers.add(pointer);
+          taken += pointer.length();
+        }
+        cursor.next();
+      }
+      if (cursor.isValid()) {
+        searchFrom = cursor.key();
+      } else {
+        require(taken > 0, "%s has live bytes, but no pointer to them", ValueFiles.nameOf(file));
+      }
     }
-    return bytes;
   }
 }

@@ -46,8 +46,14 @@ record Pointer(long file, long position, int length) {
   Bytes read(Bytes key, Folder folder) {
     var value = tryRead(key, folder);
     if (value == null) {
-      throw Records.damage(file, position);
+      throw damage(folder);
     }
     return value;
+  }
+
+  EngineException damage(Folder folder) {
+    return EngineException.damage(
+        "the store cannot be read: the record at byte %s of %s is damaged"
+            .formatted(position, folder.pathOf(ValueFiles.nameOf(file))));
   }
 }

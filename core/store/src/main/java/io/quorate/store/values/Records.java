@@ -2,7 +2,6 @@ package io.quorate.store.values;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
-import io.quorate.store.engine.EngineException;
 import io.quorate.store.mvcc.Layout;
 import java.util.zip.CRC32C;
 
@@ -61,11 +60,5 @@ final class Records {
         && length(record) == record.length()
         && key(record).equals(key)
         && number(record, 0) == checksum(record);
-  }
-
-  static EngineException damage(long file, long position) {
-    return EngineException.damage(
-        "the store cannot be read: the record at byte %s of %s is damaged"
-            .formatted(position, ValueFiles.nameOf(file)));
   }
 }

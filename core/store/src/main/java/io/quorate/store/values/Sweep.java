@@ -8,6 +8,7 @@ import io.quorate.store.mvcc.Layout;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.values.ValueFiles.Value;
 import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Moves large values from the inner engine to files, in steps. It ends at the revision that was
@@ -19,12 +20,16 @@ final class Sweep {
   private final Engine engine;
   private final ValueFiles files;
   private final ValueLog.Sizes sizes;
+  private final BooleanSupplier hasRoom;
   private final Bytes end;
 
   /// Null at the end.
   private @Nullable Bytes next;
 
-  Sweep(Engine engine, ValueFiles files, ValueLog.Sizes sizes, Bytes from) {
+  /// @param hasRoom the sweep ends early once this is false
+  Sweep(
+      Engine engine, ValueFiles files, ValueLog.Sizes sizes, Bytes from, BooleanSupplier hasRoom) {
+    this.hasRoom = hasRoom;
     this.engine = engine;
     this.files = files;
     this.sizes = sizes;
@@ -36,14 +41,16 @@ final class Sweep {
     return next == null;
   }
 
-  void step() {
-    if (next == null) {
-      return;
+  /// @return the size of the values that it has moved
+  long step() {
+    if (next == null || !hasRoom.getAsBoolean()) {
+      next = null;
+      return 0;
     }
     var values = new ArrayList<Value>();
+    long bytes = 0;
     try (var cursor = engine.cursor(Family.REV, next, end)) {
-      long bytes = 0;
-      for (int i = 0; cursor.isValid() && i < STEP && bytes < sizes.stepBytes(); i++) {
+      for (int i = 0; cursor.isValid() && i < STEP && bytes < sizes.appendBytes(); i++) {
         var stored = cursor.value();
         if (sizes.isLarge(stored) && Pointer.in(stored) == null) {
           values.add(new Value(cursor.key(), stored));
@@ -58,5 +65,6 @@ final class Sweep {
       files.append(values, batch);
       engine.write(batch);
     }
+    return bytes;
   }
 }

@@ -71,15 +71,20 @@ final class ValueFiles {
     }
     newest = present.isEmpty() ? 1 : present.last() + 1;
     files.forEach((number, file) -> {
-      if (!present.remove(number) || folder.length(nameOf(number)) < file.length()) {
-        throw EngineException.damage(
-            "the store cannot be read: its file %s is missing or shorter than %s bytes"
-                .formatted(nameOf(number), file.length()));
+      if (!present.remove(number)) {
+        throw damage(number, "is missing");
+      } else if (folder.length(nameOf(number)) < file.length()) {
+        throw damage(number, "is shorter than %s bytes".formatted(file.length()));
       }
       count(number, ValueFile.EMPTY, file);
     });
     unused.addAll(present);
     publish();
+  }
+
+  private EngineException damage(long number, String what) {
+    return EngineException.damage(
+        "the store cannot be read: %s %s".formatted(folder.pathOf(nameOf(number)), what));
   }
 
   private void publish() {
@@ -108,7 +113,7 @@ final class ValueFiles {
       cache.put(value.key, pointer);
       batch.put(Family.REV, value.key, pointer.encode());
     }
-    folder.append(nameOf(newest), Bytes.of(out.array(), 0, out.length()));
+    folder.append(nameOf(newest), file.length(), Bytes.of(out.array(), 0, out.length()));
     long number = newest;
     if (file.length() + out.length() >= fileBytes) {
       newest++;

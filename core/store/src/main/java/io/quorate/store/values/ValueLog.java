@@ -28,7 +28,7 @@ public final class ValueLog extends ValueView implements Engine {
       return value != null && value.length() >= valueBytes;
     }
 
-    /// How many bytes of values a step of [ValueLog#tidy] handles.
+    /// How many bytes of a file a step of an evacuation reads.
     int stepBytes() {
       return 4 * appendBytes;
     }
@@ -45,6 +45,10 @@ public final class ValueLog extends ValueView implements Engine {
   private @Nullable Bytes firstUnswept;
 
   private long unsweptBytes;
+
+  /// What sweeps have moved since the last sync.
+  private volatile long sweptBytes;
+
   private @Nullable Sweep sweep;
   private @Nullable Evacuation evacuation;
 
@@ -153,13 +157,14 @@ public final class ValueLog extends ValueView implements Engine {
     boolean hasEvacuated = evacuate();
     boolean hasSwept = sweep();
     if (files.hasUnused()) {
-      engine.sync();
+      sync();
       pins.retire(files.takeUnused());
     }
     pins.takeFreeFiles().forEach(file -> engine.folder().delete(ValueFiles.nameOf(file)));
     if (!defragmented.isEmpty() && toDefragment.isEmpty() && !hasEvacuated && !hasSwept) {
       var waiting = List.copyOf(defragmented);
       defragmented.clear();
+      sync();
       engine.defragment(failure -> waiting.forEach(done -> done.accept(failure)));
     }
     noteWork();
@@ -187,30 +192,42 @@ public final class ValueLog extends ValueView implements Engine {
   /// Like [#evacuate].
   private boolean sweep() {
     if (sweep == null && firstUnswept != null && defragmented.isEmpty() && isSweepDue()) {
-      startSweep(firstUnswept);
+      startSweep(firstUnswept, Long.MAX_VALUE);
     }
     if (sweep == null) {
       return false;
     }
-    sweep.step();
+    long swept = sweptBytes;
+    sweptBytes = swept + sweep.step();
     sweep = sweep.isDone() ? null : sweep;
     return true;
   }
 
-  private void startSweep(Bytes from) {
-    sweep = new Sweep(engine, files, sizes, from);
+  private void startSweep(Bytes from, long maxBytes) {
+    sweep =
+        new Sweep(
+            engine,
+            files,
+            sizes,
+            from,
+            () -> maxBytes == Long.MAX_VALUE || bytesOnDisk() < maxBytes);
     firstUnswept = null;
     unsweptBytes = 0;
   }
 
-  /// Also moves the values that an earlier version or an import has written. They take more space
-  /// in files, where they are not compressed. So they stay while an alarm is raised.
+  /// Moves the values that an earlier version or an import has written. They take more space in
+  /// files, where they are not compressed.
+  @Override
+  public void convert(long maxBytes) {
+    if (isEnabled()) {
+      startSweep(Bytes.EMPTY, maxBytes);
+      noteWork();
+    }
+  }
+
   @Override
   public void defragment(Consumer<Optional<String>> done) {
-    engine.sync();
-    if (isEnabled() && Meta.alarms(engine).isEmpty()) {
-      startSweep(Bytes.EMPTY);
-    }
+    sync();
     toDefragment.addAll(files.withDeadValues());
     defragmented.add(done);
     noteWork();
@@ -226,6 +243,7 @@ public final class ValueLog extends ValueView implements Engine {
   @Override
   public void sync() {
     engine.sync();
+    sweptBytes = 0;
   }
 
   @Override
@@ -240,12 +258,17 @@ public final class ValueLog extends ValueView implements Engine {
 
   @Override
   public long bytesOnDisk() {
-    return engine.bytesOnDisk() + files.bytes();
+    return Math.max(0, engine.bytesOnDisk() - bytesCountedTwice()) + files.bytes();
+  }
+
+  /// A write buffer keeps a moved value until its flush, which drops it.
+  private long bytesCountedTwice() {
+    return sweptBytes == 0 ? 0 : Math.min(sweptBytes, engine.bytesUnflushed());
   }
 
   @Override
   public long bytesInUse() {
-    return engine.bytesInUse() + files.liveBytes();
+    return Math.max(0, engine.bytesInUse() - bytesCountedTwice()) + files.liveBytes();
   }
 
   @Override

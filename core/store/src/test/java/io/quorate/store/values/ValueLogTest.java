@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.store.command.Alarm;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Engine.Family;
@@ -106,6 +105,11 @@ class ValueLogTest {
   }
 
   private List<Optional<String>> defragment() {
+    return defragment(Long.MAX_VALUE);
+  }
+
+  private List<Optional<String>> defragment(long maxBytes) {
+    log.convert(maxBytes);
     var results = new ArrayList<Optional<String>>();
     log.defragment(results::add);
     tidy();
@@ -135,7 +139,7 @@ class ValueLogTest {
   private void damage(String name, UnaryOperator<Bytes> change) {
     var content = inner.folder().read(name, 0, Integer.MAX_VALUE);
     inner.folder().delete(name);
-    inner.folder().append(name, change.apply(content));
+    inner.folder().append(name, 0, change.apply(content));
   }
 
   private static UnaryOperator<Bytes> flip(int at) {
@@ -190,21 +194,18 @@ class ValueLogTest {
   }
 
   @Test
-  void defragmentationMovesOldValuesUnlessAnAlarmIsRaised() {
+  void oldValuesAreConvertedUpToALimit() {
     openAt(FeatureLevel.LARGE_DELETES);
     put(0, 50);
     log.sync();
     openAt(FeatureLevel.VALUE_FILES);
-    for (boolean isRaised : List.of(true, false)) {
-      var batch = new Batch();
-      Meta.putAlarm(batch, new Alarm(1, Alarm.NO_SPACE), isRaised);
-      log.write(batch);
 
-      assertThat(defragment()).containsExactly(Optional.empty());
+    assertThat(defragment(log.bytesOnDisk() + 10 * RECORD)).containsExactly(Optional.empty());
+    assertThat(fileBytes()).isEqualTo(12 * RECORD);
 
-      assertThat(fileBytes()).isEqualTo(isRaised ? 0 : 50 * RECORD);
-      assertThat(read(log)).hasSize(50);
-    }
+    assertThat(defragment()).containsExactly(Optional.empty());
+    assertThat(fileBytes()).isEqualTo(50 * RECORD);
+    assertThat(read(log)).hasSize(50);
   }
 
   @Test
@@ -305,6 +306,22 @@ class ValueLogTest {
 
     assertDamage(this::tidy);
     assertThat(inner.folder().list()).contains("1.values");
+  }
+
+  @Test
+  void damageOfADeadRecordDoesNoHarm() {
+    for (int at = 0; at <= Records.HEAD; at++) {
+      place = new HeapEngines(medium);
+      openAt(FeatureLevel.VALUE_FILES);
+      put(0, 20);
+      remove(10, _ -> true);
+      damage("1.values", flip(at));
+
+      tidy();
+
+      assertThat(inner.folder().list()).containsExactly("2.values");
+      assertThat(read(log)).hasSize(10);
+    }
   }
 
   @Test
