@@ -59,14 +59,7 @@ public final class FileDisk implements Disk {
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
     if (parent != null
         && Files.isReadable(parent)) { // an unreadable directory cannot be opened and forced
-      force(parent);
-    }
-  }
-
-  /// Makes the names in a directory durable.
-  private static void force(Path directory) throws IOException {
-    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
+      Trees.force(parent);
     }
   }
 
@@ -157,7 +150,7 @@ public final class FileDisk implements Disk {
   public void forceDirectory(String directory) {
     var path = path(directory);
     try {
-      force(path);
+      Trees.force(path);
     } catch (IOException e) {
       throw failure("cannot force the directory %s to disk".formatted(path), e);
     }

@@ -1,16 +1,25 @@
 package io.quorate.server.disk;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/// Operations on whole directory trees.
+/// Operations on directories and whole directory trees.
 public final class Trees {
   private Trees() {}
+
+  /// Makes the names in a directory durable.
+  public static void force(Path directory) throws IOException {
+    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
 
   /// Deletes a directory tree if it exists.
   public static void delete(Path directory) throws IOException {

@@ -2,6 +2,7 @@ package io.quorate.server.restore;
 
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.OwnerOnly;
+import io.quorate.server.disk.Trees;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import java.io.IOException;
@@ -102,10 +103,7 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
 
   /// Makes the name of a file durable, and all others in its directory.
   public static void forceEntry(Path file) throws IOException {
-    try (var channel =
-        FileChannel.open(file.toRealPath().resolveSibling("."), StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    Trees.force(file.toRealPath().resolveSibling("."));
   }
 
   /// Whether there is a file for each group.

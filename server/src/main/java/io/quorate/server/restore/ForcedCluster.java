@@ -133,15 +133,15 @@ public final class ForcedCluster {
           Trees.delete(place.resolve(name));
         }
         Files.move(next, place.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        Restore.force(place);
-        Restore.force(complete);
+        Trees.force(place);
+        Trees.force(complete);
       }
       Trees.delete(complete);
       Trees.delete(building);
       if (!config.cluster().forceNewCluster()) {
         Files.deleteIfExists(place.resolve(SPENT));
       }
-      Restore.force(place);
+      Trees.force(place);
     }
   }
 
@@ -200,7 +200,7 @@ public final class ForcedCluster {
       var survivor = new Survivor(disk, old, journal, stores, work);
       var restored = fill(next, survivor, members);
       Files.move(next, place.resolve(COMPLETE), StandardCopyOption.ATOMIC_MOVE);
-      Restore.force(place);
+      Trees.force(place);
       report(old, members, survivor, restored);
     }
   }
@@ -241,7 +241,7 @@ public final class ForcedCluster {
     Files.createDirectories(next.resolve(GroupStores.GROUPS), OwnerOnly.DIRECTORY);
     Files.createFile(next.resolve(FORCED), OwnerOnly.FILE);
     Files.createFile(next.resolve(SPENT), OwnerOnly.FILE);
-    Restore.force(next);
+    Trees.force(next);
     return restored;
   }
 

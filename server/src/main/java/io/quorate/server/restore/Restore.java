@@ -18,12 +18,10 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +125,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
         var restored = filling.fill(building);
         moveUp(building, place);
         if (!isThere) {
-          force(requireNonNull(place.getParent()));
+          Trees.force(requireNonNull(place.getParent()));
         }
         whole = true;
         return restored;
@@ -147,7 +145,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
     names.add(Identity.FILE);
     for (var name : names) {
       Files.move(building.resolve(name), place.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      force(place);
+      Trees.force(place);
     }
   }
 
@@ -177,7 +175,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
                   building,
                   (_, group, reader) -> snapshot.of(group).readInto(reader),
                   snapshot.groups(found));
-      force(building);
+      Trees.force(building);
       return restored;
     } catch (MalformedException e) {
       throw new IOException(e);
@@ -189,11 +187,5 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   static FileDisk open(Path directory) {
     return new FileDisk(
         directory, _ -> {}, e -> LOG.warn("cannot prepare a journal file: {}", e.getMessage()));
-  }
-
-  static void force(Path directory) throws IOException {
-    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.quorate.base.Bytes;
 import io.quorate.server.disk.OwnerOnly;
+import io.quorate.server.disk.Trees;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.Folder;
 import java.io.IOException;
@@ -89,16 +90,10 @@ final class FileFolder implements Folder, AutoCloseable {
         file.force(false);
       }
       if (isNew) {
-        forceDirectory();
+        Trees.force(directory);
       }
     } catch (IOException e) {
       throw failed("written", name, e);
-    }
-  }
-
-  private void forceDirectory() throws IOException {
-    try (var channel = FileChannel.open(directory, READ)) {
-      channel.force(true);
     }
   }
 
@@ -165,7 +160,7 @@ final class FileFolder implements Folder, AutoCloseable {
     try {
       close(name);
       Files.deleteIfExists(directory.resolve(name));
-      forceDirectory();
+      Trees.force(directory);
     } catch (IOException e) {
       throw failed("written", name, e);
     }

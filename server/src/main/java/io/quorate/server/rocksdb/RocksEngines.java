@@ -8,11 +8,9 @@ import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.Engines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,9 +121,7 @@ public final class RocksEngines implements Engines, AutoCloseable {
     }
     create(parent);
     Files.createDirectory(directory, OwnerOnly.DIRECTORY);
-    try (var channel = FileChannel.open(parent, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    Trees.force(parent);
   }
 
   @Override
