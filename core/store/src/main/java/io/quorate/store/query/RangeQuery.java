@@ -77,6 +77,7 @@ public final class RangeQuery {
       count = keys.count(range, revision);
       return search(spanned, revision);
     } else if (keys instanceof SpannedKeys spanned
+        && !range.isSingle()
         && !request.keysOnly()
         && !request.isFiltered()) {
       spanned.expectValues(range, revision, limit);
