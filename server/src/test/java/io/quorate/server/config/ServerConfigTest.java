@@ -400,6 +400,12 @@ class ServerConfigTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"0, 0", "2, 0", "4, 0", "5, 1", "8, 2", "16, 5", "128, 8"})
+  void clientLoopsFollowTheCores(int cores, int loops) {
+    assertThat(ServerConfig.Calls.loopsFor(cores)).isEqualTo(loops);
+  }
+
+  @ParameterizedTest
   @CsvSource({"100, 500", "1, 5", "10000, 50000"})
   void electionTimeoutIsAtLeastFiveHeartbeats(long heartbeat, long election) {
     var config = parse("--heartbeat-interval=" + heartbeat, "--election-timeout=" + election);

@@ -13,7 +13,7 @@ import io.quorate.api.WatchGrpc;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
-import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Suite;
@@ -74,9 +74,10 @@ class DifferentialIT {
   void responsesMatchEtcds(String protocol) throws Exception {
     System.out.println("differential test by " + protocol + ": seed " + seed);
     try (var etcd = new Etcd("differential-etcd-" + protocol);
-        var cluster = EmbeddedCluster.builder().protocol(protocol).start();
+        var cluster =
+            Cluster.of(1, "differential-" + protocol, Suite.flagsOf(protocol)).startAll();
         var theirs = new Contestant(etcd.endpoint());
-        var ours = new Contestant(cluster.addresses().getFirst())) {
+        var ours = new Contestant(cluster.endpoint(1))) {
       for (int number = 1; number <= REQUESTS; number++) {
         ask(number, theirs, ours);
         if (watches.size() < WATCHES && random.nextInt(REQUESTS / WATCHES / 2 + 1) == 0) {

@@ -23,7 +23,9 @@ import io.quorate.base.Bytes;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.server.gateway.Routes;
 import io.quorate.server.rpc.BytesMarshaller;
+import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,13 +44,13 @@ import org.junit.jupiter.api.TestInstance;
 /// is missing.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SurfaceIT {
-  private @Nullable EmbeddedCluster cluster;
+  private @Nullable Cluster cluster;
   private @Nullable Node node;
 
   @BeforeAll
   void start() throws Exception {
-    cluster = EmbeddedCluster.start();
-    node = Node.at(cluster.addresses().getFirst());
+    cluster = Cluster.of(1, "surface", Suite.CLIENT_LOOPS).startAll();
+    node = Node.at(cluster.endpoint(1));
   }
 
   @AfterAll
@@ -171,8 +173,7 @@ class SurfaceIT {
   private HttpResponse<String> http(String method, String path) throws Exception {
     try (var client = HttpClient.newHttpClient()) {
       return client.send(
-          HttpRequest.newBuilder(
-                  URI.create("http://" + requireNonNull(cluster).addresses().getFirst() + path))
+          HttpRequest.newBuilder(URI.create("http://" + requireNonNull(cluster).endpoint(1) + path))
               .method(method, HttpRequest.BodyPublishers.noBody())
               .version(HttpClient.Version.HTTP_1_1)
               .build(),

@@ -14,8 +14,9 @@ import io.quorate.api.TxnRequest;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.mvcc.Event;
-import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import io.quorate.system.WatchCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +33,14 @@ import org.junit.jupiter.api.TestInstance;
 class WatchIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
-  private @Nullable EmbeddedCluster cluster;
+  private @Nullable Cluster cluster;
   private @Nullable Node node;
   private String prefix = "";
 
   @BeforeAll
   void start() throws Exception {
-    cluster = EmbeddedCluster.start();
-    node = Node.at(cluster.addresses().getFirst());
+    cluster = Cluster.of(1, "watch", Suite.CLIENT_LOOPS).startAll();
+    node = Node.at(cluster.endpoint(1));
   }
 
   @AfterAll
