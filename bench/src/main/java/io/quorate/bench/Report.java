@@ -90,8 +90,7 @@ final class Report {
     return values.size() == 1 ? middle : "%s (%s–%s)".formatted(middle, lowest, highest);
   }
 
-  /// The names of rows without a column do not tell whether more is better, so they get the plain
-  /// quotient.
+  /// A row without a column gets the plain quotient, because more may be better or worse in it.
   private static String ratio(String row, Column column, List<Double> ours, List<Double> theirs) {
     if (ours.isEmpty() || theirs.isEmpty()) {
       return MISSING;

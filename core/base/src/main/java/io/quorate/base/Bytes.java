@@ -89,7 +89,7 @@ public final class Bytes implements Comparable<Bytes> {
     return ByteBuffer.wrap(array, offset, length).asReadOnlyBuffer();
   }
 
-  /// These bytes, followed by others. Copies only if neither are empty.
+  /// These bytes, followed by others. Copies only if neither is empty.
   public Bytes concat(Bytes next) {
     if (isEmpty() || next.isEmpty()) {
       return isEmpty() ? next : this;

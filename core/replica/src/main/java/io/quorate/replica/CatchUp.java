@@ -83,7 +83,7 @@ final class CatchUp implements ImageLimits.Receiver {
   /// Whether the replica waits for its turn to receive an image.
   private boolean isQueued;
 
-  /// Whether [#deadline] is the time to go on with the next piece.
+  /// Whether [#deadline] is the time to continue with the next piece.
   private boolean isPaced;
 
   private boolean isStopped;
@@ -353,7 +353,7 @@ final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
-  /// Goes on with the piece that was asked for ahead.
+  /// Stores the next piece if it has arrived early, and otherwise waits for it.
   private void awaitPiece() {
     isPaced = false;
     if (installation != null && early != null) {

@@ -8,7 +8,7 @@ import org.rocksdb.Status;
 final class RocksErrors {
   private RocksErrors() {}
 
-  /// @param what says what has failed
+  /// @param what the operation that has failed
   static EngineException of(String what, Exception cause) {
     boolean isDamage =
         cause instanceof RocksDBException e

@@ -12,8 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Passes messages as byte strings. A request is copied once from the network buffers, and a
-/// response encodes itself.
+/// Passes messages as byte strings. A request is copied once from the network buffers.
 public final class BytesMarshaller implements MethodDescriptor.Marshaller<Bytes> {
   public static final BytesMarshaller INSTANCE = new BytesMarshaller();
 

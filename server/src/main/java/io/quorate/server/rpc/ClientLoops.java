@@ -59,7 +59,7 @@ public final class ClientLoops {
     return null;
   }
 
-  /// Runs a task of a connection on the node loop: at once if the connection is there.
+  /// Runs a task of a connection on the node loop. It runs at once if that loop is the caller.
   public void onNode(Runnable task) {
     var link = current();
     if (link == null) {

@@ -1,7 +1,7 @@
 /// The client port: gRPC and HTTP on one socket.
 ///
 /// The handlers of calls, [UnaryCall] and [StreamCall], run on the node loop. A connection is on
-/// that loop too, or on one of the [ClientLoops]. Then a [CrossingCall] stands between it and the
+/// that loop too, or on one of the [ClientLoops]. In that case, a [CrossingCall] links it to the
 /// handler.
 ///
 /// [UnfinishedRequests] limits the memory of requests that arrive, and [Unread] that of responses

@@ -174,7 +174,7 @@ public final class GroupEngines {
 
     @Override
     public List<@Nullable Bytes> getAll(Engine.Family family, List<Bytes> keys) {
-      return view.getAll(family, keys.stream().map(key -> prefix.concat(key)).toList());
+      return view.getAll(family, keys.stream().map(prefix::concat).toList());
     }
 
     @Override

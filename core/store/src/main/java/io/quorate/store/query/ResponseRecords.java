@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The `mvccpb.KeyValue` records of a response. They are read and encoded in batches, so that at
-/// most one batch is in memory twice.
+/// The `mvccpb.KeyValue` records of a response. They are read in batches. A batch of small records
+/// is encoded at once, and large records are kept as they were read.
 public final class ResponseRecords {
   private static final int PART = 256;
   private static final long PART_BYTES = 1 << 20;
