@@ -37,6 +37,10 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     this.isBorrowed = isBorrowed;
   }
 
+  Calls calls() {
+    return calls;
+  }
+
   private QuorateClient with(View view) {
     return new QuorateClient(calls.with(view), isBorrowed);
   }
