@@ -127,6 +127,49 @@ class ClientLocalViewTest extends ClientScenario {
             });
   }
 
+  private RangeFollower beginRetrying(View view) {
+    return RangeFollower.beginRetrying(client.core().begin(view), RANGE, MAX_AGE, new Listener());
+  }
+
+  @Test
+  void viewThatBeginsDuringAnOutageLoadsAfterIt() {
+    write("v/a", "1");
+    client.network().cutOff(30 * SECOND);
+    var follower = beginRetrying(View.DEFAULT);
+    run(29 * SECOND);
+    assertThat(follower.copy().size()).isZero();
+    assertThat(follower.isCurrent()).isFalse();
+    assertThat(heard).containsExactly("failure");
+    result(client.call(View.DEFAULT, follower::sync));
+    assertThat(follower.copy().size()).isEqualTo(1);
+    write("v/b", "2");
+    run(3 * MAX_AGE);
+    assertThat(heard).containsExactly("failure", "v/a=1", "current", "v/b=2");
+  }
+
+  @Test
+  void viewThatIsClosedBeforeItsFirstLoadStopsTrying() {
+    write("v/a", "1");
+    client.network().cutOff(15 * SECOND);
+    var task = client.core().begin(View.DEFAULT);
+    var follower = RangeFollower.beginRetrying(task, RANGE, MAX_AGE, new Listener());
+    run(12 * SECOND);
+    task.cancel();
+    run(10 * SECOND);
+    assertThat(follower.copy().size()).isZero();
+    assertThat(heard).containsExactly("failure");
+  }
+
+  @Test
+  void viewWaitsForAGroupThatDoesNotExistYet() {
+    var follower = beginRetrying(ORDERS);
+    run(5 * SECOND);
+    var create = CreateGroupRequest.newBuilder().setProtocol("zab").setName("orders").build();
+    result(other.call(View.DEFAULT, task -> task.write(GroupsGrpc.getCreateMethod(), create)));
+    result(follower.loaded());
+    assertThat(heard).containsExactly("failure", "current");
+  }
+
   @Test
   void pagesAreOfOneRevision() {
     fill();

@@ -4,6 +4,7 @@ import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.RangeFollower;
+import io.quorate.client.core.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -19,13 +20,24 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class LocalView implements AutoCloseable {
   private static final Duration SHORTEST_MAX_AGE = Duration.ofMillis(100);
 
+  /// When the keys are loaded for the first time.
+  enum FirstLoad {
+    AWAITED,
+    IN_BACKGROUND
+  }
+
   private final Calls calls;
   private final KeyRange range;
   private final Subscription subscription;
   private final RangeFollower follower;
   private volatile boolean isClosed;
 
-  LocalView(Calls calls, KeyRange range, Duration maxAge, LocalViewListener listener) {
+  LocalView(
+      Calls calls,
+      KeyRange range,
+      Duration maxAge,
+      LocalViewListener listener,
+      FirstLoad firstLoad) {
     if (maxAge.compareTo(SHORTEST_MAX_AGE) < 0) {
       throw new IllegalArgumentException(
           "the maximum age of a local view must be at least 100 ms: " + maxAge);
@@ -40,22 +52,32 @@ public final class LocalView implements AutoCloseable {
     var request = Wire.request(Query.of(range));
     var events = new Events(subscription, listener);
     var begun = new AtomicReference<RangeFollower>();
+    long age = Shell.nanos(maxAge);
+    boolean waits = firstLoad == FirstLoad.AWAITED;
     subscription.begin(
         calls.view(),
-        task -> begun.set(RangeFollower.begin(task, request, Shell.nanos(maxAge), events)));
+        task ->
+            begun.set(
+                waits
+                    ? RangeFollower.begin(task, request, age, events)
+                    : RangeFollower.beginRetrying(task, request, age, events)));
     try {
       this.follower =
           calls.run(task -> {
-            var loaded = new Promise<RangeFollower>();
             var running = Objects.requireNonNull(begun.get());
-            task.onCancel(loaded, loaded::fail);
-            running.loaded().map(done -> running).forwardTo(loaded);
-            return loaded;
+            return waits ? whenLoaded(task, running) : Promise.of(running);
           });
     } catch (QuorateException e) {
       subscription.close();
       throw e;
     }
+  }
+
+  private static Promise<RangeFollower> whenLoaded(Task task, RangeFollower running) {
+    var loaded = new Promise<RangeFollower>();
+    task.onCancel(loaded, loaded::fail);
+    running.loaded().map(done -> running).forwardTo(loaded);
+    return loaded;
   }
 
   /// Returns a key with its value and revisions; empty if it does not exist.
@@ -86,9 +108,16 @@ public final class LocalView implements AutoCloseable {
     return follower.copy().size();
   }
 
-  /// The view has all changes up to this revision.
+  /// The view has all changes up to this revision. It is 0 before the first load.
   public long revision() {
     return follower.copy().revision();
+  }
+
+  /// Whether the keys have been loaded at least once. A view that [loads in the
+  /// background][QuorateClient#localViewInBackground(String)] is empty until then, whatever the
+  /// store holds.
+  public boolean isLoaded() {
+    return revision() > 0;
   }
 
   /// Whether the view certainly has all writes that were completed at least its maximum age ago.

@@ -191,7 +191,24 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
   /// @param maxAge how far the view may be behind while it counts as current; at least 100 ms. The
   ///   view makes four small reads in this time
   public LocalView localView(KeyRange range, Duration maxAge, LocalViewListener listener) {
-    return new LocalView(calls, range, maxAge, listener);
+    return new LocalView(calls, range, maxAge, listener, LocalView.FirstLoad.AWAITED);
+  }
+
+  /// Returns a [local view][#localView(String)] at once, also while the cluster is down. The view
+  /// is empty and not current until it has [loaded][LocalView#isLoaded] its keys. If the load
+  /// fails, the view logs a warning and keeps trying. [LocalView#sync] waits for the load.
+  ///
+  /// @throws QuorateException if the client is closed
+  public LocalView localViewInBackground(String prefix) {
+    return localViewInBackground(KeyRange.prefix(prefix), MAX_AGE, changes -> {});
+  }
+
+  /// The same for any range, and with a listener, which also hears if the first load fails.
+  ///
+  /// @param maxAge as for [#localView(KeyRange, Duration, LocalViewListener)]
+  public LocalView localViewInBackground(
+      KeyRange range, Duration maxAge, LocalViewListener listener) {
+    return new LocalView(calls, range, maxAge, listener, LocalView.FirstLoad.IN_BACKGROUND);
   }
 
   /// Reports whether the cluster serves this client, until the result is closed. It costs one read

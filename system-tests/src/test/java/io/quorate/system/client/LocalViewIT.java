@@ -91,6 +91,25 @@ class LocalViewIT {
   }
 
   @Test
+  void viewInTheBackgroundBeginsEmptyWhileTheClusterIsDown() {
+    try (var cluster = EmbeddedCluster.start();
+        var quorate = cluster.connect()) {
+      quorate.put("flags/a", "1");
+      cluster.stop(1);
+      try (var view = quorate.localViewInBackground("flags/")) {
+        assertThatThrownBy(view::sync).isInstanceOf(QuorateException.Refused.class);
+        assertThat(view.get("flags/a")).isEmpty();
+        assertThat(view.isLoaded()).isFalse();
+        assertThat(view.isCurrent()).isFalse();
+        cluster.restart(1);
+        await().atMost(Cluster.PATIENCE).until(view::isCurrent);
+        assertThat(view.isLoaded()).isTrue();
+        assertThat(view.get("flags/a").orElseThrow().value()).hasToString("1");
+      }
+    }
+  }
+
+  @Test
   void viewThatCannotLoadThrows() {
     var quorate = CLUSTER.connect();
     assertThatThrownBy(() -> quorate.inGroup("missing").localView("a"))
@@ -103,5 +122,6 @@ class LocalViewIT {
         .hasMessageContaining("is empty");
     quorate.close();
     assertThatThrownBy(() -> quorate.localView("a")).hasMessage("the client is closed");
+    assertThatThrownBy(() -> quorate.localViewInBackground("a")).hasMessage("the client is closed");
   }
 }

@@ -44,9 +44,15 @@ public final class RangeFollower {
           Status.DEADLINE_EXCEEDED.withDescription(
               "the local view did not catch up in time: its listener is busy, or its node lags"));
 
+  private static final CallError NOT_LOADED =
+      CallError.unavailable(
+          Status.DEADLINE_EXCEEDED.withDescription(
+              "the local view has not loaded its keys yet; its listener hears if a load fails"));
+
   private final Task life;
   private final RangeRequest range;
   private final long maxAge;
+  private final boolean retriesFirstLoad;
   private final Listener listener;
   private final RangeCopy copy = new RangeCopy();
   private final Promise<Done> loaded = new Promise<>();
@@ -66,24 +72,38 @@ public final class RangeFollower {
   private boolean isReportedCurrent;
   private boolean isFailing;
 
-  private RangeFollower(Task life, RangeRequest range, long maxAge, Listener listener) {
+  private RangeFollower(
+      Task life, RangeRequest range, long maxAge, boolean retriesFirstLoad, Listener listener) {
     this.life = life;
     this.range = range;
     this.maxAge = maxAge;
+    this.retriesFirstLoad = retriesFirstLoad;
     this.listener = listener;
   }
 
+  /// Begins a follower that ends if its first load fails.
+  ///
   /// @param range has only its key and end
   /// @param maxAge in nanoseconds, see [#isCurrent]
   public static RangeFollower begin(Task task, RangeRequest range, long maxAge, Listener listener) {
-    var follower = new RangeFollower(task, range, maxAge, listener);
-    task.cancellation().handle(never -> {}, follower::onEnd);
-    follower.new Round().load();
-    follower.loaded.handle(done -> follower.checkLater(), why -> task.cancel(why));
-    return follower;
+    return new RangeFollower(task, range, maxAge, false, listener).start();
   }
 
-  /// Completes after the first load. If that fails, the follower ends.
+  /// Begins a follower that repeats its first load like any later one. Its copy is empty until a
+  /// load succeeds.
+  public static RangeFollower beginRetrying(
+      Task task, RangeRequest range, long maxAge, Listener listener) {
+    return new RangeFollower(task, range, maxAge, true, listener).start();
+  }
+
+  private RangeFollower start() {
+    life.cancellation().handle(never -> {}, this::onEnd);
+    new Round().load();
+    loaded.handle(done -> checkLater(), why -> life.cancel(why));
+    return this;
+  }
+
+  /// Completes after the first load. It fails if the follower ends before that.
   public Promise<Done> loaded() {
     return loaded;
   }
@@ -129,7 +149,7 @@ public final class RangeFollower {
   }
 
   private Promise<Done> reach(Task task, long revision) {
-    Promise<Done> reached = task.promise(() -> BEHIND);
+    Promise<Done> reached = task.promise(() -> loaded.hasEnded() ? BEHIND : NOT_LOADED);
     life.onCancel(reached, reached::fail);
     awaited.put(reached, revision);
     reached.whenEnded(() -> awaited.remove(reached));
@@ -257,7 +277,7 @@ public final class RangeFollower {
 
     private void onEnd(CallError why, boolean isCompacted) {
       if (!isCompacted && !isOver && !life.isCancelled()) {
-        if (!loaded.hasEnded()) {
+        if (!loaded.hasEnded() && !retriesFirstLoad) {
           loaded.fail(why);
         } else if (!isFailing) {
           isFailing = true;
