@@ -12,7 +12,7 @@ public final class Failures {
   private static String remedy(String message) {
     if (message.startsWith("cannot connect to ")) {
       return ". Is a node running there? See --endpoints.";
-    } else if (message.endsWith(" did not answer in time")) {
+    } else if (message.contains(" did not answer in time")) {
       return ". Does the cluster have a leader? See quorate status.";
     } else if (message.startsWith("no secure connection to ")) {
       return message.contains("unknown CA")

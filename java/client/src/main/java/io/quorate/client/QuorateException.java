@@ -4,7 +4,9 @@ import io.grpc.Status;
 import io.quorate.client.core.CallError;
 
 /// A failed call. The subclass says whether the call may have taken effect. If a node explains one
-/// of etcd's errors in the trailer `quorate-reason`, the message ends with that reason.
+/// of etcd's errors in the trailer `quorate-reason`, the message has that reason. If the cluster
+/// does not serve the call, the message ends with what is known about the cause, such as "no
+/// quorum" or "none of 3 nodes answers".
 public abstract class QuorateException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -19,8 +21,8 @@ public abstract class QuorateException extends RuntimeException {
 
   static QuorateException of(CallError why) {
     return why.effect() == CallError.Effect.NONE
-        ? new Refused(why.status())
-        : new Unknown(why.status(), why.effect() == CallError.Effect.APPLIED);
+        ? new Refused(why.explained())
+        : new Unknown(why.explained(), why.effect() == CallError.Effect.APPLIED);
   }
 
   /// The name of the gRPC status code, such as `UNAVAILABLE`.

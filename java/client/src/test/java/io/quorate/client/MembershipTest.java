@@ -74,7 +74,7 @@ class MembershipTest {
     try (var first = new Fake(new Failing(timedOut));
         var both = new Fake(new Failing(wiped.asException()), first.client.addresses().get(0))) {
       assertThatThrownBy(() -> both.client.membership().remove(1))
-          .hasMessage("etcdserver: request timed out");
+          .hasMessageStartingWith("etcdserver: request timed out;");
     }
   }
 

@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.connection.Headers;
 import io.quorate.client.core.CallError.Effect;
+import io.quorate.client.core.Diagnosis.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -303,7 +304,22 @@ public final class Call<Q, A> {
     return unreachable != null ? unreachable : CallError.late(endpoints.get(first).address());
   }
 
-  private void fail(CallError why) {
+  /// Adds what the attempts have found. A failed login has the diagnosis of its own call.
+  private CallError explain(CallError why) {
+    if (!why.isTransient() || why.isOverload() || !why.diagnosis().isEmpty()) {
+      return why;
+    }
+    var found = new Diagnosis(endpoints.count(task.view()));
+    for (var target : targets) {
+      if (endpoints.mayCall(task.view(), target.index)) {
+        found.add(endpoints.get(target.index).address(), target.finding());
+      }
+    }
+    return why.explainedBy(found);
+  }
+
+  private void fail(CallError failure) {
+    var why = explain(failure);
     if (why.isTransient()) {
       targets.stream().filter(Target::isRunning).forEach(Target::avoid);
     }
@@ -332,6 +348,14 @@ public final class Call<Q, A> {
     /// The end of the running attempt, or the earliest start of the next one.
     private long due;
 
+    /// What the last attempt that has ended has found.
+    private Finding found = Finding.NOTHING;
+
+    /// The start of the wait for a connection or an answer.
+    private long waitsSince;
+
+    private boolean awaitsLogin;
+
     Target(int index) {
       this.index = index;
     }
@@ -349,6 +373,24 @@ public final class Call<Q, A> {
           .with(exchange == null ? Effect.NONE : Effect.UNKNOWN);
     }
 
+    /// A node's own word counts until it says something else, or cannot be connected to.
+    Finding finding() {
+      boolean isOverdue = isRunning() && !awaitsLogin && loop.nanos() - waitsSince >= patience / 2;
+      if (isOverdue && exchange == null) {
+        return Finding.UNREACHABLE;
+      }
+      return isOverdue && waitAtNode == 0 && found == Finding.NOTHING ? Finding.SILENT : found;
+    }
+
+    private Finding findingIn(CallError why) {
+      if (exchange == null) {
+        return awaitsLogin || why.is(Status.Code.UNAUTHENTICATED)
+            ? Finding.NOTHING
+            : Finding.UNREACHABLE;
+      }
+      return loop.nanos() >= due ? finding() : Finding.in(why);
+    }
+
     void avoid() {
       hasMovedOn = true;
       endpoints.avoid(index);
@@ -363,13 +405,18 @@ public final class Call<Q, A> {
     }
 
     private void connect() {
+      waitsSince = loop.nanos();
+      awaitsLogin = false;
       await(
           endpoints.get(index).connect(),
           connection -> {
+            waitsSince = loop.nanos();
+            found = found == Finding.UNREACHABLE ? Finding.NOTHING : found;
             var login = task.core().login();
             if (isLogin || !login.isDue()) {
               send(connection);
             } else {
+              awaitsLogin = true;
               // The connection may break during the login.
               await(login.renew(index, task.view().timeout()), done -> connect());
             }
@@ -443,6 +490,7 @@ public final class Call<Q, A> {
         repeatAfterLogin();
         return;
       }
+      found = findingIn(why);
       boolean isMisconfigured = exchange == null && why.is(Status.Code.UNAUTHENTICATED);
       if (exchange == null) {
         boolean saysLess = unreachable != null && unreachable.is(Status.Code.UNAUTHENTICATED);
@@ -470,7 +518,7 @@ public final class Call<Q, A> {
       }
       advance();
       if (!result.hasEnded()) {
-        onRetry.accept(why.with(Effect.NONE));
+        onRetry.accept(explain(why).with(Effect.NONE));
       }
     }
 

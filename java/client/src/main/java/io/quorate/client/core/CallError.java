@@ -6,7 +6,12 @@ import java.util.List;
 /// Why a call failed, and what follows from that. [#of] is the one table of all failures.
 ///
 /// @param isTransient whether another node or a later attempt may succeed
-public record CallError(Status status, Effect effect, boolean isTransient) {
+/// @param diagnosis what the attempts at all endpoints say about the cause; may be empty
+public record CallError(Status status, Effect effect, boolean isTransient, String diagnosis) {
+
+  public CallError(Status status, Effect effect, boolean isTransient) {
+    this(status, effect, isTransient, "");
+  }
 
   /// What a failed write has done.
   public enum Effect {
@@ -91,7 +96,20 @@ public record CallError(Status status, Effect effect, boolean isTransient) {
   }
 
   public CallError with(Effect known) {
-    return new CallError(status, known, isTransient);
+    return new CallError(status, known, isTransient, diagnosis);
+  }
+
+  CallError explainedBy(Diagnosis found) {
+    return new CallError(status, effect, isTransient, found.text());
+  }
+
+  /// The status for the program. Its text ends with the diagnosis.
+  public Status explained() {
+    var text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
+    if (diagnosis.isEmpty()) {
+      return status;
+    }
+    return status.withDescription(text + (text.endsWith("?") ? " Also, " : "; ") + diagnosis);
   }
 
   public boolean is(Status.Code code) {

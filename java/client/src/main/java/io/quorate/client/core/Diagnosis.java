@@ -1,0 +1,93 @@
+package io.quorate.client.core;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Explains a failed call from what its attempts have found at the endpoints. One attempt's error
+/// says little: a refused connection may be one node of three, or the last one.
+///
+/// It claims "no quorum" only with the word of a node. A client that reaches too few nodes may be
+/// cut off itself.
+final class Diagnosis {
+
+  /// What a call knows about one endpoint.
+  enum Finding {
+    /// Nothing that explains a failure.
+    NOTHING,
+    /// No connection came about.
+    UNREACHABLE,
+    /// The node has not answered the request.
+    SILENT,
+    /// The node has given up on the request. It may lack a quorum, or be overloaded.
+    TIMED_OUT,
+    /// The node knows no leader at this moment. An election may be under way.
+    LEADERLESS,
+    /// The node has waited for a leader until its own time limit.
+    WITHOUT_QUORUM;
+
+    /// Reads the error of a request that was sent. The texts are etcd's.
+    static Finding in(CallError why) {
+      return switch (String.valueOf(why.status().getDescription())) {
+        case "etcdserver: request timed out" -> TIMED_OUT;
+        case "etcdserver: no leader" -> LEADERLESS;
+        case "context deadline exceeded",
+            "etcdserver: request timed out, possibly due to connection lost" ->
+            WITHOUT_QUORUM;
+        default -> NOTHING;
+      };
+    }
+  }
+
+  private record Entry(String address, Finding finding) {}
+
+  private final int endpoints;
+  private final List<Entry> entries = new ArrayList<>();
+
+  /// @param endpoints the number of endpoints that the call may use, tried or not
+  Diagnosis(int endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  void add(String address, Finding finding) {
+    entries.add(new Entry(address, finding));
+  }
+
+  /// The cause in words; empty if the findings add nothing to the error.
+  String text() {
+    long unreachable = count(Finding.UNREACHABLE);
+    long silent = count(Finding.SILENT);
+    if (endpoints > 1 && unreachable + silent == endpoints) {
+      var none = "none of %s nodes answers".formatted(endpoints);
+      return silent == 0 || unreachable == 0
+          ? none
+          : "%s, and %s of them cannot be reached".formatted(none, unreachable);
+    }
+    if (endpoints > 1 && unreachable > endpoints / 2) {
+      var fact = "%s of %s nodes cannot be reached".formatted(unreachable, endpoints);
+      long witnesses =
+          count(Finding.WITHOUT_QUORUM) + count(Finding.LEADERLESS) + count(Finding.TIMED_OUT);
+      return witnesses > 0 ? "no quorum: " + fact : fact;
+    }
+    return about(
+            Finding.WITHOUT_QUORUM,
+            "no quorum: %s is cut off from the majority, or the majority is down")
+        .or(() ->
+            about(
+                Finding.TIMED_OUT,
+                "check the load of %s, and that it reaches a majority of the nodes"))
+        .orElse("");
+  }
+
+  private long count(Finding finding) {
+    return entries.stream().filter(each -> each.finding == finding).count();
+  }
+
+  /// @param sentence has a place for the first address with this finding
+  private Optional<String> about(Finding finding, String sentence) {
+    return entries.stream()
+        .filter(each -> each.finding == finding)
+        .findFirst()
+        .map(each -> sentence.formatted(each.address));
+  }
+}
