@@ -22,7 +22,10 @@ public enum FeatureLevel {
   /// One request may delete any number of keys.
   LARGE_DELETES(7, "0.3.0"),
   /// A store may keep large values in files of their own.
-  VALUE_FILES(8, "0.4.0");
+  VALUE_FILES(8, "0.4.0"),
+
+  /// No compaction discards the log of a user's state machine.
+  MACHINES(9, "0.4.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -40,6 +40,7 @@ import io.quorate.store.memtable.MemtableFlusher;
 import io.quorate.store.memtable.Memtables;
 import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.EngineKeys;
+import io.quorate.store.mvcc.MachineHead;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.PendingDelete;
@@ -527,6 +528,9 @@ final class KvState {
       return new Outcome.Failed(Failure.FUTURE_REVISION);
     } else if (compact.revision() <= revisions.compacted()) {
       return new Outcome.Failed(Failure.COMPACTED);
+    } else if (FeatureLevel.MACHINES.isReachedAt(featureLevel)
+        && compact.revision() > MachineHead.compactable(keys)) {
+      return new Outcome.Failed(Failure.LOG_OF_MACHINE);
     }
     hashJobs.onCompaction(revisions, compact.revision());
     revisions = new Revisions(revisions.newest(), compact.revision());

@@ -72,7 +72,8 @@ final class InspectService {
             .setRevision(store.revision())
             .setCompactRevision(store.compacted())
             .setSizeOnDisk(store.bytesOnDisk())
-            .setSizeInUse(store.bytesInUse());
+            .setSizeInUse(store.bytesInUse())
+            .setFeatureLevel(store.featureLevel());
     for (var peer : status.peers()) {
       response.addPeers(
           PeerStatus.newBuilder()

@@ -25,6 +25,7 @@ import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.GroupTasks;
+import io.quorate.services.upkeep.MachineCompactor;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
@@ -160,6 +161,9 @@ public final class ServedGroups {
         .addTo(tasks);
     if (settings.retention() != null) {
       new AutoCompactor(group, store, settings.retention()).addTo(tasks);
+    }
+    if (group.number() != Node.DEFAULT_GROUP) {
+      new MachineCompactor(group, store).addTo(tasks);
     }
     if (settings.corruptionCheckNanos() > 0) {
       new CorruptionCheck(node, services.name(), group, store)

@@ -92,14 +92,16 @@ public final class AutoCompactor {
         Callback.of(
             outcome -> {
               underWay = false;
-              if (outcome instanceof Outcome.Done || isCompacted(outcome)) {
+              if (outcome instanceof Outcome.Done || isFinal(outcome)) {
                 compactedAt = ticks;
               }
             },
             _ -> underWay = false));
   }
 
-  private static boolean isCompacted(Outcome outcome) {
-    return outcome instanceof Outcome.Failed(var why) && why == Failure.COMPACTED;
+  /// The log of a machine is left to [MachineCompactor].
+  private static boolean isFinal(Outcome outcome) {
+    return outcome instanceof Outcome.Failed(var why)
+        && (why == Failure.COMPACTED || why == Failure.LOG_OF_MACHINE);
   }
 }

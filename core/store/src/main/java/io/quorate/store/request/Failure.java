@@ -22,6 +22,11 @@ public enum Failure {
           .formatted(WriteLimits.MAX_CHANGES, WriteLimits.MAX_TAKEN_OVER_BYTES >> 20)),
   COMPACTED(Code.OUT_OF_RANGE, "mvcc: required revision has been compacted"),
   FUTURE_REVISION(Code.OUT_OF_RANGE, "mvcc: required revision is a future revision"),
+  LOG_OF_MACHINE(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "the history of this group is the log of a machine, as the key quorate/machine/head says:"
+          + " the group compacts itself after each snapshot of the machine"),
   LEASE_NOT_FOUND(Code.NOT_FOUND, "requested lease not found"),
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "too large lease TTL"),

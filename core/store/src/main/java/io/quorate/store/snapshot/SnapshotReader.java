@@ -123,7 +123,7 @@ public final class SnapshotReader {
   ///
   /// @param trailer that of the file, which identifies the snapshot
   /// @param bump added to the newest revision
-  /// @param markCompacted whether to compact up to the new revision
+  /// @param markCompacted whether to compact up to the new revision. The log of a machine is kept
   /// @param groups the restored groups beside `default`, if this is `default`
   /// @throws MalformedException if parts are missing
   public Restored finish(Bytes trailer, long bump, boolean markCompacted, GroupDirectory groups)
@@ -133,7 +133,7 @@ public final class SnapshotReader {
       throw new IllegalStateException("this reader only validates");
     }
     long newest = Math.addExact(filled.removeSessions(), bump);
-    long compacted = markCompacted ? newest : found.compacted();
+    long compacted = markCompacted && !filled.holdsMachine() ? newest : found.compacted();
     var revisions = new Meta.Revisions(newest, compacted);
     long origin = origin(trailer, revisions, groups);
     filled.finishAsNewCluster(revisions, origin, groups);

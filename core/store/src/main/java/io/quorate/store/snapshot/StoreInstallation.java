@@ -16,6 +16,7 @@ import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
+import io.quorate.store.mvcc.MachineHead;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome.Settled;
@@ -149,6 +150,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   /// @return the newest revision afterwards
   long removeSessions() throws MalformedException {
     return SessionRemoval.from(engine(), pieces.end().revisions().newest());
+  }
+
+  /// Whether the history is the log of a user's state machine.
+  boolean holdsMachine() {
+    return new EngineKeys(engine()).live(MachineHead.KEY, Keys.NEWEST) != null;
   }
 
   /// Turns the state into the initial state of a new cluster, without the nodes and the log

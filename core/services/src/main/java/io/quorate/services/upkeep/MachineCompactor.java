@@ -1,0 +1,95 @@
+package io.quorate.services.upkeep;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.RangeResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.mvcc.MachineHead;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+
+/// Compacts the log of a user's state machine as far as its [MachineHead] allows. The copies of the
+/// machine cannot do that, because only `root` may compact.
+public final class MachineCompactor {
+  private static final long INTERVAL_NANOS = 1_000_000_000;
+
+  private static final Request.Range HEAD =
+      new Request.Range(
+          MachineHead.KEY,
+          Bytes.EMPTY,
+          0,
+          0,
+          Request.SortOrder.NONE,
+          Request.SortTarget.KEY,
+          true,
+          false,
+          false,
+          0,
+          0,
+          0,
+          0);
+
+  private final Group<Outcome> group;
+  private final KvStore store;
+
+  /// Up to this revision of the store, nothing is left to compact.
+  private long checked = 1;
+
+  public MachineCompactor(Group<Outcome> group, KvStore store) {
+    this.group = group;
+    this.store = store;
+  }
+
+  public void addTo(GroupTasks tasks) {
+    tasks.whenever(this::isNeeded, this::check);
+  }
+
+  private boolean isNeeded() {
+    return group.isLeader()
+        && store.revision() > checked
+        && FeatureLevel.MACHINES.isReachedAt(store.featureLevel());
+  }
+
+  private void check(GroupTasks.Done done) {
+    store.range(
+        HEAD,
+        outcome -> {
+          if (!(outcome instanceof Outcome.Done(long revision, Bytes response))) {
+            done.after(INTERVAL_NANOS);
+          } else if (compactable(response) > Math.max(store.compacted(), 0)) {
+            compact(compactable(response), revision, done);
+          } else {
+            checked = revision;
+            done.after(INTERVAL_NANOS);
+          }
+        });
+  }
+
+  private static long compactable(Bytes response) {
+    try {
+      var found = RangeResponse.parseFrom(response.asByteBuffer()).getKvsList();
+      return found.isEmpty()
+          ? 0
+          : MachineHead.compactable(Bytes.of(found.getFirst().getValue().toByteArray()));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the store's answer to a range is malformed", e);
+    }
+  }
+
+  /// A refusal is final until the next write. Only a proposal without an outcome is repeated.
+  private void compact(long upTo, long revision, GroupTasks.Done done) {
+    var request = new Request.Compact(upTo, false).encode();
+    group.propose(
+        Command.ofNode(Command.Type.COMPACT, request).encode(),
+        Callback.of(
+            _ -> {
+              checked = revision;
+              done.after(INTERVAL_NANOS);
+            },
+            _ -> done.after(INTERVAL_NANOS)));
+  }
+}
