@@ -281,6 +281,27 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return new DistributedCounter(this, key);
   }
 
+  /// Runs a copy of a state machine in this program, until the result is closed. The first copy
+  /// creates the group, with the protocol of `default`. The call returns when the copy has caught
+  /// up.
+  ///
+  /// @param group holds the machine's log, and nothing else
+  /// @throws QuorateException if the cluster does not answer, if the group holds something else, or
+  ///   if the machine throws
+  public <M extends Machine<C, A>, C, A extends @Nullable Object> Replicated<M, C, A> replicate(
+      String group, MachineType<M, C, A> type) {
+    return replicate(group, "", type);
+  }
+
+  /// The same with another protocol for a new group. A group that exists keeps its protocol;
+  /// [Groups#switchProtocol] changes it.
+  ///
+  /// @param protocol `raft`, `paxos` or `zab`
+  public <M extends Machine<C, A>, C, A extends @Nullable Object> Replicated<M, C, A> replicate(
+      String group, String protocol, MachineType<M, C, A> type) {
+    return Replicated.begin(calls, group, protocol, type);
+  }
+
   /// Returns a client for the data of another group, which shares the connections of this one.
   public QuorateClient inGroup(String name) {
     return name.equals(calls.view().group()) ? this : with(calls.view().inGroup(name));

@@ -172,6 +172,11 @@ final class Shell {
     loop.execute(action);
   }
 
+  /// The same, but says whether the action will run.
+  boolean offer(Runnable action) {
+    return loop.offer(action);
+  }
+
   /// Work of the core, as other threads see it.
   final class Job<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -234,7 +239,7 @@ final class Shell {
   }
 
   /// The stack trace shows the caller, not the loop.
-  private static QuorateException failure(Exception wrapper) {
+  static QuorateException failure(Exception wrapper) {
     return (QuorateException) Objects.requireNonNull(wrapper.getCause()).fillInStackTrace();
   }
 

@@ -214,9 +214,29 @@ class ArchitectureTest {
         .that()
         .resideInAPackage(CLIENT_CORE + "..")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(
-            "io.quorate.client", "io.quorate.client.shell", "io.netty..", "io.grpc.netty..")
+        .dependOnClassesThat(
+            JavaClass.Predicates.resideInAnyPackage(
+                    "io.quorate.client", "io.quorate.client.shell", "io.netty..", "io.grpc.netty..")
+                .and(describe("are not for users' machines", type -> !isForMachines(type))))
+        .check(classesOf("client"));
+  }
+
+  /// The simulator for users has its own copy of the client's core, and shares only these types.
+  private static boolean isForMachines(JavaClass type) {
+    return type.getName().matches("io\\.quorate\\.client\\.(Machine|MachineType|Codec)(\\$.*)?");
+  }
+
+  @Test
+  void typesForMachinesDependOnlyOnTheJdk() {
+    noClasses()
+        .that(describe("are for users' machines", ArchitectureTest::isForMachines))
+        .should()
+        .dependOnClassesThat(
+            describe(
+                "are neither the JDK's nor their own",
+                type ->
+                    !isForMachines(type)
+                        && !type.getPackageName().matches("java\\..*|org.jspecify.*|")))
         .check(classesOf("client"));
   }
 

@@ -24,7 +24,7 @@ public final class History {
   }
 
   /// Runs an action if this history ends, or the client stops, before a promise has ended.
-  void onEnd(Promise<?> during, Consumer<CallError> action) {
+  public void onEnd(Promise<?> during, Consumer<CallError> action) {
     life.onCancel(during, action);
   }
 

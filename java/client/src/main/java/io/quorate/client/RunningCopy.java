@@ -1,0 +1,193 @@
+package io.quorate.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.View;
+import io.quorate.client.core.machine.Copy;
+import io.quorate.client.core.machine.Pending;
+import io.quorate.client.core.machine.Reply;
+/// Connects the threads of a program to a [Copy], which runs on the client's loop.
+import io.quorate.client.shell.MachineThread;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
+    implements Shell.Dependent {
+  /// Begins a command or a read, on the loop.
+  interface Request<
+      M extends Machine<C, A>, C, A extends @Nullable Object, T extends @Nullable Object> {
+    Pending begin(Copy<M, C, A> core, Reply<T> reply);
+  }
+
+  private final Shell shell;
+  private final String group;
+  private final MachineThread thread;
+  private final Copy<M, C, A> core;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /// Waits until the copy has caught up.
+  RunningCopy(Calls calls, String protocol, MachineType<M, C, A> type) {
+    shell = calls.shell();
+    group = calls.view().group();
+    thread = new MachineThread(group, shell::post);
+    var settings = Copy.Settings.of(protocol, why -> warn("continues after a failure", why));
+    core =
+        calls.run(task -> {
+          var copy = Copy.begin(task, type, thread, settings);
+          return copy.ready()
+              .map(done -> {
+                copy.ended().handle(this::onClosed, this::onStopped);
+                shell.add(this);
+                return copy;
+              });
+        });
+  }
+
+  private void warn(String what, CallError why) {
+    Warnings.log("the machine in group %s %s".formatted(group, what), QuorateException.of(why));
+  }
+
+  private void onClosed(Done done) {
+    shell.remove(this);
+    shell.threads().execute(() -> ended.complete(null));
+  }
+
+  private void onStopped(CallError why) {
+    shell.remove(this);
+    shell
+        .threads()
+        .execute(() -> {
+          warn("has stopped", why);
+          ended.completeExceptionally(QuorateException.of(why));
+        });
+  }
+
+  Copy<M, C, A> core() {
+    return core;
+  }
+
+  CompletableFuture<Void> ended() {
+    return ended.copy();
+  }
+
+  /// An interrupt ends the wait, and stays set.
+  <T extends @Nullable Object> T await(Request<M, C, A, T> request) {
+    if (thread.isCurrent()) {
+      throw new IllegalStateException(
+          "a machine must not wait for its own copy: call it from another thread");
+    } else if (Thread.currentThread().isInterrupted()) {
+      throw QuorateException.of(CallError.INTERRUPTED);
+    }
+    var answer = new Answer<T>(Runnable::run);
+    answer.begin(request);
+    try {
+      return answer.future.get();
+    } catch (InterruptedException e) {
+      shell.post(() -> requireNonNull(answer.call).fail(CallError.INTERRUPTED));
+      Thread.currentThread().interrupt();
+      return answer.join();
+    } catch (ExecutionException e) {
+      return answer.join();
+    }
+  }
+
+  <T extends @Nullable Object> CompletableFuture<T> start(Request<M, C, A, T> request) {
+    var answer = new Answer<T>(shell.threads());
+    answer.begin(request);
+    return answer.future;
+  }
+
+  private final class Answer<T extends @Nullable Object> implements Reply<T> {
+    final CompletableFuture<T> future = new CompletableFuture<>();
+    private final AtomicBoolean isDone = new AtomicBoolean();
+
+    /// Completes the future, and so runs the functions that depend on it.
+    private final Executor completer;
+
+    /// Only the loop uses it.
+    @Nullable Pending call;
+
+    /// What the function of a read has thrown.
+    private volatile @Nullable Throwable thrown;
+
+    Answer(Executor completer) {
+      this.completer = completer;
+    }
+
+    void begin(Request<M, C, A, T> request) {
+      if (!shell.offer(() -> call = request.begin(core, this))) {
+        fail(CallError.CLOSED);
+      }
+    }
+
+    T join() {
+      try {
+        return future.join();
+      } catch (CompletionException | CancellationException e) {
+        var ofRead = thrown;
+        if (ofRead instanceof Error error) {
+          throw error;
+        } else if (ofRead != null) {
+          throw ofRead instanceof RuntimeException unchecked ? unchecked : e;
+        }
+        throw Shell.failure(e);
+      }
+    }
+
+    @Override
+    public void complete(T result) {
+      if (!isDone.getAndSet(true)) {
+        completer.execute(() -> future.complete(result));
+      }
+    }
+
+    @Override
+    public void fail(CallError why) {
+      if (!isDone.getAndSet(true)) {
+        completer.execute(() -> future.completeExceptionally(QuorateException.of(why)));
+      }
+    }
+
+    @Override
+    public void onThrown(Throwable failure) {
+      if (!isDone.getAndSet(true)) {
+        thrown = failure;
+        completer.execute(() -> future.completeExceptionally(failure));
+      }
+    }
+
+    @Override
+    public boolean isDone() {
+      return isDone.get();
+    }
+  }
+
+  /// The copy's own thread cannot wait, because the calls that have begun need it.
+  void close() {
+    var closing = shell.start(View.DEFAULT, task -> core.close());
+    if (!thread.isCurrent()) {
+      closing.awaitEndOrInterrupt();
+      thread.awaitEnd();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Done> onClose() {
+    return shell
+        .start(View.DEFAULT, task -> core.close())
+        .future(done -> done)
+        .exceptionally(failure -> Done.DONE);
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return thread.isCurrent();
+  }
+}

@@ -1,0 +1,236 @@
+package io.quorate.client.core.machine;
+
+import io.quorate.client.Machine;
+import io.quorate.client.MachineType;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.ReadLevel;
+import io.quorate.client.core.Task;
+/// A machine in one program. It runs until it is closed, or until it cannot be sure to be right.
+/// Only the loop calls it, unless a method says otherwise.
+import io.quorate.client.core.recipes.RegisteredKey;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> {
+  /// The largest encoded command, and the size of a full bundle or chunk.
+  public static final int MAX_BYTES = 512 << 10;
+
+  /// A starting copy checks this often that the cluster still answers.
+  private static final long START_CHECK = Loop.SECOND;
+
+  private static final long CLOSE_CHECK = 5 * Loop.MILLISECOND;
+
+  /// How a copy runs.
+  ///
+  /// @param protocol that of the group, if the copy creates it; empty for that of `default`
+  /// @param logBytes the least size of the log between two snapshots
+  /// @param warnings takes failures after which the copy continues, on any thread
+  public record Settings(
+      String protocol,
+      int bundleBytes,
+      int chunkBytes,
+      long logBytes,
+      Consumer<CallError> warnings) {
+
+    public static Settings of(String protocol, Consumer<CallError> warnings) {
+      return new Settings(protocol, MAX_BYTES, MAX_BYTES, 4 << 20, warnings);
+    }
+  }
+
+  private final Task life;
+  private final long id;
+  private final MachineType<M, C, A> type;
+  private final Settings settings;
+  private final Deadlines deadlines;
+  private final Runner<M, C, A> runner;
+  private final Outbox<A> outbox;
+  private final Follower<A> follower;
+  private final Reads reads;
+  private final Versions versions;
+  private final Promise<Done> ready = new Promise<>();
+  private final Promise<Done> ended = new Promise<>();
+  private final Promise<Done> caughtUp = new Promise<>();
+
+  /// The length of the log when the copy began.
+  private long firstLength = Long.MAX_VALUE;
+
+  private @Nullable RegisteredKey registration;
+
+  /// Why the copy takes no more calls.
+  private @Nullable CallError refusal;
+
+  private Copy(Task life, MachineType<M, C, A> type, CopyThread thread, Settings settings) {
+    this.life = life;
+    this.id = life.core().loop().random(Long.MAX_VALUE);
+    this.type = type;
+    this.settings = settings;
+    this.deadlines = new Deadlines(life);
+    this.runner = new Runner<>(life, type, thread);
+    this.outbox = new Outbox<>(life, id, settings.bundleBytes, deadlines);
+    this.follower = new Follower<>(life, id, type, runner, outbox, settings, this::onProgress);
+    this.reads = new Reads(life, deadlines, follower::place);
+    this.versions =
+        new Versions(life, type.version(), () -> follower.place().version(), outbox::raiseVersion);
+  }
+
+  /// @param task names the group and the timeout of calls. Cancelling it stops the copy
+  public static <M extends Machine<C, A>, C, A extends @Nullable Object> Copy<M, C, A> begin(
+      Task task, MachineType<M, C, A> type, CopyThread thread, Settings settings) {
+    var copy = new Copy<>(task.child().endless(), type, thread, settings);
+    copy.life.cancellation().handle(never -> {}, copy::onStop);
+    Founding.findOrCreate(copy.life.restarted().persistent(), settings.protocol, type)
+        .then(copy::start)
+        .handle(copy.ready::complete, copy.life::cancel);
+    return copy;
+  }
+
+  /// Encodes a command, and proves that it can be decoded. Any thread may call it.
+  ///
+  /// @throws IllegalArgumentException if the command would stop all copies, or is too large
+  public static <C> byte[] encode(MachineType<?, C, ?> type, C command) {
+    var bytes = type.commands().encode(command);
+    if (bytes.length > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "the command has %s bytes, but the limit is %s: split it"
+              .formatted(bytes.length, MAX_BYTES));
+    }
+    try {
+      type.commands().decode(bytes.clone());
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          "the command was not sent, because its codec cannot decode it: " + e, e);
+    }
+    return bytes;
+  }
+
+  private Promise<Done> start(Head.Stored head) {
+    if (!head.head().type().equals(type.name())) {
+      return Promise.failed(Stops.otherType(head.head().type(), type));
+    }
+    life.group().history().onEnd(life.cancellation(), life::cancel);
+    return versions
+        .register(life.restarted().persistent(), id, type.name())
+        .then(registered -> {
+          registration = registered;
+          checkWhileStarting();
+          return follower.begin(head);
+        })
+        .then(loaded -> caughtUp)
+        .then(done -> runner.attempt("catch up", () -> Done.DONE))
+        .map(done -> {
+          versions.keepChecking();
+          return done;
+        });
+  }
+
+  /// A large state may take any time to load. The start fails only if the cluster stops answering.
+  private void checkWhileStarting() {
+    if (!ready.hasEnded()) {
+      reads
+          .logLength(life.restarted().persistent())
+          .handle(
+              bundles -> {
+                firstLength = Math.min(firstLength, bundles);
+                onProgress();
+                life.after(START_CHECK, this::checkWhileStarting);
+              },
+              why -> {
+                if (!ready.hasEnded()) {
+                  life.cancel(why);
+                }
+              });
+    }
+  }
+
+  private void onProgress() {
+    if (follower.place().bundles() >= firstLength) {
+      caughtUp.complete(Done.DONE);
+    }
+    reads.onProgress();
+  }
+
+  /// Completes when the machine has applied all commands from before the copy began.
+  public Promise<Done> ready() {
+    return ready;
+  }
+
+  /// Completes when the copy is closed, and fails if it stops for another reason.
+  public Promise<Done> ended() {
+    return ended;
+  }
+
+  /// The last command that the machine has applied. Any thread may ask.
+  public long position() {
+    return runner.position();
+  }
+
+  /// The version that the machine has now. Any thread may ask.
+  public int version() {
+    return runner.version();
+  }
+
+  /// @param command a result of [#encode]
+  public Pending submit(byte[] command, Reply<A> reply) {
+    return admit(reply, call -> outbox.add(command, reply, call));
+  }
+
+  /// @param level its least revision is the position of a command
+  public <R extends @Nullable Object> Pending read(
+      ReadLevel level, Function<? super M, R> query, Reply<R> reply) {
+    return admit(
+        reply, call -> reads.add(new Reads.Read(level, call, () -> runner.read(query, reply))));
+  }
+
+  private Pending admit(Reply<?> reply, Consumer<Pending> begin) {
+    if (refusal != null) {
+      var refused = new Pending(reply, 0);
+      refused.fail(refusal);
+      return refused;
+    }
+    var call = deadlines.add(reply);
+    begin.accept(call);
+    return call;
+  }
+
+  /// Refuses further calls. Stops when the waiting calls and an upload have ended, or after the
+  /// timeout of a call.
+  ///
+  /// @return completes when the copy no longer counts as running
+  public Promise<Done> close() {
+    if (refusal == null) {
+      refusal = Stops.CLOSED;
+      stopWhenIdle(deadlines.next());
+    }
+    return ended.ended().then(done -> unregister());
+  }
+
+  private void stopWhenIdle(long deadline) {
+    if ((deadlines.isIdle() && !follower.isUploading()) || life.now() >= deadline) {
+      life.cancel(Stops.CLOSED);
+    } else {
+      life.after(CLOSE_CHECK, () -> stopWhenIdle(deadline));
+    }
+  }
+
+  private Promise<Done> unregister() {
+    return registration == null ? Promise.done() : registration.close();
+  }
+
+  private void onStop(CallError why) {
+    var reason = why.with(CallError.Effect.NONE);
+    refusal = reason;
+    runner.stop(settings.warnings);
+    deadlines.failAll(reason);
+    ready.fail(reason);
+    if (why.equals(Stops.CLOSED) || why.equals(CallError.CLOSED)) {
+      ended.complete(Done.DONE);
+    } else {
+      unregister();
+      ended.fail(reason);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.quorate.client.core.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.Status;
+import io.quorate.api.WatchCreateRequest;
+import io.quorate.api.mvcc.Event;
+import io.quorate.api.mvcc.KeyValue;
+/// Passes the log to the machine: the latest snapshot, and then each bundle. If the bundles that it
+/// needs are compacted, it loads a snapshot again. Anything else in the log stops the copy.
+import io.quorate.client.MachineType;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.ResumingWatch;
+import io.quorate.client.core.Task;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+final class Follower<A extends @Nullable Object> implements ResumingWatch.Listener {
+  private final Task life;
+  private final long id;
+  private final MachineType<?, ?, A> type;
+  private final Runner<?, ?, A> runner;
+  private final Outbox<A> outbox;
+  private final Copy.Settings settings;
+  private final Runnable onProgress;
+
+  /// The latest head that the copy knows.
+  private Head.@Nullable Stored head;
+
+  /// The runner has got the log up to here.
+  private Place place = new Place(0, 0, 0, 0, 0, 0);
+
+  private Promise<Done> upload = Promise.done();
+
+  /// @param id identifies the copy
+  /// @param onProgress runs when [#place] has changed
+  Follower(
+      Task life,
+      long id,
+      MachineType<?, ?, A> type,
+      Runner<?, ?, A> runner,
+      Outbox<A> outbox,
+      Copy.Settings settings,
+      Runnable onProgress) {
+    this.life = life;
+    this.id = id;
+    this.type = type;
+    this.runner = runner;
+    this.outbox = outbox;
+    this.settings = settings;
+    this.onProgress = onProgress;
+  }
+
+  Place place() {
+    return place;
+  }
+
+  boolean isUploading() {
+    return !upload.hasEnded();
+  }
+
+  /// Loads a snapshot, and follows the log from there.
+  ///
+  /// @return completes when the machine has loaded it, or a later one
+  Promise<Done> begin(Head.Stored stored) {
+    head = stored;
+    var start = stored.head().place();
+    if (start.version() > type.version()) {
+      return Promise.failed(Stops.oldCode(start.version(), type));
+    } else if (start.bundles() == 0) {
+      return continueAt(start, runner.load(start, null));
+    }
+    return Download.begin(life, runner, stored)
+        .then(
+            file -> {
+              var loaded = runner.load(start, file);
+              runner.delete(file);
+              return continueAt(start, loaded);
+            },
+            why -> why.is(Status.Code.OUT_OF_RANGE) ? beginAfter(start) : Promise.failed(why));
+  }
+
+  private Promise<Done> continueAt(Place start, Promise<Done> loaded) {
+    place = start;
+    outbox.onLoaded(start.revision());
+    onProgress.run();
+    var watch =
+        WatchCreateRequest.newBuilder()
+            .setKey(MachineKeys.FOLLOWED.key())
+            .setRangeEnd(MachineKeys.FOLLOWED.end())
+            .setStartRevision(start.revision() + 1)
+            .build();
+    loaded.handle(done -> ResumingWatch.begin(life.child(), watch, this), why -> {});
+    return loaded;
+  }
+
+  /// The store compacts only what a snapshot includes. So there must be a later one.
+  private Promise<Done> beginAfter(Place compacted) {
+    return Head.read(life, requireNonNull(head).created())
+        .then(latest ->
+            latest.head().place().bundles() > compacted.bundles()
+                ? begin(latest)
+                : Promise.failed(
+                    Stops.lost(
+                        "the log after command %s is compacted, and no snapshot includes it"
+                            .formatted(compacted.position()))));
+  }
+
+  @Override
+  public void onEnd(CallError why, long oldest) {
+    if (oldest > 0) {
+      beginAfter(place).handle(done -> {}, life::cancel);
+    } else {
+      life.cancel(why);
+    }
+  }
+
+  /// The watch waits for the machine, which bounds the memory of a slow copy.
+  @Override
+  public Promise<Done> onEvents(List<Event> events) {
+    var applied = Promise.done();
+    for (int i = 0; i < events.size() && !life.isCancelled(); i++) {
+      var stored = events.get(i).getKv();
+      if (events.get(i).getType() == Event.EventType.DELETE) {
+        life.cancel(Stops.deleted());
+      } else if (stored.getKey().equals(MachineKeys.HEAD)) {
+        Head.decode(stored)
+            .ifPresentOrElse(this::onHead, () -> life.cancel(Stops.unreadable(stored)));
+      } else if (stored.getKey().equals(MachineKeys.LOG)) {
+        applied = onBundle(stored);
+      }
+    }
+    onProgress.run();
+    return applied;
+  }
+
+  private void onHead(Head.Stored stored) {
+    if (stored.modified() > requireNonNull(head).modified()) {
+      head = stored;
+    }
+  }
+
+  private Promise<Done> onBundle(KeyValue stored) {
+    var bundle = Bundle.decode(stored.getValue()).orElse(null);
+    if (bundle == null) {
+      return stop(Stops.unreadable(stored));
+    } else if (stored.getVersion() != place.bundles() + 1) {
+      return stop(
+          Stops.lost(
+              "the log has a gap: bundle %s follows bundle %s"
+                  .formatted(stored.getVersion(), place.bundles())));
+    } else if (bundle.version() > type.version()) {
+      return stop(Stops.oldCode(bundle.version(), type));
+    }
+    var before = place;
+    place = before.after(bundle, stored);
+    var replies = outbox.claim(bundle);
+    var applied = runner.apply(bundle, place, replies.orElse(List.of()));
+    if (replies.isPresent()) {
+      applied.whenEnded(outbox::onLanded);
+    }
+    if (bundle.writer() == id && snapshotsDue(place) > snapshotsDue(before) && !isUploading()) {
+      upload();
+    }
+    return applied;
+  }
+
+  private Promise<Done> stop(CallError why) {
+    life.cancel(why);
+    return Promise.failed(why);
+  }
+
+  /// How often the log since the latest snapshot has outgrown that snapshot, and the least size.
+  /// The writer of a bundle that raises this number saves one. So snapshots take no more writes
+  /// than the log, and another copy repeats an abandoned attempt.
+  private long snapshotsDue(Place at) {
+    var latest = requireNonNull(head).head();
+    long step = Math.max(settings.logBytes(), latest.content().bytes());
+    return (at.logBytes() - latest.place().logBytes()) / step;
+  }
+
+  private void upload() {
+    upload =
+        new Upload(life, runner, requireNonNull(head), place, id, settings.chunkBytes()).begin();
+    upload.handle(
+        done -> {},
+        why -> {
+          if (!life.isCancelled()) {
+            settings.warnings().accept(why);
+          }
+        });
+  }
+}

@@ -1,0 +1,127 @@
+package io.quorate.client.core.machine;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.api.Compare;
+/// Finds the head of a machine. Creates the group and the head if they are missing.
+import io.quorate.api.KVGrpc;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.InspectGrpc;
+import io.quorate.api.quorate.InspectStatusRequest;
+import io.quorate.client.MachineType;
+import io.quorate.client.core.Call;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.View;
+import java.util.Optional;
+
+final class Founding {
+  /// The feature level from which the store protects the log.
+  private static final long LEVEL = 9;
+
+  private static final long LEVEL_PAUSE = 50 * Loop.MILLISECOND;
+
+  private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
+  private final Task task;
+  private final String protocol;
+  private final MachineType<?, ?, ?> type;
+
+  private Founding(Task task, String protocol, MachineType<?, ?, ?> type) {
+    this.task = task;
+    this.protocol = protocol;
+    this.type = type;
+  }
+
+  /// @param protocol that of a new group; empty for the protocol of `default`
+  static Promise<Head.Stored> findOrCreate(Task task, String protocol, MachineType<?, ?, ?> type) {
+    var founding = new Founding(task, protocol, type);
+    return Head.find(task)
+        .recover(
+            why -> why.is(Status.Code.NOT_FOUND) ? founding.createGroup() : Promise.failed(why))
+        .then(found -> found.map(Promise::of).orElseGet(founding::createHead));
+  }
+
+  private Promise<Optional<Head.Stored>> createGroup() {
+    var inDefault = task.inGroup(View.DEFAULT_GROUP);
+    var request =
+        CreateGroupRequest.newBuilder().setName(task.view().group()).setProtocol(protocol).build();
+    return awaitLevel(inDefault)
+        .then(done ->
+            inDefault
+                .call(Call.Kind.IDEMPOTENT_WRITE, GroupsGrpc.getCreateMethod(), request)
+                .start())
+        .then(created -> Head.find(task), this::onRefusedGroup);
+  }
+
+  private Promise<Optional<Head.Stored>> onRefusedGroup(CallError why) {
+    if (why.is(Status.Code.PERMISSION_DENIED)) {
+      return Promise.failed(
+          CallError.refused(
+              why.status(),
+              "the group does not exist, and only root may create it: run quorate group create "
+                  + task.view().group()));
+    }
+    return why.is(Status.Code.ALREADY_EXISTS) ? Head.find(task) : Promise.failed(why);
+  }
+
+  /// The group compacts its whole history for the machine, so it must have no other keys.
+  private Promise<Head.Stored> createHead() {
+    var head = Head.ofNew(type.name(), type.version());
+    var request =
+        TxnRequest.newBuilder()
+            .addCompare(
+                Compare.newBuilder()
+                    .setKey(ALL)
+                    .setRangeEnd(ALL)
+                    .setTarget(Compare.CompareTarget.CREATE)
+                    .setCreateRevision(0))
+            .addSuccess(
+                RequestOp.newBuilder()
+                    .setRequestPut(MachineKeys.put(MachineKeys.HEAD, head.encode())))
+            .build();
+    var hasKeys = Stops.unfit("the group has keys, but a machine needs a group of its own");
+    return awaitLevel(task)
+        .then(done -> task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request).start())
+        .then(response -> Head.find(task))
+        .then(found -> found.map(Promise::of).orElseGet(() -> Promise.failed(hasKeys)));
+  }
+
+  /// A new cluster or group raises its level within moments.
+  private static Promise<Done> awaitLevel(Task task) {
+    var reached = new Promise<Done>();
+    askLevel(task, false, reached);
+    return reached;
+  }
+
+  private static void askLevel(Task task, boolean wasLow, Promise<Done> reached) {
+    task.read(InspectGrpc.getStatusMethod(), InspectStatusRequest.getDefaultInstance())
+        .handle(
+            status -> {
+              if (status.getReplicasList().stream()
+                  .anyMatch(its -> its.getFeatureLevel() >= LEVEL)) {
+                reached.complete(Done.DONE);
+              } else {
+                task.sleep(LEVEL_PAUSE).whenEnded(() -> askLevel(task, true, reached));
+              }
+            },
+            why -> reached.fail(explain(why, wasLow)));
+  }
+
+  private static CallError explain(CallError why, boolean wasLow) {
+    if (why.is(Status.Code.UNIMPLEMENTED)) {
+      return Stops.unfit("machines need a Quorate cluster, because etcd cannot protect their log");
+    }
+    return wasLow && why.is(Status.Code.DEADLINE_EXCEEDED)
+        ? Stops.unfit(
+            "the cluster supports machines once all nodes have started with version 0.4.0 or"
+                + " later: start or upgrade the others")
+        : why;
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.client.core.machine;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.PutRequest;
+/// The keys of a machine's group, and requests for them.
+import io.quorate.client.core.recipes.Keys;
+import java.util.Locale;
+
+final class MachineKeys {
+  private static final String PREFIX = "quorate/machine/";
+
+  /// The store knows this key too, and protects the log while it exists.
+  static final ByteString HEAD = key("head");
+
+  static final ByteString LOG = key("log");
+
+  /// Has no key but [#HEAD] and [#LOG], so that a watch gets no chunks.
+  static final Keys FOLLOWED = new Keys(HEAD, key("log\0"));
+
+  static final Keys COPIES = new Keys(key("copies/"), key("copies0"));
+
+  private MachineKeys() {}
+
+  private static ByteString key(String name) {
+    return ByteString.copyFromUtf8(PREFIX + name);
+  }
+
+  static ByteString ofCopy(long id) {
+    return key("copies/" + Long.toHexString(id));
+  }
+
+  /// Snapshots are ordered by the number of bundles that they include.
+  private static String snapshot(long bundles) {
+    return String.format(Locale.ROOT, "snapshot/%019d-", bundles);
+  }
+
+  static ByteString chunk(long bundles, long writer, int number) {
+    return key(snapshot(bundles) + String.format(Locale.ROOT, "%x/%07d", writer, number));
+  }
+
+  /// The chunks of all snapshots that include at least `from` bundles, and fewer than `to`.
+  static DeleteRangeRequest chunksBetween(long from, long to) {
+    return DeleteRangeRequest.newBuilder()
+        .setKey(key(snapshot(from)))
+        .setRangeEnd(key(snapshot(to)))
+        .build();
+  }
+
+  static PutRequest put(ByteString key, ByteString value) {
+    return PutRequest.newBuilder().setKey(key).setValue(value).build();
+  }
+}

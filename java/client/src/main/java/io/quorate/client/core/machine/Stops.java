@@ -1,0 +1,54 @@
+package io.quorate.client.core.machine;
+
+import io.grpc.Status;
+import io.quorate.api.mvcc.KeyValue;
+/// The reasons why a copy stops, or does not begin.
+import io.quorate.client.MachineType;
+import io.quorate.client.core.CallError;
+
+final class Stops {
+  private static final String RESTORE = "Restore a backup, or delete the group to begin again";
+
+  static final CallError CLOSED = CallError.refused(Status.UNAVAILABLE, "the copy is closed");
+
+  private Stops() {}
+
+  static CallError deleted() {
+    return lost("somebody has deleted the keys of the machine");
+  }
+
+  static CallError unreadable(KeyValue stored) {
+    return CallError.refused(
+        Status.DATA_LOSS,
+        ("this client cannot read %s at revision %s. Upgrade it if a newer client has written"
+                + " that value. Otherwise restore a backup")
+            .formatted(stored.getKey().toStringUtf8(), stored.getModRevision()));
+  }
+
+  static CallError lost(String what) {
+    return CallError.refused(Status.DATA_LOSS, what + ". " + RESTORE);
+  }
+
+  static CallError otherType(String stored, MachineType<?, ?, ?> type) {
+    return unfit(
+        "the group holds a machine of type \"%s\", not \"%s\": name another group"
+            .formatted(stored, type.name()));
+  }
+
+  static CallError oldCode(int version, MachineType<?, ?, ?> type) {
+    return unfit(
+        "the machine has version %s, but this program supports only up to %s: run its newer code"
+            .formatted(version, type.version()));
+  }
+
+  static CallError unfit(String why) {
+    return CallError.refused(Status.FAILED_PRECONDITION, why);
+  }
+
+  /// @param step what the user's code was to do, such as "apply command 7"
+  static CallError threw(String step, Throwable cause) {
+    return CallError.refused(
+        Status.INTERNAL.withCause(cause),
+        "the machine has failed to %s: %s".formatted(step, cause));
+  }
+}

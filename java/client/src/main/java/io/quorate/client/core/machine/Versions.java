@@ -1,0 +1,66 @@
+package io.quorate.client.core.machine;
+
+import io.quorate.api.KVGrpc;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.mvcc.KeyValue;
+/// Registers the highest version that a copy supports. While that is above the machine's version,
+/// the copy checks regularly whether all others have caught up, and then raises the version.
+///
+/// A copy that registers too late finds the raise in the log, and stops there.
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.recipes.Acquirable;
+import io.quorate.client.core.recipes.RegisteredKey;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+
+final class Versions {
+  /// A crashed copy holds a version back for this time.
+  private static final long LEASE_SECONDS = 10;
+
+  private static final long CHECK_INTERVAL = Loop.SECOND;
+
+  private final Task life;
+  private final int highest;
+  private final IntSupplier current;
+  private final IntConsumer raise;
+
+  /// @param current the machine's version
+  Versions(Task life, int highest, IntSupplier current, IntConsumer raise) {
+    this.life = life;
+    this.highest = highest;
+    this.current = current;
+    this.raise = raise;
+  }
+
+  Promise<RegisteredKey> register(Task task, long copy, String type) {
+    var value = new Fields().with("type", type).with("version", highest).encode();
+    return RegisteredKey.begin(
+        task, MachineKeys.ofCopy(copy), new Acquirable.Claim(value, LEASE_SECONDS));
+  }
+
+  void keepChecking() {
+    if (current.getAsInt() < highest) {
+      var copies = life.read(KVGrpc.getRangeMethod(), MachineKeys.COPIES.range().build());
+      copies.handle(this::onCopies, why -> {});
+      copies.whenEnded(() -> life.after(CHECK_INTERVAL, this::keepChecking));
+    }
+  }
+
+  private void onCopies(RangeResponse copies) {
+    int common = copies.getKvsList().stream().mapToInt(Versions::of).reduce(highest, Math::min);
+    if (common > current.getAsInt()) {
+      raise.accept(common);
+    }
+  }
+
+  /// An unreadable key holds the version back.
+  private static int of(KeyValue copy) {
+    try {
+      return Fields.of(copy.getValue()).count("version");
+    } catch (NumberFormatException e) {
+      return 0;
+    }
+  }
+}
