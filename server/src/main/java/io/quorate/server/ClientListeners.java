@@ -16,6 +16,7 @@ import io.quorate.server.http.HttpPort;
 import io.quorate.server.metrics.ProcessFacts;
 import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.rpc.ClientPort;
+import io.quorate.server.rpc.DirectPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
 import io.quorate.server.tls.TlsSide;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ final class ClientListeners {
           Sockets.ofThisMachine()::newListener, ConnectionLimit.below(ProcessFacts.maxOpenFiles()));
 
   private volatile @Nullable ClientPort grpc;
+  private volatile @Nullable DirectPort direct;
   private @Nullable Gateway gateway;
 
   ClientListeners(ServerConfig config, TlsSide tls, ClientLoops loops, NodeLoop loop) {
@@ -82,6 +85,7 @@ final class ClientListeners {
       all = all.with(gateway).withConsole();
     }
     openGrpc(services, config.urls().listenHttp().isEmpty() ? all : null, turnsAway);
+    direct = new DirectPort(services, loops, config.calls().maxRequestBytes());
     openPages("HTTP", "listen-client-http-urls", config.urls().listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.urls().listenMetrics(), toWatch);
   }
@@ -139,6 +143,10 @@ final class ClientListeners {
     return () -> tls.guard(listeners.newChannel(), urls);
   }
 
+  Optional<DirectPort> direct() {
+    return Optional.ofNullable(direct);
+  }
+
   RpcCounters calls() {
     return calls;
   }
@@ -178,6 +186,7 @@ final class ClientListeners {
   /// See [ClientPort#shutDown].
   void shutDown() {
     HttpHandler.stopAll(http1);
+    direct().ifPresent(DirectPort::shutDown);
     if (grpc != null) {
       grpc.shutDown();
     }
@@ -199,6 +208,7 @@ final class ClientListeners {
 
   /// Waits briefly for the last responses and closes all listeners. Called outside the loop.
   void close() throws InterruptedException {
+    direct().ifPresent(DirectPort::close);
     pages.forEach(HttpPort::close);
     HttpHandler.closeAll(http1, CLOSE_MILLIS);
     if (grpc != null) {

@@ -4,8 +4,10 @@ import io.quorate.journal.DiskException;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ForcedCluster;
+import io.quorate.server.rpc.DirectPort;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,11 @@ public final class Server {
 
   public Summary summary() throws InterruptedException {
     return life.summary();
+  }
+
+  /// The port for clients in this process; empty until the node listens. Each life has its own.
+  public Optional<DirectPort> directPort() {
+    return life.listeners().direct();
   }
 
   /// The ports of the gRPC listeners.

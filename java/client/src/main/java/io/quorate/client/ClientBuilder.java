@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a [QuorateClient]. Only the endpoints are required.
@@ -28,6 +30,7 @@ public final class ClientBuilder {
   private boolean skipsVerification;
   private String user = "";
   private String password = "";
+  private Function<String, Optional<InProcessPort>> ports = address -> Optional.empty();
 
   ClientBuilder() {}
 
@@ -147,6 +150,14 @@ public final class ClientBuilder {
     return this;
   }
 
+  /// Calls the nodes of this process without gRPC. Embedded nodes set this for their clients.
+  ///
+  /// @param finder returns the node at an endpoint, if it runs in this process. It must not block
+  public ClientBuilder inProcess(Function<String, Optional<InProcessPort>> finder) {
+    ports = Objects.requireNonNull(finder);
+    return this;
+  }
+
   /// Creates the client. It connects on first use, or at once if it follows the members.
   ///
   /// @throws IllegalArgumentException if an endpoint or a file for TLS is not usable
@@ -163,7 +174,7 @@ public final class ClientBuilder {
             .reading(consistency == null ? null : consistency.level());
     var tls = new TlsSettings(authorities, certificate, key, skipsVerification);
     var addresses = Addresses.parse(endpoints, tls.areGiven());
-    var shell = new Shell(addresses, tls.load(addresses));
+    var shell = new Shell(addresses, tls.load(addresses), ports);
     if (!user.isEmpty()) {
       shell.useCredentials(user, password);
     }

@@ -11,6 +11,7 @@ import io.quorate.client.core.View;
 import io.quorate.client.shell.Addresses;
 import io.quorate.client.shell.CallbackThreads;
 import io.quorate.client.shell.GrpcTransport;
+import io.quorate.client.shell.InProcessTransport;
 import io.quorate.client.shell.NettyLoop;
 import io.quorate.client.shell.Tls;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -63,6 +65,7 @@ final class Shell {
   private final CallbackThreads threads = new CallbackThreads();
   private final NettyLoop loop = new NettyLoop(this::onCrash);
   private final GrpcTransport transport;
+  private final InProcessTransport inProcess;
   private final ClientCore core;
   private final Thread hook = new Thread(this::exit, "quorate-client-exit");
   private final Set<Dependent> dependents = ConcurrentHashMap.newKeySet();
@@ -78,10 +81,13 @@ final class Shell {
   private volatile @Nullable CallError crash;
 
   /// @param tls null if no endpoint can use TLS
-  Shell(List<String> addresses, @Nullable Tls tls) {
+  /// @param ports finds the nodes that are called without gRPC
+  Shell(
+      List<String> addresses, @Nullable Tls tls, Function<String, Optional<InProcessPort>> ports) {
     this.addresses = addresses;
     this.transport = new GrpcTransport(loop, threads, tls);
-    this.core = new ClientCore(loop, transport, addresses);
+    this.inProcess = new InProcessTransport(loop, ports, transport);
+    this.core = new ClientCore(loop, inProcess, addresses);
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException e) {
@@ -302,6 +308,7 @@ final class Shell {
         .completeOnTimeout(Done.DONE, HOLDER_PATIENCE_SECONDS, TimeUnit.SECONDS)
         .join();
     start(View.DEFAULT, task -> core.close()).awaitEnd();
+    inProcess.close();
     transport.close();
     loop.stop();
     threads.close();

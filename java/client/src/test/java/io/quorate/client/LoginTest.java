@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -173,7 +174,7 @@ class LoginTest {
 
   @Test
   void deniedRepetitionOfAnUnansweredWriteIsUnknown() {
-    var shell = new Shell(List.of(address()), null);
+    var shell = new Shell(List.of(address()), null, address -> Optional.empty());
     try {
       shell.useCredentials("ann", "secret");
       var calls = new Calls(shell, View.DEFAULT);

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// Linux does, and are deleted at the end.
 public final class EmbeddedCluster implements AutoCloseable {
   private static final int MAX_NODES = 9;
-  private static final int JAVA_OF_NODES = 25;
   private static final int POLL_MILLIS = 20;
   private static final Duration OPERATOR_RETRIES = Duration.ofSeconds(10);
 
@@ -86,9 +85,9 @@ public final class EmbeddedCluster implements AutoCloseable {
       var settings = new Settings(nodes, protocol, directory, tls);
       try {
         Nodes started =
-            Runtime.version().feature() >= JAVA_OF_NODES
-                ? new LocalNodes(settings)
-                : new ChildNodes(HostCommand.find(), settings);
+            HostCommand.isNeeded()
+                ? new ChildNodes(HostCommand.find(), settings)
+                : new LocalNodes(settings);
         return new EmbeddedCluster(started, tls, rootPassword);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -154,6 +153,12 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// Returns a new client for this cluster. The caller closes it.
   public QuorateClient connect() {
     return client().build();
+  }
+
+  /// Returns the settings of a client that calls the nodes without gRPC and TLS, as that of an
+  /// [EmbeddedNode] does. On Java 17 to 24, it is the same as [#client()].
+  public ClientBuilder inProcessClient() {
+    return client().inProcess(nodes::port);
   }
 
   /// Returns the settings of [#connect()], for a client with another user or other settings.

@@ -14,13 +14,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The child process that runs the nodes for [ChildNodes]. It reads requests from stdin, answers on
-/// stdout, and logs to stderr. It ends when stdin does, so it does not outlive a killed parent.
+/// The child process that runs the nodes for [ChildNodes] or [ChildMember]. It reads requests from
+/// stdin, answers on stdout, and logs to stderr. It ends when stdin does, so it does not outlive a
+/// killed parent.
 final class Host {
   private static final int SIGNAL_GRACE_SECONDS = 30;
 
   private final CountDownLatch ended = new CountDownLatch(1);
   private @Nullable Nodes nodes;
+  private @Nullable Member member;
 
   private Host() {}
 
@@ -56,6 +58,9 @@ final class Host {
       if (nodes != null) {
         nodes.close();
       }
+      if (member != null) {
+        member.close();
+      }
     }
   }
 
@@ -64,8 +69,11 @@ final class Host {
       if (request.kind() == Message.Kind.START) {
         nodes = new LocalNodes(Settings.of(request.words()));
         return Message.of(DONE);
+      } else if (request.kind() == Message.Kind.START_MEMBER) {
+        member = new JvmMember(request.words());
+        return Message.of(DONE, member.address());
       }
-      return run(requireNonNull(nodes), request);
+      return member == null ? run(requireNonNull(nodes), request) : run(member, request);
     } catch (IllegalArgumentException e) {
       return Message.of(BAD_ARGUMENT, describe(e));
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -75,6 +83,14 @@ final class Host {
 
   private static String describe(Exception failure) {
     return failure.getMessage() == null ? failure.toString() : failure.getMessage();
+  }
+
+  private static Message run(Member member, Message request) throws IOException {
+    return switch (request.kind()) {
+      case IS_READY -> Message.of(DONE, member.isReady());
+      case FAILURE -> new Message(DONE, member.failure().stream().toList());
+      default -> throw new IllegalStateException(request.kind() + " is not a request to a member");
+    };
   }
 
   private static Message run(Nodes nodes, Message request) throws IOException {

@@ -16,6 +16,8 @@ import org.slf4j.Logger;
 
 /// The command that runs [Host] on an installed Java 25.
 final class HostCommand {
+  private static final int JAVA_OF_NODES = 25;
+
   private static final List<String> OPTIONS =
       List.of(
           "-XX:+UseSerialGC",
@@ -35,6 +37,11 @@ final class HostCommand {
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   private HostCommand() {}
+
+  /// Whether this program's Java is too old for nodes.
+  static boolean isNeeded() {
+    return Runtime.version().feature() < JAVA_OF_NODES;
+  }
 
   /// @throws IllegalStateException if there is no Java 25, or if the jars are not files
   static ProcessBuilder find() throws IOException {

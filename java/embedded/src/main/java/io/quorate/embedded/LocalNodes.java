@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.client.InProcessPort;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
@@ -13,14 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes in this JVM. Only this class and [Roster] use the server, whose classes need Java 25.
+/// Nodes in this JVM. They need Java 25, like all classes that use the server.
 final class LocalNodes implements Nodes {
   private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -35,6 +39,9 @@ final class LocalNodes implements Nodes {
 
   /// The running nodes by their numbers from 1 on.
   private final Map<Integer, Server> servers = new TreeMap<>();
+
+  /// The same for the threads of clients.
+  private final Map<String, Server> byAddress = new ConcurrentHashMap<>();
 
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
@@ -76,10 +83,24 @@ final class LocalNodes implements Nodes {
     if (hasShortTimeouts) {
       flags.addAll(List.of("--heartbeat-interval=10", "--election-timeout=100"));
     }
+    var config = configure(flags, roster.numbers().size());
+    var server = start(config, why -> failure.compareAndSet(null, why));
+    byAddress.put(addressOf(roster.member(node)), server);
+    return server;
+  }
+
+  static ServerConfig configure(List<String> flags, int nodesInProcess) {
     try {
-      return Server.start(
-          ServerConfig.parse(flags, Map.of(), roster.numbers().size()),
-          why -> failure.compareAndSet(null, why));
+      return ServerConfig.parse(flags, Map.of(), nodesInProcess);
+    } catch (UsageException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /// Returns when the node listens.
+  static Server start(ServerConfig config, Consumer<Throwable> failed) throws IOException {
+    try {
+      return Server.start(config, failed);
     } catch (UsageException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -110,9 +131,16 @@ final class LocalNodes implements Nodes {
 
   @Override
   public List<String> addresses() {
-    return roster.members().stream()
-        .map(member -> member.usesTls() ? member.clientUrl() : member.endpoint())
-        .toList();
+    return roster.members().stream().map(LocalNodes::addressOf).toList();
+  }
+
+  private static String addressOf(LocalMember member) {
+    return member.usesTls() ? member.clientUrl() : member.endpoint();
+  }
+
+  @Override
+  public Optional<InProcessPort> port(String address) {
+    return Optional.ofNullable(byAddress.get(address)).flatMap(ServerPort::of);
   }
 
   @Override
@@ -125,6 +153,7 @@ final class LocalNodes implements Nodes {
     roster.member(node); // fails if there is none
     var server = servers.remove(node);
     if (server != null) {
+      byAddress.values().remove(server);
       Servers.stopAll(List.of(server));
     }
   }
@@ -171,6 +200,7 @@ final class LocalNodes implements Nodes {
   public void close() throws IOException {
     Servers.stopAll(servers.values());
     servers.clear();
+    byAddress.clear();
     if (settings.directory() == null) {
       Trees.delete(directory);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A request of [ChildNodes], or an answer of [Host]. It is one line on a pipe.
+/// A request to a [Child], or an answer of [Host]. It is one line on a pipe.
 record Message(Kind kind, List<String> words) {
   /// Tells a message from other output of a JVM.
   private static final String MARK = "quorate-embedded ";
@@ -28,6 +28,10 @@ record Message(Kind kind, List<String> words) {
     START_NEXT,
     REMOVE,
     CLOSE,
+    // Requests for a single member.
+    START_MEMBER,
+    IS_READY,
+    FAILURE,
     // Answers. The word of a failure is its description.
     DONE,
     BAD_ARGUMENT,

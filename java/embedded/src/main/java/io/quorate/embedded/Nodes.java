@@ -1,7 +1,9 @@
 package io.quorate.embedded;
 
+import io.quorate.client.InProcessPort;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /// Starts and stops the nodes of a cluster, in this JVM or in another one. A method that takes the
 /// number of a node throws [IllegalArgumentException] if there is no such node.
@@ -14,6 +16,12 @@ interface Nodes {
 
   /// The addresses for clients, in the order of [#numbers()]. Also works after [#close()].
   List<String> addresses();
+
+  /// The port of the running node at an address; empty if it is not in this JVM. Any thread may
+  /// ask.
+  default Optional<InProcessPort> port(String address) {
+    return Optional.empty();
+  }
 
   String peerUrl(int node) throws IOException;
 

@@ -8,7 +8,7 @@ import java.util.Set;
 /// Used only on the node's loop.
 final class OpenCalls {
   private static final int UNAVAILABLE = 14;
-  private static final String STOPPED = "etcdserver: server stopped";
+  static final String STOPPED = "etcdserver: server stopped";
 
   private final Set<StreamCall> streams = new LinkedHashSet<>();
   private final Set<UnaryCall> waiting = new LinkedHashSet<>();

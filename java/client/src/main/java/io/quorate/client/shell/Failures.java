@@ -23,6 +23,13 @@ final class Failures {
     return status.withDescription(sentence(status, root, address));
   }
 
+  /// @param reason what the node has added to an error whose text has to be etcd's
+  static Status withReason(Status failure, @Nullable String reason) {
+    return reason == null || reason.isEmpty()
+        ? failure
+        : failure.withDescription(failure.getDescription() + ": " + reason);
+  }
+
   static Throwable rootOf(Throwable failure) {
     var cause = failure.getCause();
     return cause == null ? failure : rootOf(cause);

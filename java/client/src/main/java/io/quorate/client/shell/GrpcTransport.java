@@ -78,13 +78,6 @@ public final class GrpcTransport implements Transport {
         name, each -> Metadata.Key.of(each, Metadata.ASCII_STRING_MARSHALLER));
   }
 
-  private static Status withReason(Status failure, Metadata trailers) {
-    var reason = trailers.get(REASON);
-    return reason == null || reason.isEmpty()
-        ? failure
-        : failure.withDescription(failure.getDescription() + ": " + reason);
-  }
-
   @Override
   public Connection connect(String address, Runnable onReady, Consumer<Status> onFailure) {
     channels.removeIf(ManagedChannel::isTerminated);
@@ -242,7 +235,10 @@ public final class GrpcTransport implements Transport {
             @Override
             public void onClose(Status status, Metadata trailers) {
               var described =
-                  status.isOk() ? status : withReason(Failures.describe(status, address), trailers);
+                  status.isOk()
+                      ? status
+                      : Failures.withReason(
+                          Failures.describe(status, address), trailers.get(REASON));
               loop.execute(
                   () -> receiver.onClose(described, name -> trailers.containsKey(key(name))));
             }

@@ -1,0 +1,62 @@
+package io.quorate.embedded;
+
+import io.quorate.client.InProcessPort;
+import io.quorate.server.Server;
+/// Lets a client call a node of this JVM directly. Client and server share no type, because each
+/// has its libraries under names of its own.
+import io.quorate.server.rpc.DirectCall;
+import io.quorate.server.rpc.DirectPort;
+import java.util.Map;
+import java.util.Optional;
+
+record ServerPort(DirectPort port) implements InProcessPort {
+
+  /// Empty while the node does not listen.
+  static Optional<InProcessPort> of(Server server) {
+    return server.directPort().map(ServerPort::new);
+  }
+
+  @Override
+  public boolean isOpen() {
+    return port.isOpen();
+  }
+
+  @Override
+  public InProcessPort.Call open(String method, Map<String, String> metadata, Listener listener) {
+    return new ToNode(port.open(method, metadata, new ToClient(listener)));
+  }
+
+  private record ToNode(DirectCall call) implements InProcessPort.Call {
+    @Override
+    public void send(byte[] request) {
+      call.send(request);
+    }
+
+    @Override
+    public void halfClose() {
+      call.halfClose();
+    }
+
+    @Override
+    public void onTaken(int bytes) {
+      call.onTaken(bytes);
+    }
+
+    @Override
+    public void cancel() {
+      call.cancel();
+    }
+  }
+
+  private record ToClient(InProcessPort.Listener listener) implements DirectPort.Listener {
+    @Override
+    public void onResponse(byte[] response) {
+      listener.onResponse(response);
+    }
+
+    @Override
+    public void onClose(int code, String text, Map<String, String> trailers) {
+      listener.onClose(code, text, trailers);
+    }
+  }
+}

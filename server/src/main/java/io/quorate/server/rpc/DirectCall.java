@@ -1,0 +1,208 @@
+package io.quorate.server.rpc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.Metadata;
+/// A call at a [DirectPort]. The client's events become tasks of the node loop, where this stands
+/// for a gRPC call.
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.quorate.base.Bytes;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+public final class DirectCall {
+  private final Executor node;
+  private final int maxMessageBytes;
+  private final DirectPort.Listener listener;
+  private final Consumer<DirectCall> onEnd;
+  private final AtomicBoolean isReported = new AtomicBoolean();
+
+  /// The bytes of responses that the client has not taken yet.
+  private final AtomicLong unread = new AtomicLong();
+
+  /// The handler sends no more while this much is unread.
+  private volatile long window = Long.MAX_VALUE;
+
+  // Only on the node loop
+  private final Deque<Bytes> requests = new ArrayDeque<>(2);
+  private ServerCall.@Nullable Listener<InputStream> handler;
+  private int demand;
+  private boolean isEndWaiting;
+  private boolean isClosed;
+
+  DirectCall(
+      Executor node,
+      int maxMessageBytes,
+      DirectPort.Listener listener,
+      Consumer<DirectCall> onEnd) {
+    this.node = node;
+    this.maxMessageBytes = maxMessageBytes;
+    this.listener = listener;
+    this.onEnd = onEnd;
+  }
+
+  void start(ServerMethodDefinition<InputStream, Response> method, Metadata headers) {
+    var call = new OnNodeLoop(method.getMethodDescriptor());
+    toNode(() -> handler = method.getServerCallHandler().startCall(call, headers));
+  }
+
+  /// @param request must not be changed afterwards
+  public void send(byte[] request) {
+    if (request.length > maxMessageBytes) {
+      var text =
+          "gRPC message exceeds maximum size %s: %s".formatted(maxMessageBytes, request.length);
+      abort(Status.RESOURCE_EXHAUSTED.withDescription(text));
+      return;
+    }
+    toNode(() -> {
+      requests.addLast(Bytes.of(request));
+      deliver();
+    });
+  }
+
+  /// No further request follows.
+  public void halfClose() {
+    toNode(() -> {
+      isEndWaiting = true;
+      deliver();
+    });
+  }
+
+  /// The client has taken a response of this size.
+  public void onTaken(int bytes) {
+    long left = unread.addAndGet(-bytes);
+    if (left < window && left + bytes >= window) {
+      toNode(() -> tell(ServerCall.Listener::onReady));
+    }
+  }
+
+  public void cancel() {
+    abort(Status.CANCELLED);
+  }
+
+  private void abort(Status why) {
+    report(why, new Metadata());
+    toNode(() -> {
+      if (handler != null && !isClosed) {
+        isClosed = true;
+        handler.onCancel();
+      }
+    });
+  }
+
+  /// Like gRPC, ends a call whose handler throws.
+  private void toNode(Runnable event) {
+    try {
+      node.execute(() -> {
+        try {
+          event.run();
+        } catch (RuntimeException e) {
+          abort(Status.UNKNOWN);
+          throw e;
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      report(DirectPort.STOPPED, new Metadata());
+    }
+  }
+
+  private void tell(Consumer<ServerCall.Listener<InputStream>> event) {
+    if (handler != null && !isClosed) {
+      event.accept(handler);
+    }
+  }
+
+  private void deliver() {
+    while (demand > 0 && !requests.isEmpty()) {
+      demand--;
+      var request = BytesMarshaller.INSTANCE.stream(requests.removeFirst());
+      tell(to -> to.onMessage(request));
+    }
+    if (isEndWaiting && requests.isEmpty()) {
+      isEndWaiting = false;
+      tell(ServerCall.Listener::onHalfClose);
+    }
+  }
+
+  /// Tells the client that the call has ended. Any thread may call it.
+  void report(Status status, Metadata trailers) {
+    if (!isReported.getAndSet(true)) {
+      onEnd.accept(this);
+      var values = new TreeMap<String, String>();
+      trailers
+          .keys()
+          .forEach(key -> values.put(key, requireNonNull(trailers.get(MetadataKeys.named(key)))));
+      var text = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+      listener.onClose(status.getCode().value(), text, values);
+    }
+  }
+
+  /// Like gRPC, it never calls the handler from within one of the handler's own calls.
+  private final class OnNodeLoop extends ServerCall<InputStream, Response> {
+    private final MethodDescriptor<InputStream, Response> method;
+
+    OnNodeLoop(MethodDescriptor<InputStream, Response> method) {
+      this.method = method;
+    }
+
+    @Override
+    public void request(int count) {
+      demand += count;
+      if (!requests.isEmpty()) {
+        toNode(DirectCall.this::deliver);
+      }
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(Response response) {
+      if (!isReported.get()) {
+        unread.addAndGet(response.length());
+        listener.onResponse(response.joined().toArray());
+      }
+    }
+
+    @Override
+    public void setOnReadyThreshold(int bytes) {
+      window = bytes;
+    }
+
+    @Override
+    public boolean isReady() {
+      return !isClosed && unread.get() < window;
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (!isClosed) {
+        isClosed = true;
+        report(status, trailers);
+        toNode(() -> requireNonNull(handler).onComplete());
+      }
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return isReported.get();
+    }
+
+    @Override
+    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
+      return method;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.quorate.server.rpc;
+
+import io.grpc.Metadata;
+/// Serves clients in the node's own process, without a connection. Their calls reach the same
+/// handlers as those of gRPC, so they share rights, limits and counters. Any thread may call it.
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.quorate.services.etcd.EtcdServices;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+public final class DirectPort {
+  /// Receives the node's side of a call, mostly on the node loop. It must not block.
+  public interface Listener {
+    void onResponse(byte[] response);
+
+    /// Comes once.
+    ///
+    /// @param code gRPC's status code
+    void onClose(int code, String text, Map<String, String> trailers);
+  }
+
+  static final Status STOPPED = Status.UNAVAILABLE.withDescription(OpenCalls.STOPPED);
+
+  private final Map<String, ServerMethodDefinition<InputStream, Response>> methods;
+  private final Executor node;
+  private final int maxMessageBytes;
+  private final Set<DirectCall> calls = ConcurrentHashMap.newKeySet();
+  private volatile boolean isOpen = true;
+
+  public DirectPort(RpcServices services, ClientLoops loops, int maxRequestBytes) {
+    this.methods = services.methods();
+    this.node = loops.node();
+    this.maxMessageBytes = maxRequestBytes + EtcdServices.MESSAGE_OVERHEAD;
+  }
+
+  /// Whether it takes new calls.
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  /// @param method the full name, such as `etcdserverpb.KV/Put`
+  public DirectCall open(String method, Map<String, String> metadata, Listener listener) {
+    var headers = new Metadata();
+    metadata.forEach((name, value) -> headers.put(MetadataKeys.named(name), value));
+    var call = new DirectCall(node, maxMessageBytes, listener, calls::remove);
+    calls.add(call);
+    var served = methods.get(method);
+    if (!isOpen) {
+      call.report(STOPPED, new Metadata());
+    } else if (served == null) {
+      call.report(
+          Status.UNIMPLEMENTED.withDescription("Method not found: " + method), new Metadata());
+    } else {
+      call.start(served, headers);
+    }
+    return call;
+  }
+
+  /// Takes no new calls. Running ones are still answered.
+  public void shutDown() {
+    isOpen = false;
+  }
+
+  /// Fails the calls that the node has not answered.
+  public void close() {
+    shutDown();
+    calls.forEach(call -> call.report(STOPPED, new Metadata()));
+  }
+}
