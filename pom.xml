@@ -31,6 +31,7 @@
     <module>java/embedded</module>
     <module>java/junit</module>
     <module>java/spring</module>
+    <module>java/spring-test</module>
     <module>cli</module>
     <module>bench</module>
     <module>examples/bank</module>

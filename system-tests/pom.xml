@@ -57,6 +57,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Must be built first. Tests use it in other projects. -->
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-spring-boot-test</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -37,6 +37,11 @@ record OutsideProject(Path directory, Path java) {
         "quorate-spring-boot-starter",
         "jar",
         Built.jar("java/spring/target", "spring-boot-starter"));
+    install("quorate-spring-boot-test", "pom", Built.ROOT.resolve("java/spring-test/pom.xml"));
+    install(
+        "quorate-spring-boot-test",
+        "jar",
+        Built.jar("java/spring-test/target", "spring-boot-test"));
   }
 
   private static void install(String artifact, String type, Path file) throws IOException {

@@ -4,7 +4,6 @@ import static io.quorate.system.packaging.OutsideProject.dependency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.server.Version;
 import io.quorate.system.Built;
 import io.quorate.system.Programs;
 import java.io.IOException;
@@ -66,7 +65,7 @@ class SpringStarterIT {
     import org.springframework.integration.support.locks.LockRegistry;
 
     @org.springframework.boot.test.context.SpringBootTest("%s")
-    @org.springframework.context.annotation.Import(VisitorsTest.Node.class)
+    @io.quorate.spring.test.EmbeddedQuorate
     public class ShopTest {
       @Autowired QuorateClient quorate;
       @Autowired %s locks;
@@ -104,7 +103,7 @@ class SpringStarterIT {
     }
   }
 
-  /// The starter's own tests run here as well, against its jar.
+  /// The tests of the starter and of its annotation for tests run here as well, against the jars.
   @ParameterizedTest(name = "Java {0}, Spring Boot {1}")
   @CsvSource({
     "17, 3.5.16, 6.10.0, LockRegistry",
@@ -113,7 +112,7 @@ class SpringStarterIT {
   void adaptersWork(int java, String springBoot, String shedLock, String registry)
       throws Exception {
     var project = OutsideProject.onJava(java, directory);
-    var dependencies = new StringBuilder(blocks("xml").getFirst());
+    var dependencies = new StringBuilder(String.join("", blocks("xml")));
     for (var each :
         List.of(
             "net.javacrumbs.shedlock:shedlock-spring:" + shedLock,
@@ -121,8 +120,7 @@ class SpringStarterIT {
             "net.javacrumbs.shedlock:shedlock-core:" + shedLock,
             "org.springframework.boot:spring-boot-starter-integration",
             "org.springframework.boot:spring-boot-starter-actuator",
-            "org.springframework.boot:spring-boot-starter-test",
-            "io.quorate:quorate-embedded:" + Version.QUORATE)) {
+            "org.springframework.boot:spring-boot-starter-test")) {
       dependencies.append(dependency(each));
     }
     project.writePom(springBoot, dependencies.toString());
@@ -131,15 +129,21 @@ class SpringStarterIT {
     for (var source : blocks("java")) {
       writeClass(project, source);
     }
-    try (var tests =
-        Files.list(Built.ROOT.resolve("java/spring/src/test/java/io/quorate/spring"))) {
-      for (var each : tests.toList()) {
-        project.write(
-            "src/test/java/io/quorate/spring/" + each.getFileName(), Files.readString(each));
-      }
-    }
+    copyTests("java/spring", "src/test/java/io/quorate/spring", project);
+    copyTests("java/spring-test", "src/test/java/io/quorate/spring/test", project);
     assertThat(project.maven("test"))
         .contains("-- in shop.VisitorsTest", "-- in shop.ShopTest", "this instance leads as mailer")
-        .contains("-- in io.quorate.spring.LockProviderTest");
+        .contains(
+            "-- in io.quorate.spring.LockProviderTest",
+            "-- in io.quorate.spring.test.ReplacedNodeTest");
+  }
+
+  private static void copyTests(String module, String folder, OutsideProject project)
+      throws IOException {
+    try (var tests = Files.list(Built.ROOT.resolve(module, folder))) {
+      for (var each : tests.toList()) {
+        project.write(folder + "/" + each.getFileName(), Files.readString(each));
+      }
+    }
   }
 }

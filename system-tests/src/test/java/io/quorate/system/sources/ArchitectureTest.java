@@ -156,6 +156,18 @@ class ArchitectureTest {
   }
 
   @Test
+  void springTestsUseOnlyPublicTypes() {
+    var allowed = List.of("io.quorate.client", "io.quorate.embedded", "io.quorate.spring.test");
+    noClasses()
+        .should()
+        .dependOnClassesThat(
+            describe(
+                "belong to another package of Quorate",
+                type -> !moduleOf(type).isEmpty() && !allowed.contains(type.getPackageName())))
+        .check(classesOf("spring-test"));
+  }
+
+  @Test
   void consensusDependsOnlyOnTheJdkAndTheBaseModule() {
     noClasses()
         .should()

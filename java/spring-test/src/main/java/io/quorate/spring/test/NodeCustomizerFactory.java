@@ -1,0 +1,74 @@
+package io.quorate.spring.test;
+
+import io.quorate.embedded.EmbeddedCluster;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
+
+/// Starts the node of an application context whose test has [EmbeddedQuorate].
+///
+/// Contexts do not share a node. Spring keeps those of earlier tests running, and their jobs and
+/// candidates would compete with those of the present one.
+final class NodeCustomizerFactory implements ContextCustomizerFactory {
+  private static final String CLUSTER_BEAN = "quorateEmbeddedCluster";
+
+  @Override
+  public @Nullable ContextCustomizer createContextCustomizer(
+      Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
+    return TestContextAnnotationUtils.hasAnnotation(testClass, EmbeddedQuorate.class)
+        ? new Customizer()
+        : null;
+  }
+
+  /// All instances are equal, so that Spring can use a context for several test classes.
+  private record Customizer() implements ContextCustomizer {
+    @Override
+    public void customizeContext(
+        ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+      var settings = Binder.get(context.getEnvironment());
+      var cluster = EmbeddedCluster.start();
+      var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+      // Spring destroys the first bean last, so the client can still release its locks.
+      beans.registerDisposableBean(CLUSTER_BEAN, cluster::close);
+      beans.registerSingleton(CLUSTER_BEAN, cluster);
+
+      var node =
+          new TestNode(
+              cluster,
+              settings.bind("quorate.group", String.class).orElse(""),
+              settings.bind("quorate.namespace", String.class).orElse(""));
+      beans.registerSingleton(TestNode.BEAN, node);
+      try {
+        node.createGroup();
+      } catch (RuntimeException e) {
+        cluster.close(); // Spring destroys no beans of a context that has not begun to start
+        throw e;
+      }
+      context
+          .getEnvironment()
+          .getPropertySources()
+          .addFirst(new MapPropertySource("embeddedQuorate", propertiesFor(cluster)));
+    }
+
+    /// The files and secrets of a real cluster may not exist where the tests run.
+    private static Map<String, Object> propertiesFor(EmbeddedCluster cluster) {
+      return Map.of(
+          "quorate.endpoints", String.join(",", cluster.addresses()),
+          "quorate.user", "",
+          "quorate.password", "",
+          "quorate.tls.ca-certificate", "",
+          "quorate.tls.certificate", "",
+          "quorate.tls.key", "",
+          "quorate.tls.insecure-skip-verify", "false");
+    }
+  }
+}
