@@ -69,13 +69,14 @@ final class Diagnosis {
           count(Finding.WITHOUT_QUORUM) + count(Finding.LEADERLESS) + count(Finding.TIMED_OUT);
       return witnesses > 0 ? "no quorum: " + fact : fact;
     }
-    return about(
-            Finding.WITHOUT_QUORUM,
-            "no quorum: %s is cut off from the majority, or the majority is down")
-        .or(() ->
-            about(
-                Finding.TIMED_OUT,
-                "check the load of %s, and that it reaches a majority of the nodes"))
+    var isolated = firstWith(Finding.WITHOUT_QUORUM);
+    if (isolated.isPresent()) {
+      return "no quorum: %s is cut off from the majority, or the majority is down"
+          .formatted(isolated.get());
+    }
+    return firstWith(Finding.TIMED_OUT)
+        .map(node ->
+            "check the load of %s, and that it reaches a majority of the nodes".formatted(node))
         .orElse("");
   }
 
@@ -83,11 +84,8 @@ final class Diagnosis {
     return entries.stream().filter(each -> each.finding == finding).count();
   }
 
-  /// @param sentence has a place for the first address with this finding
-  private Optional<String> about(Finding finding, String sentence) {
-    return entries.stream()
-        .filter(each -> each.finding == finding)
-        .findFirst()
-        .map(each -> sentence.formatted(each.address));
+  /// The address of the first endpoint with a finding.
+  private Optional<String> firstWith(Finding finding) {
+    return entries.stream().filter(each -> each.finding == finding).findFirst().map(Entry::address);
   }
 }
