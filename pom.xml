@@ -33,6 +33,7 @@
     <module>java/spring</module>
     <module>java/spring-test</module>
     <module>cli</module>
+    <module>packaging</module>
     <module>bench</module>
     <module>examples/bank</module>
     <module>examples/cache</module>

@@ -152,7 +152,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Creates the tar.gz with its AOT cache, unless -Ddist.skip is set. -->
+            <!-- Prepares the jars and the AOT caches of the tar.gz, unless -Ddist.skip is set. -->
             <id>dist</id>
             <phase>package</phase>
             <goals>
@@ -163,7 +163,6 @@
               <executable>${project.basedir}/../packaging/build</executable>
               <arguments>
                 <argument>${project.build.directory}</argument>
-                <argument>${project.version}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -10,9 +10,13 @@
 # With a command line for etcd's image:
 #
 #   docker run -p 2379:2379 quorate:0.4.0 etcd --name n1
-FROM eclipse-temurin:25-jdk
-
+FROM eclipse-temurin:25-jdk AS unpacked
 ADD quorate-0.4.0.tar.gz /opt
+# A node does not need the artifacts for applications.
+RUN rm -r /opt/quorate-0.4.0/repository
+
+FROM eclipse-temurin:25-jdk
+COPY --from=unpacked /opt/quorate-0.4.0 /opt/quorate-0.4.0
 RUN useradd --system --no-create-home quorate && install -d -o quorate -m 0700 /data
 # The Helm chart runs the command quorate, and kubeadm's pod runs etcd.
 RUN ln -s /opt/quorate-0.4.0/bin/quorate /usr/local/bin/quorate

@@ -57,9 +57,9 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Must be built first. Tests use it in other projects. -->
+      <!-- Must be built first. Tests unpack the tar.gz, and use its artifacts in other projects. -->
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-spring-boot-test</artifactId>
+      <artifactId>quorate-packaging</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -26,6 +26,8 @@ public final class Built {
   /// The name of the `tar.gz`, and of the directory in it.
   public static final String PACKAGE = "quorate-" + Version.QUORATE;
 
+  public static final Path ARCHIVE = ROOT.resolve("cli/target", PACKAGE + ".tar.gz");
+
   private Built() {}
 
   /// @return 0 if the file does not exist

@@ -1,8 +1,5 @@
 package io.quorate.system.packaging;
 
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-
-import io.quorate.server.Version;
 import io.quorate.server.disk.Trees;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
@@ -13,41 +10,55 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
-/// A Maven project outside the checkout. It gets Quorate from a local repository of its own.
+/// A Maven project outside the checkout. It gets Quorate from the repository in the `tar.gz`, and
+/// has a local repository of its own.
 ///
 /// @param java the home directory of the JDK that builds and runs it
 record OutsideProject(Path directory, Path java) {
   private static final Path REPOSITORY = Programs.CACHE.resolve("maven");
+  private static final Path UNPACKED = Path.of("target", "it", "repository").toAbsolutePath();
+  private static final Pattern BLOCK = Pattern.compile("```\\w+\n(.*?)```", Pattern.DOTALL);
   private static final Duration BUILD_TIME = Duration.ofMinutes(15);
 
-  /// Copies the files that `mvn install` would. The server's modules are left out, so a project
-  /// that needs them fails.
-  static void installQuorate() throws IOException {
+  /// Unpacks the repository of the `tar.gz`, and removes Quorate from the local repository.
+  static void unpackQuorate() throws Exception {
     Trees.delete(REPOSITORY.resolve("io/quorate"));
-    install("quorate", "pom", Built.ROOT.resolve("pom.xml"));
-    install("quorate-client", "pom", Built.ROOT.resolve("java/client-jar/target/reduced-pom.xml"));
-    install("quorate-client", "jar", Built.CLIENT_JAR);
-    install("quorate-embedded", "pom", Built.ROOT.resolve("java/embedded/target/reduced-pom.xml"));
-    install("quorate-embedded", "jar", Built.EMBEDDED_JAR);
-    install("quorate-junit", "pom", Built.ROOT.resolve("java/junit/pom.xml"));
-    install("quorate-junit", "jar", Built.jar("java/junit/target", "junit"));
-    install("quorate-spring-boot-starter", "pom", Built.ROOT.resolve("java/spring/pom.xml"));
-    install(
-        "quorate-spring-boot-starter",
-        "jar",
-        Built.jar("java/spring/target", "spring-boot-starter"));
-    install("quorate-spring-boot-test", "pom", Built.ROOT.resolve("java/spring-test/pom.xml"));
-    install(
-        "quorate-spring-boot-test",
-        "jar",
-        Built.jar("java/spring-test/target", "spring-boot-test"));
+    Trees.delete(UNPACKED);
+    Files.createDirectories(UNPACKED);
+    var member = Built.PACKAGE + "/repository";
+    Cluster.run(List.of("tar", "-xzf", Built.ARCHIVE.toString(), "-C", UNPACKED.toString(), member))
+        .success();
   }
 
-  private static void install(String artifact, String type, Path file) throws IOException {
-    var folder = REPOSITORY.resolve("io/quorate", artifact, Version.QUORATE);
-    var name = "%s-%s.%s".formatted(artifact, Version.QUORATE, type);
-    Files.copy(file, Files.createDirectories(folder).resolve(name), REPLACE_EXISTING);
+  /// Copies that repository into the local one, for a project that names no repository.
+  static void installQuorate() throws Exception {
+    Trees.delete(REPOSITORY.resolve("io/quorate"));
+    Files.createDirectories(REPOSITORY);
+    Cluster.run(
+            List.of(
+                "cp",
+                "-r",
+                UNPACKED.resolve(Built.PACKAGE, "repository/io").toString(),
+                REPOSITORY.toString()))
+        .success();
+  }
+
+  /// The first block of code on a page of the documents that contains a text.
+  static String block(String page, String text) throws IOException {
+    return BLOCK
+        .matcher(Files.readString(Built.ROOT.resolve("docs", page)))
+        .results()
+        .map(match -> match.group(1))
+        .filter(code -> code.contains(text))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("%s has no code with %s".formatted(page, text)));
+  }
+
+  /// The lines of `docs/packaging.md` that name the package's repository, with its place here.
+  private static String repositoryLines() throws IOException {
+    return block("packaging.md", "<repositories>").replace("/opt/", UNPACKED + "/");
   }
 
   /// @param version such as 17
@@ -79,6 +90,7 @@ record OutsideProject(Path directory, Path java) {
           <modelVersion>4.0.0</modelVersion>
           <groupId>shop</groupId><artifactId>shop</artifactId><version>1</version>
           <properties><maven.compiler.release>17</maven.compiler.release></properties>
+          %s
           <dependencyManagement><dependencies>%s</dependencies></dependencyManagement>
           <dependencies>%s</dependencies>
           <build><plugins>
@@ -88,7 +100,7 @@ record OutsideProject(Path directory, Path java) {
           </plugins></build>
         </project>
         """
-            .formatted(springBoot.isEmpty() ? "" : bom, dependencies));
+            .formatted(repositoryLines(), springBoot.isEmpty() ? "" : bom, dependencies));
   }
 
   void write(String file, String text) throws IOException {

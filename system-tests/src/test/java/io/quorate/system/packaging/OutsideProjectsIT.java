@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import static io.quorate.system.packaging.OutsideProject.block;
 import static io.quorate.system.packaging.OutsideProject.dependency;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,11 +8,8 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,24 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Builds Maven projects from the dependencies and the code that the documents show.
 @Tag(Programs.TAG)
 class OutsideProjectsIT {
-  private static final Pattern BLOCK = Pattern.compile("```(?:java|xml)\n(.*?)```", Pattern.DOTALL);
-
   @TempDir Path directory;
 
   @BeforeAll
-  static void install() throws IOException {
-    OutsideProject.installQuorate();
-  }
-
-  /// The first block of code on a page that contains a text.
-  private static String block(String page, String text) throws IOException {
-    return BLOCK
-        .matcher(Files.readString(Built.ROOT.resolve("docs", page)))
-        .results()
-        .map(match -> match.group(1))
-        .filter(code -> code.contains(text))
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("%s has no code with %s".formatted(page, text)));
+  static void unpack() throws Exception {
+    OutsideProject.unpackQuorate();
   }
 
   @Test
@@ -98,6 +83,7 @@ class OutsideProjectsIT {
   /// As `examples/README.md` says.
   @Test
   void copyOfAnExampleBuildsAndRuns() throws Exception {
+    OutsideProject.installQuorate();
     var example = Built.ROOT.resolve("examples/bank");
     Cluster.run(List.of("cp", "-r", example + "/src", example + "/pom.xml", directory.toString()))
         .success();

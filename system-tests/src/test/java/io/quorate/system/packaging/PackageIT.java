@@ -2,6 +2,7 @@ package io.quorate.system.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.Version;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the result of `mvn package` in an environment that has only a JDK 25.
 class PackageIT {
-  private static final Path ARCHIVE = Built.ROOT.resolve("cli/target", Built.PACKAGE + ".tar.gz");
   private static final Path PLACE = Path.of("target", "it", "package").toAbsolutePath();
   private static final Path HOME = PLACE.resolve(Built.PACKAGE);
 
@@ -32,7 +32,7 @@ class PackageIT {
   static void unpack() throws Exception {
     Trees.delete(PLACE);
     Files.createDirectories(PLACE);
-    var ran = Cluster.run(List.of("tar", "-xzf", ARCHIVE.toString(), "-C", PLACE.toString()));
+    var ran = Cluster.run(List.of("tar", "-xzf", Built.ARCHIVE.toString(), "-C", PLACE.toString()));
     assertThat(ran.exit()).as(ran.err()).isZero();
   }
 
@@ -93,6 +93,27 @@ class PackageIT {
         .contains("ExecStart=", "RestartPreventExitStatus=2");
     assertThat(HOME.resolve("lib/server.aot")).as("trained").exists();
     assertThat(HOME.resolve("lib/.built")).doesNotExist();
+  }
+
+  private static Path inRepository(String artifact, String ending) {
+    var name = "%s-%s%s".formatted(artifact, Version.QUORATE, ending);
+    return HOME.resolve("repository/io/quorate", artifact, Version.QUORATE, name);
+  }
+
+  /// `OutsideProjectsIT` and `SpringStarterIT` build projects with it.
+  @Test
+  void repositoryHasTheArtifactsForApplications() {
+    assertThat(inRepository("quorate", ".pom")).exists();
+    for (var artifact :
+        List.of("client", "embedded", "junit", "spring-boot-starter", "spring-boot-test")) {
+      for (var ending : List.of(".pom", ".pom.sha1", ".jar", ".jar.sha1")) {
+        assertThat(inRepository("quorate-" + artifact, ending)).isNotEmptyFile();
+      }
+    }
+    assertThat(inRepository("quorate-client", ".jar")).hasSameBinaryContentAs(Built.CLIENT_JAR);
+    assertThat(inRepository("quorate-client", "-sources.jar")).exists();
+    assertThat(inRepository("quorate-embedded", ".pom")).content().doesNotContain("quorate-server");
+    assertThat(inRepository("quorate-server", ".jar")).as("inside the embedded jar").doesNotExist();
   }
 
   @Test
@@ -320,7 +341,8 @@ class PackageIT {
         .contains("bin/quorate dev", "You need Linux and Java 25.")
         .doesNotContain("mvn ");
     assertThat(HOME.resolve("packaging/Dockerfile")).content().doesNotContain("cli/target");
-    var ofACheckout = Pattern.compile("(?m)(^|`)(\\./quorate |mvn |examples/run|bench/run)");
+    var ofACheckout =
+        Pattern.compile("(?m)(^|`)(\\./quorate |mvn |packaging/install|examples/run|bench/run)");
     for (var page : pages()) {
       var text = Files.readString(page);
       if (!page.endsWith("CHANGELOG.md") && ofACheckout.matcher(text).find()) {

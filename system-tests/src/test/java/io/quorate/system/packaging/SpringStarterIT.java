@@ -36,8 +36,8 @@ class SpringStarterIT {
   @TempDir Path directory;
 
   @BeforeAll
-  static void install() throws IOException {
-    OutsideProject.installQuorate();
+  static void unpack() throws Exception {
+    OutsideProject.unpackQuorate();
   }
 
   private static List<String> blocks(String language) throws IOException {

@@ -18,7 +18,9 @@ class ScriptsIT {
         ".build/longer-commands",
         ".build/test-report",
         "compat/etcd/find",
-        "compat/released/build"
+        "compat/released/build",
+        "packaging/archive",
+        "packaging/install"
       })
   void scriptHasNoLint(String script) throws Exception {
     var shellcheck = DebianPrograms.find("shellcheck", "shellcheck").toString();
