@@ -6,12 +6,14 @@ import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 
 /// Tests that leave the node beyond repair. The next one must get another.
+@Tag("slow")
 @EmbeddedQuorate
 @SpringBootTest(classes = ReplacedNodeTest.Plain.class)
 class ReplacedNodeTest {
