@@ -1,16 +1,16 @@
 package io.quorate.client;
 
 import static java.util.Objects.requireNonNull;
-/// What a copy needs to run a [Machine]. It is immutable; keep it in a static field.
-///
-/// @param <M> the machine
-/// @param <C> its commands
-/// @param <A> their answers
 
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
+/// What a copy needs to run a [Machine]. It is immutable; keep it in a static field.
+///
+/// @param <M> the machine
+/// @param <C> its commands
+/// @param <A> their answers
 public final class MachineType<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 

@@ -1,15 +1,6 @@
 package io.quorate.client;
 
 import static java.util.Objects.requireNonNull;
-/// This program's copy of a [Machine]. It is thread-safe.
-///
-/// A command takes effect at most once, however often the client has to repeat it. A call that
-/// fails throws a [QuorateException]: `Refused` if the command never takes effect, and `Unknown` if
-/// it may. A copy that cannot be sure to be right stops, and refuses all further calls.
-///
-/// @param <M> the machine
-/// @param <C> its commands
-/// @param <A> their answers
 
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
@@ -19,6 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// This program's copy of a [Machine]. It is thread-safe.
+///
+/// A command takes effect at most once, however often the client has to repeat it. A call that
+/// fails throws a [QuorateException]: `Refused` if the command never takes effect, and `Unknown` if
+/// it may. A copy that cannot be sure to be right stops, and refuses all further calls.
+///
+/// @param <M> the machine
+/// @param <C> its commands
+/// @param <A> their answers
 public final class Replicated<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements AutoCloseable {
   private final RunningCopy<M, C, A> copy;

@@ -8,7 +8,6 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.machine.Copy;
 import io.quorate.client.core.machine.Pending;
 import io.quorate.client.core.machine.Reply;
-/// Connects the threads of a program to a [Copy], which runs on the client's loop.
 import io.quorate.client.shell.MachineThread;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
+/// Connects the threads of a program to a [Copy], which runs on the client's loop.
 final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     implements Shell.Dependent {
   /// Begins a command or a read, on the loop.

@@ -1,12 +1,12 @@
 package io.quorate.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// The process that runs [Host], as its parent sees it.
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
+/// The process that runs [Host], as its parent sees it.
 final class Child {
   private static final int EXIT_SECONDS = 10;
 

@@ -2,11 +2,11 @@ package io.quorate.embedded;
 
 import io.quorate.client.InProcessPort;
 import io.quorate.embedded.Message.Kind;
-/// A member in a child process, for a program whose own Java is too old for it.
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
+/// A member in a child process, for a program whose own Java is too old for it.
 final class ChildMember implements Member {
   private final Child child;
   private final String address;

@@ -6,14 +6,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
 /// Makes this program a node of a real cluster. Three instances of a program need no other server.
 ///
 /// The node takes the flags of `quorate server`, and ignores environment variables. On Java 25 and
 /// newer it runs in this JVM, and its clients call it without gRPC. On Java 17 to 24 it runs in a
 /// child process, as the nodes of an [EmbeddedCluster] do.
-import java.util.List;
-import java.util.Optional;
-
 public final class EmbeddedNode implements AutoCloseable {
   private static final int POLL_MILLIS = 20;
 

@@ -4,7 +4,6 @@ import io.quorate.client.InProcessPort;
 import io.quorate.journal.DiskException;
 import io.quorate.server.Server;
 import io.quorate.server.local.Servers;
-/// A member in this JVM, which needs Java 25.
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// A member in this JVM, which needs Java 25.
 final class JvmMember implements Member {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 

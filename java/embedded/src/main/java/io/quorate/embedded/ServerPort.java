@@ -2,13 +2,13 @@ package io.quorate.embedded;
 
 import io.quorate.client.InProcessPort;
 import io.quorate.server.Server;
-/// Lets a client call a node of this JVM directly. Client and server share no type, because each
-/// has its libraries under names of its own.
 import io.quorate.server.rpc.DirectCall;
 import io.quorate.server.rpc.DirectPort;
 import java.util.Map;
 import java.util.Optional;
 
+/// Lets a client call a node of this JVM directly. Client and server share no type, because each
+/// has its libraries under names of its own.
 record ServerPort(DirectPort port) implements InProcessPort {
 
   /// Empty while the node does not listen.

@@ -4,11 +4,11 @@ import io.grpc.Context;
 import io.quorate.client.Codec;
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
-/// The counter of the manual. A step of [#POISON] throws.
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
+/// The counter of the manual. A step of [#POISON] throws.
 final class Counter implements Machine<Long, Long> {
   static final MachineType<Counter, Long, Long> TYPE =
       MachineType.of("counter", Counter::new, Codec.LONG);

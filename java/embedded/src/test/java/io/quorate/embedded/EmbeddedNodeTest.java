@@ -28,6 +28,10 @@ class EmbeddedNodeTest {
     return member.flags(all, "test", directory.resolve(member.name()));
   }
 
+  private static void stop(EmbeddedNode node) {
+    node.close();
+  }
+
   private static String metrics(LocalMember member) throws IOException {
     try (var in = URI.create(member.clientUrl() + "/metrics").toURL().openStream()) {
       return new String(in.readAllBytes(), UTF_8);
@@ -46,7 +50,7 @@ class EmbeddedNodeTest {
           var visits = one.replicate("visits", "paxos", Counter.TYPE);
           var copy = other.replicate("visits", Counter.TYPE)) {
         assertThat(visits.apply(2L)).isEqualTo(2);
-        second.close();
+        stop(second);
         assertThat(copy.apply(3L)).isEqualTo(5);
         assertThat(visits.<Long>read(counter -> counter.value)).isEqualTo(5);
         assertThat(one.groups().list().getLast().protocol()).isEqualTo("paxos");

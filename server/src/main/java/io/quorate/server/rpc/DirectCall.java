@@ -3,8 +3,6 @@ package io.quorate.server.rpc;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Metadata;
-/// A call at a [DirectPort]. The client's events become tasks of the node loop, where this stands
-/// for a gRPC call.
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
@@ -22,6 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// A call at a [DirectPort]. The client's events become tasks of the node loop, where this stands
+/// for a gRPC call.
 public final class DirectCall {
   private final Executor node;
   private final int maxMessageBytes;

@@ -1,8 +1,6 @@
 package io.quorate.server.rpc;
 
 import io.grpc.Metadata;
-/// Serves clients in the node's own process, without a connection. Their calls reach the same
-/// handlers as those of gRPC, so they share rights, limits and counters. Any thread may call it.
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.quorate.services.etcd.EtcdServices;
@@ -12,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
+/// Serves clients in the node's own process, without a connection. Their calls reach the same
+/// handlers as those of gRPC, so they share rights, limits and counters. Any thread may call it.
 public final class DirectPort {
   /// Receives the node's side of a call, mostly on the node loop. It must not block.
   public interface Listener {

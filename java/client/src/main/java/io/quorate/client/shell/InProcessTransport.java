@@ -1,7 +1,6 @@
 package io.quorate.client.shell;
 
 import com.google.protobuf.MessageLite;
-/// Calls the nodes of this process directly, and all others by another transport.
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -20,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// Calls the nodes of this process directly, and all others by another transport.
 public final class InProcessTransport implements Transport {
   private final Executor loop;
   private final Function<String, Optional<InProcessPort>> ports;

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-/// The thread of a copy of a machine, with files in the JVM's temporary directory.
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,14 +14,19 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
+/// The thread of a copy of a machine, with files in the JVM's temporary directory.
 public final class MachineThread implements CopyThread {
-  private static final Runnable END = () -> {};
   private static final long END_MILLIS = 10_000;
 
   private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
   private final Executor loop;
   private final Thread thread;
+
+  /// Only the loop uses it.
   private boolean isEnding;
+
+  /// Only the thread uses it.
+  private boolean hasEnded;
 
   public MachineThread(String group, Executor loop) {
     this.loop = loop;
@@ -30,8 +34,8 @@ public final class MachineThread implements CopyThread {
   }
 
   private void work() {
-    for (var work = next(); !work.equals(END); work = next()) {
-      CallbackThreads.runGuarded(work);
+    while (!hasEnded) {
+      CallbackThreads.runGuarded(next());
     }
   }
 
@@ -78,7 +82,7 @@ public final class MachineThread implements CopyThread {
 
   @Override
   public void end() {
-    execute(END);
+    execute(() -> hasEnded = true);
     isEnding = true;
   }
 
@@ -108,7 +112,7 @@ public final class MachineThread implements CopyThread {
           }
         }
 
-        /// A machine may close its stream, but the file is still needed.
+        // A machine may close its stream, but the file is still needed.
         @Override
         public void close() {}
       };

@@ -8,13 +8,13 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.Task;
-/// A machine in one program. It runs until it is closed, or until it cannot be sure to be right.
-/// Only the loop calls it, unless a method says otherwise.
 import io.quorate.client.core.recipes.RegisteredKey;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// A machine in one program. It runs until it is closed, or until it cannot be sure to be right.
+/// Only the loop calls it, unless a method says otherwise.
 public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> {
   /// The largest encoded command, and the size of a full bundle or chunk.
   public static final int MAX_BYTES = 512 << 10;

@@ -5,12 +5,12 @@ import io.quorate.client.core.CallError;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
-/// Fails the calls of a copy that take too long. All have the same timeout, so one timer is enough.
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// Fails the calls of a copy that take too long. All have the same timeout, so one timer is enough.
 final class Deadlines {
   /// A call of the store ends this much earlier, because its failure says more than a timeout.
   private static final long MAX_MARGIN = 100 * Loop.MILLISECOND;

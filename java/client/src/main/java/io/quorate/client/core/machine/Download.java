@@ -6,11 +6,11 @@ import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
-/// Copies a snapshot to a temporary file, one chunk at a time. The machine loads it only if its
-/// checksum is right.
 import io.quorate.client.core.recipes.Keys;
 import java.util.zip.CRC32C;
 
+/// Copies a snapshot to a temporary file, one chunk at a time. The machine loads it only if its
+/// checksum is right.
 final class Download {
   private final Task task;
   private final Runner<?, ?, ?> runner;

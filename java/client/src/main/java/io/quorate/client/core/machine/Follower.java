@@ -6,8 +6,6 @@ import io.grpc.Status;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.mvcc.Event;
 import io.quorate.api.mvcc.KeyValue;
-/// Passes the log to the machine: the latest snapshot, and then each bundle. If the bundles that it
-/// needs are compacted, it loads a snapshot again. Anything else in the log stops the copy.
 import io.quorate.client.MachineType;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
@@ -17,6 +15,8 @@ import io.quorate.client.core.Task;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// Passes the log to the machine: the latest snapshot, and then each bundle. If the bundles that it
+/// needs are compacted, it loads a snapshot again. Anything else in the log stops the copy.
 final class Follower<A extends @Nullable Object> implements ResumingWatch.Listener {
   private final Task life;
   private final long id;

@@ -3,7 +3,6 @@ package io.quorate.client.core.machine;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.api.Compare;
-/// Finds the head of a machine. Creates the group and the head if they are missing.
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
@@ -21,6 +20,7 @@ import io.quorate.client.core.Task;
 import io.quorate.client.core.View;
 import java.util.Optional;
 
+/// Finds the head of a machine. Creates the group and the head if they are missing.
 final class Founding {
   /// The feature level from which the store protects the log.
   private static final long LEVEL = 9;

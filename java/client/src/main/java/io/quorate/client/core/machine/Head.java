@@ -3,16 +3,16 @@ package io.quorate.client.core.machine;
 import com.google.protobuf.ByteString;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.mvcc.KeyValue;
-/// Names the latest snapshot of a machine. A new machine has an empty one at the log's start.
-///
-/// @param keep the store compacts up to this revision, and no further. It is that of the previous
-///   snapshot, so that a copy which lags a little need not load the latest one
-/// @param place what the snapshot includes
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.recipes.Keys;
 import java.util.Optional;
 
+/// Names the latest snapshot of a machine. A new machine has an empty one at the log's start.
+///
+/// @param keep the store compacts up to this revision, and no further. It is that of the previous
+///   snapshot, so that a copy which lags a little need not load the latest one
+/// @param place what the snapshot includes
 record Head(long keep, String type, Place place, Content content) {
   private static final int FORMAT = 1;
 

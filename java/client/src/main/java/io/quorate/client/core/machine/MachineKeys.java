@@ -3,10 +3,10 @@ package io.quorate.client.core.machine;
 import com.google.protobuf.ByteString;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.PutRequest;
-/// The keys of a machine's group, and requests for them.
 import io.quorate.client.core.recipes.Keys;
 import java.util.Locale;
 
+/// The keys of a machine's group, and requests for them.
 final class MachineKeys {
   private static final String PREFIX = "quorate/machine/";
 

@@ -4,8 +4,6 @@ import io.grpc.Status;
 import io.quorate.api.KVGrpc;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.CallError.Effect;
-/// Sends the commands of a copy. One bundle is under way at a time, until the copy has applied it.
-/// That keeps the commands in order, and the next bundle takes all that have come meanwhile.
 import io.quorate.client.core.NumberedWrite;
 import io.quorate.client.core.Task;
 import java.util.ArrayDeque;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/// Sends the commands of a copy. One bundle is under way at a time, until the copy has applied it.
+/// That keeps the commands in order, and the next bundle takes all that have come meanwhile.
 final class Outbox<A extends @Nullable Object> {
   private static final long MAX_WAITING_BYTES = 64 << 20;
 

@@ -7,14 +7,14 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.Task;
-/// Holds each read back until the copy is recent enough for its level. Linearizable reads share a
-/// question to the store: how many bundles does the log have?
 import io.quorate.client.core.recipes.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Holds each read back until the copy is recent enough for its level. Linearizable reads share a
+/// question to the store: how many bundles does the log have?
 final class Reads {
   /// @param run passes the read to the machine, behind all bundles that the copy has got
   record Read(ReadLevel level, Pending call, Runnable run) {}

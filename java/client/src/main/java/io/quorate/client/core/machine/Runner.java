@@ -1,8 +1,6 @@
 package io.quorate.client.core.machine;
 
 import static java.util.Objects.requireNonNull;
-/// Calls the user's code and the temporary files, on the copy's thread. Its methods are for the
-/// loop, and their work runs in the order of the calls.
 
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
@@ -24,6 +22,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Calls the user's code and the temporary files, on the copy's thread. Its methods are for the
+/// loop, and their work runs in the order of the calls.
 final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final int BUFFER_BYTES = 64 << 10;
 

@@ -2,10 +2,10 @@ package io.quorate.client.core.machine;
 
 import io.grpc.Status;
 import io.quorate.api.mvcc.KeyValue;
-/// The reasons why a copy stops, or does not begin.
 import io.quorate.client.MachineType;
 import io.quorate.client.core.CallError;
 
+/// The reasons why a copy stops, or does not begin.
 final class Stops {
   private static final String RESTORE = "Restore a backup, or delete the group to begin again";
 

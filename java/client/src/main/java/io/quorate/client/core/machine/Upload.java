@@ -2,8 +2,6 @@ package io.quorate.client.core.machine;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.Compare;
-/// Stores a snapshot, one chunk at a time. Then one transaction moves the head to it, and deletes
-/// all older chunks. Until then no copy uses it, so an abandoned attempt does no harm.
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RequestOp;
@@ -15,6 +13,8 @@ import io.quorate.client.core.Task;
 import java.io.InputStream;
 import java.util.zip.CRC32C;
 
+/// Stores a snapshot, one chunk at a time. Then one transaction moves the head to it, and deletes
+/// all older chunks. Until then no copy uses it, so an abandoned attempt does no harm.
 final class Upload {
   private final Task task;
   private final Runner<?, ?, ?> runner;

@@ -3,10 +3,6 @@ package io.quorate.client.core.machine;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.mvcc.KeyValue;
-/// Registers the highest version that a copy supports. While that is above the machine's version,
-/// the copy checks regularly whether all others have caught up, and then raises the version.
-///
-/// A copy that registers too late finds the raise in the log, and stops there.
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Promise;
 import io.quorate.client.core.Task;
@@ -15,6 +11,10 @@ import io.quorate.client.core.recipes.RegisteredKey;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 
+/// Registers the highest version that a copy supports. While that is above the machine's version,
+/// the copy checks regularly whether all others have caught up, and then raises the version.
+///
+/// A copy that registers too late finds the raise in the log, and stops there.
 final class Versions {
   /// A crashed copy holds a version back for this time.
   private static final long LEASE_SECONDS = 10;
