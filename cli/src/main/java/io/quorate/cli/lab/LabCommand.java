@@ -43,6 +43,7 @@ public final class LabCommand extends BaseCommand {
           "--changes",
           "--transactions",
           "--users",
+          "--machines",
           "--at");
 
   static final class SceneNames implements Iterable<String> {

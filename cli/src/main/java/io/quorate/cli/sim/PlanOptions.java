@@ -68,6 +68,11 @@ public final class PlanOptions {
       description = "Give users rights and take them away in each run (default: in some).")
   boolean users;
 
+  @Option(
+      names = "--machines",
+      description = "Replicate a state machine in each run (default: in some).")
+  boolean machines;
+
   public void check() {
     if (protocol != null && !Protocols.names().contains(protocol)) {
       throw new IllegalArgumentException(
@@ -91,6 +96,7 @@ public final class PlanOptions {
               case CHANGES -> changes;
               case TRANSACTIONS -> transactions;
               case USERS -> users;
+              case MACHINES -> machines;
             })
         .toList();
   }

@@ -9,6 +9,7 @@ import io.quorate.node.Protocols;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.workloads.KeyWorkload;
+import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;
@@ -60,14 +61,17 @@ final class Mix {
   final long flush;
 
   /// @param mayChange false for a run without the checks that an [Operator] needs
-  Mix(Plan plan, Draw draw, boolean mayChange) {
+  /// @param isForMachine whether a user's machine is the only workload
+  Mix(Plan plan, Draw draw, boolean mayChange, boolean isForMachine) {
     offer(plan, Part.CHANGES, draw.chance(0.25) && mayChange);
-    offer(plan, Part.TRANSACTIONS, draw.chance(0.2));
-    offer(plan, Part.USERS, draw.chance(0.15));
+    offer(plan, Part.TRANSACTIONS, draw.chance(0.2) && !isForMachine);
+    offer(plan, Part.USERS, draw.chance(0.15) && !isForMachine);
+    offer(plan, Part.MACHINES, isForMachine || new Draw(~plan.seed()).split().chance(0.1));
+    boolean hasMachine = parts.contains(Part.MACHINES);
     boolean changes = parts.contains(Part.CHANGES);
     boolean sharesGroups = parts.contains(Part.TRANSACTIONS) || parts.contains(Part.USERS);
-    if (sharesGroups) {
-      groupOfKeys = draw.chance(0.4) ? KEYS : null;
+    if (sharesGroups || hasMachine) {
+      groupOfKeys = draw.chance(0.4) && !isForMachine ? KEYS : null;
     } else {
       groupOfKeys = draw.chance(changes ? 0.5 : 0.15) ? KEYS : GroupEntry.DEFAULT;
     }
@@ -76,7 +80,11 @@ final class Mix {
     if (KEYS.equals(groupOfKeys)) {
       groups.add(KEYS);
     }
-    focus = groupOfKeys == null ? draw.pick(groups) : groupOfKeys;
+    if (hasMachine) {
+      groups.add(MachineWorkload.GROUP);
+    }
+    var usual = hasMachine ? MachineWorkload.GROUP : groupOfKeys;
+    focus = usual == null ? draw.pick(groups) : usual;
     groups.forEach(group -> protocols.put(group, draw.pick(Protocols.names())));
     protocols.put(focus, plan.protocol().name());
 

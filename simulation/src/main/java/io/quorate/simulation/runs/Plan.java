@@ -33,7 +33,9 @@ public record Plan(
     /// Transactions across groups.
     TRANSACTIONS,
     /// Users who get rights and lose them.
-    USERS;
+    USERS,
+    /// Copies of a user's state machine.
+    MACHINES;
 
     /// The option of `quorate sim` that requires it.
     public String option() {

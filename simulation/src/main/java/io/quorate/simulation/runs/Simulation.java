@@ -8,11 +8,14 @@ import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;
 import io.quorate.simulation.faults.Planned;
 import io.quorate.simulation.faults.Profile;
+import io.quorate.simulation.machines.Digest;
+import io.quorate.simulation.machines.MachineHistory;
 import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.runs.Report.Violation;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.workloads.KeyWorkload;
+import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.workloads.TransactionWorkload;
 import io.quorate.simulation.workloads.UserWorkload;
 import io.quorate.simulation.workloads.Workload;
@@ -65,10 +68,12 @@ public final class Simulation {
   /// Null without changes.
   private final @Nullable Operator operator;
 
-  private Simulation(Plan plan, Trace trace, Checks checks) {
+  /// @param machine the only workload; null if the seed draws them
+  private Simulation(
+      Plan plan, Trace trace, Checks checks, @Nullable MachineHistory<?, ?, ?> machine) {
     this.plan = plan;
     var draw = new Draw(plan.seed());
-    mix = new Mix(plan, draw.split(), checks == Checks.ALL);
+    mix = new Mix(plan, draw.split(), checks == Checks.ALL, machine != null);
     cluster =
         new SimulatedCluster(
             draw.below(Long.MAX_VALUE), mix.settings, new KvMachines(), mix.spares, trace);
@@ -90,6 +95,11 @@ public final class Simulation {
     operator =
         mix.parts.contains(Part.CHANGES) ? new Operator(cluster, draw.split(), mix.habits) : null;
     addWorkloads(draw);
+    if (mix.parts.contains(Part.MACHINES)) {
+      MachineHistory<?, ?, ?> history =
+          machine != null ? machine : new MachineHistory<>(Digest.SUBJECT);
+      workloads.add(MachineWorkload.of(cluster, draw.split(), history));
+    }
   }
 
   /// A workload that has the cluster to itself is heavier.
@@ -115,7 +125,7 @@ public final class Simulation {
   /// All faults that a plan draws, including omitted ones. Those of [BorderFaults] are not drawn in
   /// advance, so they cannot be omitted.
   public static List<String> faults(Plan plan) {
-    return new Simulation(plan, Trace.NONE, Checks.ALL)
+    return new Simulation(plan, Trace.NONE, Checks.ALL, null)
         .faults.stream().map(Planned::toString).toList();
   }
 
@@ -128,7 +138,12 @@ public final class Simulation {
   }
 
   public static Report run(Plan plan, Trace trace, Checks checks) {
-    return new Simulation(plan, trace, checks).run();
+    return new Simulation(plan, trace, checks, null).run();
+  }
+
+  /// Runs the copies of a user's machine, and no other workload.
+  public static Report run(Plan plan, MachineHistory<?, ?, ?> machine) {
+    return new Simulation(plan, Trace.NONE, Checks.ALL, machine).run();
   }
 
   private Report run() {

@@ -1,0 +1,197 @@
+package io.quorate.simulation.workloads;
+
+import static io.quorate.client.core.Loop.MILLISECOND;
+import static io.quorate.client.core.Loop.SECOND;
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.api.CompactionRequest;
+import io.quorate.client.Machine;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.ReadLevel;
+import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Three programs run copies of a machine. They crash, pause, lose their connections and get newer
+/// code. Snapshots are frequent, and an operator tries to compact the log.
+public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullable Object>
+    implements Workload {
+  public static final String GROUP = "machine";
+
+  private static final int PROGRAMS = 3;
+  private static final long STEP = 50 * MILLISECOND;
+  private static final long PATIENCE = 60 * SECOND;
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Draw draw;
+  private final MachineHistory<M, C, A> history;
+  private final long logBytes;
+  private final List<MachineProgram<M, C, A>> programs = new ArrayList<>();
+
+  /// The length of the log at some times.
+  private final NavigableMap<Long, Long> lengths = new TreeMap<>();
+
+  /// New programs have the newest code from this time on.
+  private long upgrade;
+
+  private long faultsUntil;
+  private int answered;
+  private int unknown;
+  private @Nullable CallError lastFailure;
+
+  private MachineWorkload(SimulatedCluster cluster, Draw draw, MachineHistory<M, C, A> history) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.draw = draw;
+    this.history = history;
+    this.logBytes = (long) draw.magnitude(500, 8_000);
+  }
+
+  public static <M extends Machine<C, A>, C, A extends @Nullable Object> Workload of(
+      SimulatedCluster cluster, Draw draw, MachineHistory<M, C, A> history) {
+    return new MachineWorkload<>(cluster, draw, history);
+  }
+
+  MachineHistory<M, C, A> history() {
+    return history;
+  }
+
+  long logBytes() {
+    return logBytes;
+  }
+
+  boolean hasFaults() {
+    return now() < faultsUntil;
+  }
+
+  /// The log had at least this length some time ago, by the slowest clock of a program.
+  long logLengthBefore(long nanos) {
+    var then = lengths.floorEntry(now() - nanos - nanos / 10);
+    return then == null ? 0 : then.getValue();
+  }
+
+  void onAnswered() {
+    answered++;
+  }
+
+  void onFailed(CallError why) {
+    lastFailure = why;
+    unknown += why.effect() == CallError.Effect.UNKNOWN ? 1 : 0;
+  }
+
+  private long now() {
+    return world.timeline().now();
+  }
+
+  @Override
+  public void begin(long until) {
+    faultsUntil = until;
+    upgrade = draw.between(now(), until);
+    long gap = (long) draw.magnitude(4 * MILLISECOND, 40 * MILLISECOND);
+    long faultGap = (long) draw.magnitude(200 * MILLISECOND, 3 * SECOND);
+    var timeline = world.timeline();
+    timeline.repeat(now(), until, () -> draw.delay(gap), this::act);
+    timeline.repeat(now(), until, () -> draw.delay(faultGap), () -> anyProgram().strike());
+    timeline.repeat(now(), until, () -> draw.delay(SECOND), this::compact);
+  }
+
+  private void act() {
+    lengths.put(now(), (long) history.log().size());
+    anyProgram().act();
+  }
+
+  private MachineProgram<M, C, A> anyProgram() {
+    refill();
+    return draw.pick(programs);
+  }
+
+  /// Replaces the programs that are gone.
+  private void refill() {
+    programs.removeIf(MachineProgram::isGone);
+    while (programs.size() < PROGRAMS) {
+      var subject = history.subject();
+      int version = now() < upgrade ? subject.firstVersion() : subject.type().version();
+      long timeout = hasFaults() ? (long) draw.magnitude(200 * MILLISECOND, 10 * SECOND) : PATIENCE;
+      programs.add(new MachineProgram<>(this, cluster, draw.split(), version, timeout));
+    }
+  }
+
+  /// Compacts all history, as a job for the other groups would (Y4).
+  private void compact() {
+    var stores = cluster.stores(GROUP);
+    if (!stores.isEmpty()) {
+      var request = CompactionRequest.newBuilder().setRevision(draw.pick(stores).revision());
+      cluster.root.in(GROUP).call(draw.pick(world.hosts()), "KV/Compact", request.build(), _ -> {});
+    }
+  }
+
+  /// The copies that have lived through the faults must work. So must new ones, which load the last
+  /// snapshot. Then the version must rise, because no old code is left.
+  @Override
+  public void finish() {
+    await("its calls", () -> programs.stream().allMatch(MachineProgram::isIdle));
+    world.run(5 * SECOND); // the faults of programs end
+    await("a copy that has lived through the faults", this::survivorsCaughtUp);
+    programs.forEach(MachineProgram::close);
+    await(
+        "new copies",
+        () -> {
+          refill();
+          return programs.stream().allMatch(MachineProgram::isReady);
+        });
+    int newest = history.subject().type().version();
+    await(
+        "the newest version",
+        () -> programs.stream().allMatch(each -> each.machineVersion() == newest));
+    for (int round = 0; round < 10; round++) {
+      lastFailure = null;
+      programs.forEach(this::use);
+      await("answers", () -> programs.stream().allMatch(MachineProgram::isIdle));
+      // A copy that lags may still skip its own command.
+      check(
+          lastFailure == null || lastFailure.effect() == CallError.Effect.APPLIED,
+          "Y4",
+          "a call of a machine fails on the healed cluster: %s",
+          lastFailure);
+    }
+    history.verify();
+    programs.forEach(MachineProgram::close);
+    if (!history.loads().isEmpty()) {
+      world.coverage().record("snapshot of a machine loaded");
+    }
+  }
+
+  /// Their timeouts may be too short for this cluster, so they only have to follow the log.
+  private boolean survivorsCaughtUp() {
+    programs.removeIf(MachineProgram::isGone);
+    return programs.stream().allMatch(each -> each.position() == history.log().size());
+  }
+
+  private void use(MachineProgram<M, C, A> program) {
+    program.submit();
+    for (int read = 0; read < Math.max(1, history.subject().reads().size()); read++) {
+      program.read(ReadLevel.LINEARIZABLE, read);
+    }
+  }
+
+  private void await(String what, BooleanSupplier isDone) {
+    check(
+        world.runUntil(isDone, STEP, PATIENCE),
+        "Y4",
+        "the cluster is healed, but a machine still waits for %s",
+        what);
+  }
+
+  @Override
+  public Counts counts() {
+    return new Counts(answered, unknown, 0, 0);
+  }
+}
