@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.client.core.CallError;
+import io.quorate.client.core.View;
+import io.quorate.client.core.machine.Copy;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.simulation.machines.Digest;
+import io.quorate.simulation.workloads.SimulatedThread;
+import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Publication;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +54,24 @@ class GroupUpgradeTest extends GroupFixture {
     assertThat(level()).isEqualTo(EARLIER_LEVEL);
     delete(0, "orders");
     assertThat(list(0)).hasSize(1);
+  }
+
+  /// An earlier version would compact the machine's log.
+  @Test
+  void machinesWaitForTheUpgrade() {
+    var client = scenario.client(List.of(world.host(0)));
+    var failures = new ArrayList<CallError>();
+    for (var group : List.of("orders", "new")) {
+      var task = client.core().begin(View.DEFAULT.inGroup(group).within(2 * SECOND));
+      var thread = new SimulatedThread(client, new Draw(1));
+      Copy.begin(task, Digest.TYPE, thread, Copy.Settings.of("", why -> {}))
+          .ready()
+          .handle(done -> {}, failures::add);
+    }
+    world.run(3 * SECOND);
+
+    assertThat(failures).hasSize(2).allMatch(why -> why.toString().contains("version 0.4.0"));
+    assertThat(list(0)).hasSize(2);
   }
 
   @Test

@@ -220,6 +220,14 @@ class SimulationTest {
 
   @Tag("slow")
   @Test
+  void copiesOfAMachineAgree() {
+    assertThat(runWith(PER_PART, Part.MACHINES).coverage)
+        .containsKeys(
+            "snapshot of a machine loaded", "command of a machine fails with effect UNKNOWN");
+  }
+
+  @Tag("slow")
+  @Test
   void lostRightsStayLost() {
     assertThat(runWith(FURTHER, Part.USERS).coverage.get("right lost"))
         .isGreaterThan(10 * (int) FURTHER);
