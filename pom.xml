@@ -29,6 +29,7 @@
     <module>java/client</module>
     <module>java/client-jar</module>
     <module>java/embedded</module>
+    <module>java/testing</module>
     <module>java/junit</module>
     <module>java/spring</module>
     <module>java/spring-test</module>

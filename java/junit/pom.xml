@@ -23,6 +23,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-testing</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <!-- The project chooses JUnit 5 or 6. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

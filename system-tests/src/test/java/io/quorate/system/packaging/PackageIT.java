@@ -105,7 +105,8 @@ class PackageIT {
   void repositoryHasTheArtifactsForApplications() {
     assertThat(inRepository("quorate", ".pom")).exists();
     for (var artifact :
-        List.of("client", "embedded", "junit", "spring-boot-starter", "spring-boot-test")) {
+        List.of(
+            "client", "embedded", "testing", "junit", "spring-boot-starter", "spring-boot-test")) {
       for (var ending : List.of(".pom", ".pom.sha1", ".jar", ".jar.sha1")) {
         assertThat(inRepository("quorate-" + artifact, ending)).isNotEmptyFile();
       }

@@ -36,6 +36,7 @@ class ArchitectureTest {
           "simulation",
           "server",
           "embedded",
+          "testing",
           "junit",
           "spring",
           "cli");

@@ -1,0 +1,98 @@
+package io.quorate.testing;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.client.Machine;
+import io.quorate.client.MachineType;
+import java.io.Serializable;
+// and
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a [Machine] on a simulated cluster, in virtual time. Nodes and programs crash, pause and
+/// lose messages, while three copies apply random commands and load snapshots. All their answers
+/// reads must equal those of one machine that applies the same commands without a snapshot.
+///
+/// ```java
+/// @Test
+/// void survivesFaults() {
+///   MachineSimulation.of(Counter.TYPE)
+///       .commands(random -> random.nextLong(100))
+///       .reads(counter -> counter.value)
+///       .runSeeds(20);
+/// }
+/// ```
+///
+/// A failure is an [AssertionError]. It names the first command that differs, the likely cause and
+/// the seed. A simulation is immutable, and needs Java 25 to run.
+public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Nullable Object> {
+  private static final int JAVA = 25;
+
+  /// Reads a machine. It is serializable only so that a second JVM can repeat it.
+  @FunctionalInterface
+  public interface Read<M> extends Serializable {
+    @Nullable Object from(M machine);
+  }
+
+  private final MachineType<M, C, A> type;
+  private final @Nullable Function<RandomGenerator, C> commands;
+  private final List<Read<M>> reads;
+
+  private MachineSimulation(
+      MachineType<M, C, A> type,
+      @Nullable Function<RandomGenerator, C> commands,
+      List<Read<M>> reads) {
+    this.type = requireNonNull(type);
+    this.commands = commands;
+    this.reads = List.copyOf(reads);
+  }
+
+  public static <M extends Machine<C, A>, C, A extends @Nullable Object>
+      MachineSimulation<M, C, A> of(MachineType<M, C, A> type) {
+    return new MachineSimulation<>(type, null, List.of());
+  }
+
+  /// Sets the source of commands. It should draw from few accounts, names or keys, so that commands
+  /// meet. It must use no other randomness, or a seed cannot be replayed.
+  public MachineSimulation<M, C, A> commands(Function<RandomGenerator, C> source) {
+    return new MachineSimulation<>(type, requireNonNull(source), reads);
+  }
+
+  /// Adds a read. A fault is found only if it shows in an answer or a read, so let the reads cover
+  /// the whole state.
+  public MachineSimulation<M, C, A> reads(Read<M> read) {
+    var all = new ArrayList<>(reads);
+    all.add(read);
+    return new MachineSimulation<>(type, commands, all);
+  }
+
+  /// Runs the seeds from 1 to `count`, and prints a line for each. Each seed draws its protocol.
+  public void runSeeds(int count) {
+    runSeeds(1, count);
+  }
+
+  /// The same from another seed on.
+  public void runSeeds(long first, int count) {
+    if (commands == null) {
+      throw new IllegalStateException(
+          "the simulation has no commands: call commands(random -> ...) first");
+    } else if (count < 1) {
+      throw new IllegalArgumentException("the number of seeds must be at least 1, not " + count);
+    } else if (Runtime.version().feature() < JAVA) {
+      throw new IllegalStateException(
+          ("the simulator needs Java %s, but this is Java %s. Run this test on Java %1$s, or skip"
+                  + " it here with @EnabledForJreRange(minVersion = %1$s)")
+              .formatted(JAVA, Runtime.version().feature()));
+    }
+    new Trial<>(type, commands, reads, System.out).run(first, count);
+  }
+
+  /// Runs one seed, such as that of a failure. A deterministic machine gets the same commands and
+  /// faults each time.
+  public void replay(long seed) {
+    runSeeds(seed, 1);
+  }
+}

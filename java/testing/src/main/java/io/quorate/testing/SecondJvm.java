@@ -1,0 +1,202 @@
+package io.quorate.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.Machine;
+import io.quorate.client.MachineType;
+import io.quorate.simulation.machines.LogEntry;
+import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.machines.Observation;
+import io.quorate.simulation.machines.Reference;
+import io.quorate.simulation.machines.Subject;
+import io.quorate.testing.MachineSimulation.Read;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Applies a log in another JVM. All copies of a simulation share one JVM, which hides their
+/// dependence on its date, time zone, locale, charset and hash codes.
+final class SecondJvm {
+  private static final int READ_EVERY = 10;
+  private static final int PATIENCE_SECONDS = 120;
+
+  /// @param read as in [Observation]
+  record Difference(long position, int read, String here, String there) {}
+
+  private record Command(String base64, long millis) implements Serializable {}
+
+  private record Result(long position, int read, String text) implements Serializable {}
+
+  /// @param holder the class whose static field has the machine's type
+  /// @param reads null for one that cannot be sent
+  private record Job(
+      Class<?> holder, String field, List<Command> log, List<@Nullable Read<?>> reads)
+      implements Serializable {}
+
+  private SecondJvm() {}
+
+  /// @param notes is told if the comparison is not possible
+  static <M extends Machine<C, A>, C, A extends @Nullable Object> Optional<Difference> compare(
+      MachineHistory<M, C, A> history,
+      List<Read<M>> reads,
+      Class<?> machineClass,
+      Consumer<String> notes) {
+    var field = fieldWith(history.subject().type(), machineClass);
+    if (field.isEmpty()) {
+      notes.accept("no check in a second JVM, because no static field holds the MachineType");
+      return Optional.empty();
+    }
+    var log = new ArrayList<Command>();
+    for (var entry : history.log()) {
+      var bytes = Base64.getEncoder().encodeToString(entry.command().toArray());
+      log.add(new Command(bytes, entry.context().time().toEpochMilli()));
+    }
+    var sent = new ArrayList<@Nullable Read<?>>();
+    reads.forEach(read -> sent.add(isSerializable(read) ? read : null));
+    var job = new Job(field.get().getDeclaringClass(), field.get().getName(), log, sent);
+    try {
+      return firstDifference(run(history.subject().type(), job), runInChild(job));
+    } catch (IOException | ClassNotFoundException e) {
+      notes.accept("no check in a second JVM: " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Difference> firstDifference(List<Result> here, List<Result> there) {
+    for (int i = 0; i < here.size(); i++) {
+      var own = here.get(i);
+      if (!own.equals(there.get(i))) {
+        return Optional.of(new Difference(own.position, own.read, own.text, there.get(i).text));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Searches the machine's class, and those of the callers.
+  private static Optional<Field> fieldWith(MachineType<?, ?, ?> type, Class<?> machineClass) {
+    var classes = new ArrayList<Class<?>>(List.of(machineClass, machineClass.getNestHost()));
+    StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .forEach(frame -> classes.add(frame.getDeclaringClass()));
+    return classes.stream()
+        .flatMap(each -> Stream.of(each.getDeclaredFields()))
+        .filter(each -> Modifier.isStatic(each.getModifiers()))
+        .filter(each -> each.getType().equals(MachineType.class))
+        .filter(each -> type.equals(Values.valueOf(each, null)))
+        .findFirst();
+  }
+
+  private static boolean isSerializable(Object value) {
+    try (var out = new ObjectOutputStream(OutputStream.nullOutputStream())) {
+      out.writeObject(value);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  private static List<Result> runInChild(Job job) throws IOException, ClassNotFoundException {
+    var file = Files.createTempFile("quorate-simulation-", ".log");
+    var output = Files.createTempFile("quorate-simulation-", ".txt");
+    try {
+      write(file, job);
+      var child =
+          new ProcessBuilder(command(file))
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile());
+      child.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+      var process = child.start();
+      process.onExit().completeOnTimeout(process, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+      if (process.destroyForcibly().onExit().join().exitValue() != 0) {
+        throw new IOException("it has failed\n" + new String(Files.readAllBytes(output), UTF_8));
+      }
+      return (List<Result>) read(file);
+    } finally {
+      Files.delete(file);
+      Files.delete(output);
+    }
+  }
+
+  /// One of the two zones has another date than ours at any time.
+  private static List<String> command(Path file) {
+    var east = ZoneId.of("GMT+14");
+    boolean isEastToday = LocalDate.now(east).equals(LocalDate.now(ZoneId.systemDefault()));
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-Duser.timezone=" + (isEastToday ? "GMT-12" : east),
+        "-Duser.language=" + (Locale.getDefault().getLanguage().equals("tr") ? "en" : "tr"),
+        "-Dfile.encoding=ISO-8859-1",
+        SecondJvm.class.getName(),
+        file.toString());
+  }
+
+  /// Replaces the job in a file by its results.
+  public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
+    var file = Path.of(arguments[0]);
+    var job = (Job) read(file);
+    var type = Values.valueOf(job.holder.getDeclaredField(job.field), null);
+    write(file, run((MachineType<?, ?, ?>) requireNonNull(type), job));
+    System.exit(0); // the machine's libraries may have threads
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <M extends Machine<C, A>, C, A extends @Nullable Object> List<Result> run(
+      MachineType<M, C, A> type, Job job) {
+    var results = new ArrayList<Result>();
+    try (var reference = new Reference<>(type, type.version())) {
+      var values = new Values(reference.machine().getClass());
+      for (int position = 1; position <= job.log.size(); position++) {
+        var command = job.log.get(position - 1);
+        var context =
+            new Machine.Context(position, Instant.ofEpochMilli(command.millis), type.version());
+        var entry = new LogEntry(Bytes.of(Base64.getDecoder().decode(command.base64)), context);
+        var answer = Subject.resultOf(() -> reference.apply(entry), values::describe);
+        results.add(new Result(position, Observation.ANSWER, answer));
+        for (int number = 0; number < job.reads.size() && position % READ_EVERY == 0; number++) {
+          var read = (Read<M>) job.reads.get(number);
+          if (read != null) {
+            var text = Subject.resultOf(() -> read.from(reference.machine()), values::describe);
+            results.add(new Result(position, number, text));
+          }
+        }
+      }
+    }
+    return results;
+  }
+
+  private static void write(Path file, Object value) throws IOException {
+    try (var out = new ObjectOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
+      out.writeObject(value);
+    }
+  }
+
+  private static Object read(Path file) throws IOException, ClassNotFoundException {
+    try (var in = new ObjectInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+      return in.readObject();
+    }
+  }
+}

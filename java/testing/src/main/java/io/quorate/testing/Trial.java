@@ -1,0 +1,80 @@
+package io.quorate.testing;
+
+import io.quorate.client.Machine;
+import io.quorate.client.MachineType;
+import io.quorate.simulation.machines.MachineHistory;
+import io.quorate.simulation.machines.Reference;
+import io.quorate.simulation.machines.Subject;
+import io.quorate.simulation.runs.Plan;
+import io.quorate.simulation.runs.Simulation;
+import io.quorate.testing.MachineSimulation.Read;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the seeds of a [MachineSimulation]. From here on, the code needs Java 25.
+final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
+  private static final int CHUNK_BYTES = 16 << 10;
+
+  private final Subject<M, C, A> subject;
+  private final List<Read<M>> reads;
+  private final Class<?> machineClass;
+  private final PrintStream out;
+
+  Trial(
+      MachineType<M, C, A> type,
+      Function<RandomGenerator, C> commands,
+      List<Read<M>> reads,
+      PrintStream out) {
+    var sample = type.create();
+    Reference.close(sample);
+    this.machineClass = sample.getClass();
+    this.subject = subject(type, commands, reads, machineClass);
+    this.reads = reads;
+    this.out = out;
+  }
+
+  private static <M extends Machine<C, A>, C, A extends @Nullable Object> Subject<M, C, A> subject(
+      MachineType<M, C, A> type,
+      Function<RandomGenerator, C> commands,
+      List<Read<M>> reads,
+      Class<?> machineClass) {
+    var functions = new ArrayList<Function<? super M, ? extends @Nullable Object>>();
+    reads.forEach(read -> functions.add(read::from));
+    var values = new Values(machineClass);
+    return new Subject<>(type, type.version(), commands, functions, values::describe, CHUNK_BYTES);
+  }
+
+  void run(long first, int count) {
+    for (int done = 0; done < count; done++) {
+      long seed = first + done;
+      var history = new MachineHistory<>(subject);
+      var report = Simulation.run(Plan.of(seed, Plan.protocolOf(seed)), history);
+      var violation = report.violation();
+      var failures = new FailureReport<>(history, machineClass, seed);
+      if (violation != null) {
+        throw failures.of(violation);
+      } else if (done == 0) {
+        var difference = SecondJvm.compare(history, reads, machineClass, this::print);
+        if (difference.isPresent()) {
+          throw failures.of(difference.get());
+        }
+      }
+      print(
+          "seed %s passes under %s: %s commands, %s snapshots loaded, %s faults of nodes"
+              .formatted(
+                  seed,
+                  report.plan().protocol().name(),
+                  history.log().size(),
+                  history.loads().size(),
+                  report.faults().values().stream().mapToInt(times -> times).sum()));
+    }
+  }
+
+  private void print(String line) {
+    out.println(subject.type().name() + ": " + line);
+  }
+}

@@ -1,0 +1,262 @@
+package io.quorate.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Context;
+import io.quorate.client.Codec;
+import io.quorate.client.Machine;
+import io.quorate.client.MachineType;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Each planted bug is found by the first seed, and explained.
+
+class MachineSimulationTest {
+
+  /// A right machine. Its subclasses each have one bug.
+  static class Sum implements Machine<Long, Long> {
+    static final MachineType<Sum, Long, Long> TYPE = type(Sum::new);
+
+    long total;
+    long count;
+
+    @Override
+    public Long apply(Long step, Context context) {
+      count++;
+      return total += step;
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      out.writeLong(total);
+      out.writeLong(count);
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      total = in.readLong();
+      count = in.readLong();
+    }
+  }
+
+  private static MachineType<Sum, Long, Long> type(Supplier<Sum> factory) {
+    return MachineType.of("sum", factory, Codec.LONG);
+  }
+
+  private static MachineSimulation<Sum, Long, Long> simulation(MachineType<Sum, Long, Long> type) {
+    return MachineSimulation.of(type)
+        .commands(random -> random.nextLong(100))
+        .reads(sum -> List.of(sum.total, sum.count));
+  }
+
+  private static AbstractThrowableAssert<?, ?> failureOf(MachineSimulation<?, ?, ?> simulation) {
+    return assertThatThrownBy(() -> simulation.runSeeds(1))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll("\"sum\" fails with seed 1", ".replay(1)")
+        .satisfies(failure -> System.out.println(failure.getMessage()));
+  }
+
+  private static AbstractThrowableAssert<?, ?> failureOf(Supplier<Sum> factory) {
+    return failureOf(simulation(type(factory)));
+  }
+
+  @Test
+  void aRightMachinePasses() {
+    var lines = new ByteArrayOutputStream();
+    new Trial<>(
+            Sum.TYPE, random -> 1L, List.of(sum -> sum.total), new PrintStream(lines, true, UTF_8))
+        .run(1, 2);
+
+    assertThat(lines.toString(UTF_8).lines())
+        .hasSize(2)
+        .allMatch(line -> line.matches("sum: seed . passes .*: [1-9]\\d+ commands, [1-9].*"));
+  }
+
+  static final class UnsavedField extends Sum {
+    long fees;
+
+    @Override
+    public Long apply(Long step, Context context) {
+      return super.apply(step - fees++ % 7, context);
+    }
+  }
+
+  @Test
+  void anUnsavedField() {
+    failureOf(UnsavedField::new)
+        .hasMessageContainingAll(
+            "has loaded the snapshot", "do not keep the field UnsavedField.fees", "becomes 0");
+  }
+
+  static final class WithClock extends Sum {
+    @Override
+    public Long apply(Long step, Context context) {
+      return super.apply(LongStream.of(step).map(any -> System.currentTimeMillis()).sum(), context);
+    }
+  }
+
+  @Test
+  void aClock() {
+    failureOf(WithClock::new)
+        .hasMessageContainingAll(
+            "the answer to command 1\n",
+            "(MachineSimulationTest.java:",
+            "reads a clock: System.currentTimeMillis");
+  }
+
+  static final class WithChance extends Sum {
+    @Override
+    public Long apply(Long step, Context context) {
+      return super.apply(step + ThreadLocalRandom.current().nextInt(), context);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aRandomNumber() {
+    failureOf(WithChance::new).hasMessageContaining("draws a random number: ThreadLocalRandom");
+  }
+
+  static final class WithStatic extends Sum {
+    static final AtomicLong IDS = new AtomicLong();
+
+    @Override
+    public Long apply(Long step, Context context) {
+      return super.apply(IDS.incrementAndGet(), context);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aStaticField() {
+    failureOf(WithStatic::new).hasMessageContaining("The static field WithStatic.IDS changes");
+  }
+
+  /// A loaded set has a smaller table than one that was once full.
+  static final class WithHashSet extends Sum {
+    final Set<Long> open = new HashSet<>();
+
+    @Override
+    public Long apply(Long step, Context context) {
+      if (context.position() == 1) {
+        LongStream.range(0, 100).forEach(open::add);
+        open.clear();
+      }
+      open.add(step);
+      long first = open.iterator().next();
+      if (open.size() > 5) {
+        open.remove(first);
+      }
+      return first;
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      for (long each : open) {
+        out.writeByte((int) each);
+      }
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      for (byte each : in.readAllBytes()) {
+        open.add((long) each);
+      }
+    }
+  }
+
+  @Test
+  void theOrderOfAHashSet() {
+    failureOf(WithHashSet::new)
+        .hasMessageContainingAll("the order in the field WithHashSet.open", "use a TreeSet");
+  }
+
+  static final class WithIdentityHashes extends Sum {
+    @Override
+    public Long apply(Long step, Context context) {
+      var queue = new HashSet<AtomicLong>();
+      LongStream.range(0, 10).forEach(each -> queue.add(new AtomicLong(each)));
+      return super.apply(queue.iterator().next().get(), context);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void hashCodesOfObjects() {
+    failureOf(WithIdentityHashes::new).hasMessageContaining("order of a hash set or map: HashSet");
+  }
+
+  static final class WithDate extends Sum {
+    static final MachineType<Sum, Long, Long> TYPE = type(WithDate::new);
+
+    @Override
+    public Long apply(Long step, Context context) {
+      var date = LocalDate.ofInstant(context.time(), ZoneId.systemDefault());
+      return super.apply(date.atStartOfDay(ZoneId.systemDefault()).toEpochSecond(), context);
+    }
+  }
+
+  @Test
+  void theTimeZoneOfTheJvm() {
+    failureOf(simulation(WithDate.TYPE))
+        .hasMessageContainingAll("a second JVM", "ZoneId.systemDefault");
+  }
+
+  @Tag("slow")
+  @Test
+  void aReadThatWrites() {
+    failureOf(simulation(Sum.TYPE).reads(sum -> sum.total++))
+        .hasMessageContaining("Read 2 changes the field Sum.total");
+  }
+
+  static final class Throwing extends Sum {
+    @Override
+    public Long apply(Long step, Context context) {
+      return super.apply(100 / (step % 10), context);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void anException() {
+    failureOf(Throwing::new)
+        .hasMessageMatching("(?s).*command \\d+ +\\d?0\n.*ordinary answer.*")
+        .hasCauseInstanceOf(ArithmeticException.class);
+  }
+
+  static final class ShortSnapshot extends Sum {
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      out.writeLong(total);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aLoadThatReadsTooMuch() {
+    failureOf(ShortSnapshot::new).hasMessageContaining("load does not read exactly what save");
+  }
+
+  @Test
+  void aSimulationNeedsCommands() {
+    assertThatThrownBy(() -> MachineSimulation.of(Sum.TYPE).runSeeds(1))
+        .hasMessageContaining("call commands(");
+  }
+}
