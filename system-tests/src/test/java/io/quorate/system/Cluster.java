@@ -161,6 +161,15 @@ public final class Cluster implements AutoCloseable {
     return run(commandLine(arguments));
   }
 
+  /// Restores the data directory of a node that is not running.
+  public Ran restore(int node, Path file, String... more) throws IOException, InterruptedException {
+    var command = quorate("snapshot", "restore", file.toString());
+    flags(node).stream().filter(flag -> !flag.contains("-client-")).forEach(command::add);
+    command.removeIf(flag -> flag.startsWith("--listen-") || flag.startsWith("--warm-up"));
+    command.addAll(List.of(more));
+    return run(command);
+  }
+
   /// The command line for [#command].
   public List<String> commandLine(String... arguments) {
     var command = quorate(arguments);

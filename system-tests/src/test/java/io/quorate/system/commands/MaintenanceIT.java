@@ -55,15 +55,6 @@ class MaintenanceIT {
 
   // Snapshots
 
-  private static Ran restore(Cluster cluster, int node, Path file, String... more)
-      throws Exception {
-    var command = Cluster.quorate("snapshot", "restore", file.toString());
-    cluster.flags(node).stream().filter(flag -> !flag.contains("-client-")).forEach(command::add);
-    command.removeIf(flag -> flag.startsWith("--listen-") || flag.startsWith("--warm-up"));
-    command.addAll(List.of(more));
-    return Cluster.run(command);
-  }
-
   private static void fill(Node node) {
     for (int i = 0; i < 500; i++) {
       node.put("key/%03d".formatted(i), ByteString.copyFrom(new byte[2_000]));
@@ -110,14 +101,14 @@ class MaintenanceIT {
       assertThat(status).contains("\"revision\":" + revision, "\"totalKey\":503");
       checkDamaged(file);
 
-      assertThat(restore(old, 1, file).err()).contains("would have the same id as the old one");
+      assertThat(old.restore(1, file).err()).contains("would have the same id as the old one");
       refusesWhatCannotBe(restored, file);
       throughALink(restored, 1, file);
       whereAKilledProcessLeftSomething(restored, 2, file);
-      assertThat(restore(restored, 2, file).err()).contains("is not empty");
+      assertThat(restored.restore(2, file).err()).contains("is not empty");
       refusesAMemberThatBeganEmpty(restored);
       long revisionAfter = revision + 1; // the session's key is deleted
-      assertThat(out(restore(restored, 3, file, "-o", "json")))
+      assertThat(out(restored.restore(3, file, "-o", "json")))
           .contains("\"revision\":" + revisionAfter);
       restored.start(3);
       for (int i = 1; i <= 3; i++) {
@@ -129,14 +120,14 @@ class MaintenanceIT {
 
   private static void refusesWhatCannotBe(Cluster restored, Path file) throws Exception {
     var most = Long.toString(Long.MAX_VALUE);
-    var ran = restore(restored, 1, file, "--bump-revision=" + most, "--mark-compacted");
+    var ran = restored.restore(1, file, "--bump-revision=" + most, "--mark-compacted");
     assertThat(ran.exit()).isEqualTo(2);
     assertThat(ran.err()).hasLineCount(1).contains("--bump-revision " + most + " is too large");
     var usual = restored.data(1);
     try (var small = SmallDisk.mount(usual.resolveSibling("too-small"), "1m")) {
       for (var place : List.of(small.directory(), small.directory().resolve("new"))) {
         restored.data(1, place);
-        var full = restore(restored, 1, file);
+        var full = restored.restore(1, file);
         assertThat(full.exit()).isEqualTo(2);
         assertThat(full.err()).hasLineCount(1).contains("No space left on device");
       }
@@ -150,7 +141,7 @@ class MaintenanceIT {
     var real = restored.data(node).resolveSibling("real");
     Files.createDirectory(real);
     Files.createSymbolicLink(restored.data(node), real);
-    out(restore(restored, node, file));
+    out(restored.restore(node, file));
     assertThat(restored.data(node)).isSymbolicLink();
     assertThat(real.resolve("identity")).exists();
   }
@@ -167,7 +158,7 @@ class MaintenanceIT {
     var old = out(Cluster.run(Cluster.quorate("snapshot", "status", file.toString())));
     var oldCluster = old.substring(old.lastIndexOf(' ') + 1);
     assertThat(oldCluster).matches("[0-9a-f]{8,16}");
-    assertThat(out(restore(restored, node, file))).contains("CLUSTER").doesNotContain(oldCluster);
+    assertThat(out(restored.restore(node, file))).contains("CLUSTER").doesNotContain(oldCluster);
     try (var inside = Files.list(restored.data(node))) {
       assertThat(inside.map(path -> path.getFileName().toString()))
           .containsExactlyInAnyOrder("identity", "journal", "lock", "members", "store");
@@ -231,7 +222,7 @@ class MaintenanceIT {
       assertThat(run(old, "snapshot", "save", directory.toString(), "--all-groups").err())
           .contains("is not empty: choose a new directory");
       for (int i = 1; i <= 3; i++) {
-        assertThat(out(restore(restored, i, directory)).lines()).hasSize(5);
+        assertThat(out(restored.restore(i, directory)).lines()).hasSize(5);
       }
       restored.startAll();
       try (var client = QuorateClient.connect(restored.endpoints().split(","))) {

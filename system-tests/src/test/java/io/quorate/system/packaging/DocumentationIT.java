@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.server.disk.Trees;
+import io.quorate.server.local.LocalMember;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import java.io.IOException;
@@ -23,7 +24,7 @@ class DocumentationIT {
   private static final Path DOCS = Path.of("..", "docs");
   private static final Path WORK = Path.of("target", "it", "documentation").toAbsolutePath();
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final Pattern PROGRAM = Pattern.compile("public class (\\w+)");
+  private static final Pattern PROGRAM = Pattern.compile("public (?:class|record) (\\w+)");
   private static final String DEFAULT_ADDRESS = "127.0.0.1:2379";
   private static final List<String> PAGES =
       List.of(
@@ -104,6 +105,41 @@ class DocumentationIT {
         out(JDK.resolve("java"), "-XX:TieredStopAtLevel=1", "-cp", path, name);
       }
     }
+  }
+
+  /// The simulator's jar gets no library but the client's.
+  @Test
+  void machineExamplesWork() throws Exception {
+    var simulator = Built.jar("java/testing/target", "testing") + ":" + Built.CLIENT_JAR;
+    var path = WORK + ":" + Built.embeddedClassPath();
+    var compile = new ArrayList<Object>(List.of(JDK.resolve("javac"), "--release", "17", "-cp"));
+    compile.add(path + ":" + simulator + ":" + System.getProperty("java.class.path"));
+    var examples = new ArrayList<>(examples("machines.md"));
+    examples.add(
+        "public class Run { public static void main(String[] all) { new"
+            + " CounterTest().survivesFaults(); } }");
+    for (var example : examples) {
+      compile.add(write(example, 0, DEFAULT_ADDRESS) + ".java");
+    }
+    out(compile.toArray());
+    var node = LocalMember.onFreePorts(1);
+    var visits =
+        new ArrayList<Object>(
+            List.of(JDK.resolve("java"), "-XX:TieredStopAtLevel=1", "-cp", path, "Visits"));
+    visits.addAll(node.getFirst().flags(node, "visits", WORK.resolve("visits")));
+
+    assertThat(out(visits.toArray())).isEqualTo("1 1 1");
+    assertThat(out(visits.toArray())).isEqualTo("2 2 2");
+    assertThat(
+            out(
+                    JDK.resolve("java"),
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    WORK + ":" + simulator,
+                    "Run")
+                .lines())
+        .hasSize(5)
+        .allMatch(line -> line.matches("counter: seed . passes .*"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.quorate.system.packaging.OutsideProject.dependency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.server.local.LocalMember;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Builds Maven projects from the dependencies and the code that the documents show.
 @Tag(Programs.TAG)
@@ -78,6 +80,34 @@ class OutsideProjectsIT {
     assertThat(directory.resolve("target/surefire-reports/TEST-OrdersTest.xml"))
         .content()
         .contains("name=\"java.specification.version\" value=\"%s\"".formatted(java));
+  }
+
+  /// On Java 17, the simulation says what it needs.
+  @ParameterizedTest(name = "Java {0}")
+  @ValueSource(ints = {17, 25})
+  void aClassOfItsOwnIsReplicated(int java) throws Exception {
+    var project = OutsideProject.onJava(java, directory);
+    project.writePom(
+        "",
+        block("embedding.md", ">quorate-embedded<")
+            + block("embedding.md", ">quorate-junit<")
+            + dependency("org.junit.jupiter:junit-jupiter:6.1.3"));
+    project.write("src/main/java/Counter.java", block("machines.md", "class Counter "));
+    var node = LocalMember.onFreePorts(1);
+    var flags =
+        String.join("\", \"", node.getFirst().flags(node, "visits", directory.resolve("data")));
+    project.write(
+        "src/main/java/Visits.java",
+        block("machines.md", "class Visits").replace("start(flags)", "start(\"" + flags + "\")"));
+    project.write("src/test/java/CounterTest.java", block("machines.md", "class CounterTest"));
+    project.compile();
+
+    assertThat(project.runMain("Visits")).isEqualTo("1 1 1");
+    assertThat(project.runMain("Visits")).isEqualTo("2 2 2");
+    assertThat(project.maven("test", "-Dmaven.test.failure.ignore"))
+        .contains(
+            java == 17 ? "the simulator needs Java 25" : "Tests run: 1, Failures: 0, Errors: 0")
+        .doesNotContain("no check in a second JVM");
   }
 
   /// As `examples/README.md` says.
