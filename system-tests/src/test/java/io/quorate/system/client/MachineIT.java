@@ -111,7 +111,14 @@ class MachineIT {
           .contains("the log of a machine");
       saved = tally.read(Tally::state);
       assertThat(stateOfANewCopy(cluster)).isEqualTo(saved);
-      cluster.command("snapshot", "save", backup.toString(), "--all-groups").success();
+      Cluster.run(
+              Cluster.quorate(
+                  "snapshot",
+                  "save",
+                  backup.toString(),
+                  "--all-groups",
+                  "--endpoints=" + cluster.endpoint(1)))
+          .success();
     }
     try (var restored = Cluster.of(1, "machine-restored")) {
       restored.restore(1, backup, "--bump-revision=1000", "--mark-compacted").success();
