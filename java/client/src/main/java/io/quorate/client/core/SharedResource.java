@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A lease or session that is created on demand. Callers share its creation, each with its own
 /// deadline. The creation ends when no caller waits.
-final class SharedResource<T> {
+public final class SharedResource<T> {
 
-  interface Factory<T> {
+  public interface Factory<T> {
     /// @param onRetry receives each failure after which the creation continues
     Promise<T> create(Task task, Consumer<CallError> onRetry);
   }
@@ -21,12 +21,12 @@ final class SharedResource<T> {
   private @Nullable T current;
   private @Nullable Creation creation;
 
-  SharedResource(Factory<T> factory, Predicate<T> isUsable) {
+  public SharedResource(Factory<T> factory, Predicate<T> isUsable) {
     this.factory = factory;
     this.isUsable = isUsable;
   }
 
-  Promise<T> get(Task task) {
+  public Promise<T> get(Task task) {
     if (current != null && isUsable.test(current)) {
       return Promise.of(current);
     } else if (creation != null) {

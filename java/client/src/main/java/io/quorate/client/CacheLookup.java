@@ -1,0 +1,37 @@
+package io.quorate.client;
+
+import io.quorate.client.core.cache.Reading;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The result of [SharedCache#lookup]. After a miss, read the source and pass its value to
+/// [#store].
+public final class CacheLookup<V> {
+  private final SharedCache<V> cache;
+  private final @Nullable Reading<V> reading;
+  private final @Nullable V value;
+
+  /// @param reading null if no node has answered
+  CacheLookup(SharedCache<V> cache, @Nullable Reading<V> reading, @Nullable V value) {
+    this.cache = cache;
+    this.reading = reading;
+    this.value = value;
+  }
+
+  /// The cached value; empty for a miss.
+  public Optional<V> value() {
+    return Optional.ofNullable(value);
+  }
+
+  boolean isAnswered() {
+    return reading != null;
+  }
+
+  /// Stores a value that was read from the source after this lookup. The value is dropped if the
+  /// key was evicted, replaced or cleared since, however long ago that was. Any thread may call it.
+  ///
+  /// @return whether the value is known to be stored; false also if the cluster is unavailable
+  public boolean store(V loaded) {
+    return reading != null && cache.store(reading, loaded);
+  }
+}

@@ -1,0 +1,299 @@
+package io.quorate.client;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.cache.CacheProtocol;
+import io.quorate.client.core.cache.LocalCopies;
+import io.quorate.client.core.cache.Reading;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A cache that all programs with the same name, group and namespace share. It is thread-safe.
+///
+/// - A hit fulfils the cache's [level][CacheBuilder#consistency]. If the cache cannot keep its
+///   level, a lookup is a miss, or [fails][CacheBuilder#failingWhenUnavailable].
+/// - A value that was loaded before an eviction is never stored after it. So change the source
+///   first, and then call [#evict].
+/// - A program always sees its own evictions and puts.
+///
+/// Hits of a local copy return the same object, so the program must not change values.
+///
+/// @param <V> the type of the values
+public final class SharedCache<V> implements AutoCloseable {
+  private static final long WARNING_PAUSE = 60 * Loop.SECOND;
+
+  private final String name;
+  private final Codec<V> codec;
+  private final Function<ByteString, V> decoder;
+  private final Calls writes;
+  private final Calls lookups;
+  private final long loadWait;
+  private final boolean failsWhenUnavailable;
+  private final LocalCopies<V> copies;
+  private final CacheProtocol<V> protocol;
+  private final Subscription subscription;
+  private final LoadingThreads loading = new LoadingThreads();
+  private final CacheCounters counters = new CacheCounters();
+  private final AtomicLong nextWarning = new AtomicLong();
+  private volatile boolean isClosed;
+
+  SharedCache(CacheBuilder<V> settings) {
+    name = settings.name;
+    codec = settings.codec;
+    decoder = bytes -> Objects.requireNonNull(codec.decode(bytes.toByteArray()), "decoded null");
+    writes = settings.calls;
+    lookups = writes.with(writes.view().within(Shell.nanos(settings.lookupTimeout)).retryingFor(0));
+    loadWait = Shell.nanos(settings.loadWait);
+    failsWhenUnavailable = settings.failsWhenUnavailable;
+    copies = new LocalCopies<>(new ConcurrentHashMap<>(), settings.maxLocalBytes);
+    protocol =
+        new CacheProtocol<>(
+            name, settings.consistency.level(), settings.timeToLive.toSeconds(), copies);
+    subscription = new Subscription(writes.shell(), failure -> {});
+    subscription.begin(writes.view(), this::keepCopies);
+  }
+
+  private void keepCopies(Task task) {
+    protocol.begin(
+        task,
+        why -> subscription.tell(() -> warn("drops its local copies", QuorateException.of(why))));
+  }
+
+  /// Returns a builder for a cache in the group and namespace of a client.
+  public static <V> CacheBuilder<V> builder(QuorateClient client, String name, Codec<V> codec) {
+    return new CacheBuilder<>(client.calls(), name, codec);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /// Returns the cached value; empty for a miss.
+  public Optional<V> get(String key) {
+    var local = localHit(key);
+    return local != null ? Optional.of(local) : counted(read(key)).value();
+  }
+
+  /// Returns the cached value, or loads and stores it. Callers that miss at the same time each run
+  /// their loader.
+  ///
+  /// @param loader reads the source on the calling thread, and must not return null. The caller
+  ///   gets its exceptions
+  public V get(String key, Function<String, ? extends V> loader) {
+    var local = localHit(key);
+    return local != null ? local : valueOrLoad(key, read(key), loader);
+  }
+
+  /// The same, but one caller in all programs loads the value while the others wait. A caller also
+  /// loads it after [CacheBuilder#loadWait], or if the cluster is unavailable.
+  public V getLoadingOnce(String key, Function<String, ? extends V> loader) {
+    var local = localHit(key);
+    if (local != null) {
+      return local;
+    }
+    long end = lookups.shell().now() + loadWait;
+    while (true) {
+      // A waiter reads again. The value of the other thread may be older than an eviction.
+      var found = read(key);
+      long left = end - lookups.shell().now();
+      if (found.value().isPresent() || !found.isAnswered() || left <= 0) {
+        return valueOrLoad(key, found, loader);
+      } else if (loading.enterOrAwait(key, left)) {
+        try {
+          return loadInTurn(key, left, loader);
+        } finally {
+          loading.leave(key);
+        }
+      }
+    }
+  }
+
+  private V loadInTurn(String key, long limit, Function<String, ? extends V> loader) {
+    var turn =
+        unlessUnavailable(() -> lookups.run(task -> protocol.awaitTurn(task, key, limit)))
+            .flatMap(Function.identity());
+    try {
+      return valueOrLoad(key, read(key), loader);
+    } finally {
+      turn.ifPresent(hold -> lookups.shell().post(hold::release));
+    }
+  }
+
+  /// Looks a key up, for a caller that loads the value by itself.
+  public CacheLookup<V> lookup(String key) {
+    var copy = copy(key);
+    var value = decode(copy);
+    if (value == null) {
+      return counted(read(key));
+    }
+    counters.localHits.increment();
+    return new CacheLookup<>(this, copy, value);
+  }
+
+  private @Nullable Reading<V> copy(String key) {
+    requireOpen();
+    return protocol.copy(key);
+  }
+
+  private @Nullable V localHit(String key) {
+    var value = decode(copy(key));
+    if (value != null) {
+      counters.localHits.increment();
+    }
+    return value;
+  }
+
+  private CacheLookup<V> read(String key) {
+    requireValid(key);
+    try {
+      var found =
+          unlessUnavailable(() -> lookups.run(task -> protocol.read(task, key))).orElse(null);
+      return new CacheLookup<>(this, found, decode(found));
+    } catch (QuorateException e) {
+      counters.misses.increment();
+      throw e;
+    }
+  }
+
+  /// A value of another version of the program counts as a miss, so that a load replaces it.
+  private @Nullable V decode(@Nullable Reading<V> reading) {
+    try {
+      return reading == null ? null : reading.value(decoder);
+    } catch (RuntimeException e) {
+      counters.failures.increment();
+      warn("ignores a value that its codec cannot read", e);
+      return null;
+    }
+  }
+
+  private CacheLookup<V> counted(CacheLookup<V> found) {
+    (found.value().isPresent() ? counters.remoteHits : counters.misses).increment();
+    return found;
+  }
+
+  private V valueOrLoad(String key, CacheLookup<V> found, Function<String, ? extends V> loader) {
+    var cached = counted(found).value();
+    if (cached.isPresent()) {
+      return cached.get();
+    }
+    V loaded =
+        Objects.requireNonNull(
+            loader.apply(key),
+            "the loader of a cache has returned null: use a value that stands for nothing");
+    found.store(loaded);
+    return loaded;
+  }
+
+  /// A failure is never thrown, because the caller has its value.
+  boolean store(Reading<V> miss, V value) {
+    var bytes = ByteString.copyFrom(codec.encode(value));
+    try {
+      boolean isStored = lookups.run(task -> protocol.store(task, miss, bytes));
+      (isStored ? counters.puts : counters.rejectedLoads).increment();
+      return isStored;
+    } catch (QuorateException e) {
+      counters.failures.increment();
+      warn("cannot store a loaded value", e);
+      return false;
+    }
+  }
+
+  /// Replaces the value of a key, after its source has changed. Of two concurrent puts, the older
+  /// value may stay. So prefer [#evict] if several threads can change the same source.
+  ///
+  /// @throws QuorateException if the old value may still be cached, or the new one is refused
+  public void put(String key, V value) {
+    requireValid(key);
+    ByteString bytes;
+    try {
+      bytes = ByteString.copyFrom(codec.encode(value));
+    } catch (RuntimeException e) {
+      evict(key); // the old value is outdated all the same
+      throw e;
+    }
+    write(task -> protocol.put(task, key, bytes));
+    counters.puts.increment();
+  }
+
+  /// Removes the value of a key, after its source has changed.
+  ///
+  /// @throws QuorateException if the old value may still be cached. The call can be repeated
+  public void evict(String key) {
+    requireValid(key);
+    write(task -> protocol.evict(task, key));
+    counters.evictions.increment();
+  }
+
+  /// Evicts all keys at once.
+  ///
+  /// @throws QuorateException if old values may still be cached. The call can be repeated
+  public void clear() {
+    write(protocol::clear);
+    counters.evictions.increment();
+  }
+
+  /// An interrupt does not prevent the write, because the source has changed already.
+  private void write(Function<Task, Promise<Done>> work) {
+    requireOpen();
+    try {
+      writes.start(work).awaitUninterruptibly();
+    } catch (QuorateException e) {
+      counters.failures.increment();
+      throw e;
+    }
+  }
+
+  private <T> Optional<T> unlessUnavailable(Supplier<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (QuorateException e) {
+      counters.failures.increment();
+      if (failsWhenUnavailable) {
+        throw e;
+      }
+      warn("answers with misses", e);
+      return Optional.empty();
+    }
+  }
+
+  private void warn(String what, RuntimeException cause) {
+    long now = writes.shell().now();
+    long due = nextWarning.get();
+    if (now >= due && nextWarning.compareAndSet(due, now + WARNING_PAUSE)) {
+      System.getLogger("io.quorate.client")
+          .log(
+              System.Logger.Level.WARNING,
+              "cache \"%s\" %s: %s".formatted(name, what, cause.getMessage()));
+    }
+  }
+
+  private static void requireValid(String key) {
+    ByteSequence.of(key); // refuses a key that UTF-8 cannot encode
+  }
+
+  private void requireOpen() {
+    if (isClosed) {
+      throw new IllegalStateException("cache \"%s\" is closed".formatted(name));
+    }
+  }
+
+  /// Returns the counters of this object. It calls no node.
+  public CacheStatistics statistics() {
+    return counters.statistics(copies);
+  }
+
+  /// Drops the local copies, and ends their watch. The entries stay in the cluster.
+  @Override
+  public void close() {
+    isClosed = true;
+    subscription.close();
+  }
+}

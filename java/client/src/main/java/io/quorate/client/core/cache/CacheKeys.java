@@ -1,0 +1,134 @@
+package io.quorate.client.core.cache;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.Compare;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.PutRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.client.core.recipes.Keys;
+import io.quorate.client.core.recipes.LockQueue;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32;
+
+/// The keys of one cache in the store, and the transactions that change them.
+///
+/// | key below `quorate/cache/NAME/` | meaning |
+/// | --- | --- |
+/// | `entries/KEY` | the value, on a lease |
+/// | `markers/SLOT` | is written whenever a key of this slot is evicted or replaced |
+/// | `cleared` | is written whenever the cache is cleared |
+/// | `loads/KEY/` | the queue of those who want to load the key |
+///
+/// Markers never expire. A client can pause for any time between its last look at a clock and the
+/// arrival of its request, so no life of a marker would be long enough. Keys share a fixed number
+/// of markers instead. A marker that was written for another key only costs a further load.
+final class CacheKeys {
+  /// All clients of a cache must agree on this number and on the hash function.
+  private static final int SLOTS = 16_384;
+
+  private final String directory;
+  private final Keys entries;
+  private final Keys cleared;
+
+  CacheKeys(String name) {
+    directory = "quorate/cache/" + escaped(name) + "/";
+    entries = below("entries");
+    cleared = single("cleared");
+  }
+
+  /// A slash would put keys into the directory of another cache or queue.
+  private static String escaped(String name) {
+    return name.replace("%", "%25").replace("/", "%2F");
+  }
+
+  private Keys single(String path) {
+    return Keys.single(ByteString.copyFromUtf8(directory + path));
+  }
+
+  private Keys below(String folder) {
+    return new Keys(single(folder + "/").key(), single(folder + (char) ('/' + 1)).key());
+  }
+
+  Keys entries() {
+    return entries;
+  }
+
+  Keys entry(String key) {
+    return single("entries/" + key);
+  }
+
+  /// The inverse of [#entry].
+  String keyOf(ByteString entry) {
+    return entry.substring(entries.key().size()).toStringUtf8();
+  }
+
+  private Keys marker(String key) {
+    var hash = new CRC32();
+    hash.update(key.getBytes(StandardCharsets.UTF_8));
+    return single("markers/" + Long.toHexString(hash.getValue() % SLOTS));
+  }
+
+  LockQueue loads(String key) {
+    return new LockQueue(directory + "loads/" + escaped(key) + "/", false);
+  }
+
+  /// Stores a value, unless the key was stored, evicted or cleared after a revision.
+  TxnRequest store(String key, ByteString value, long lease, long revision) {
+    return TxnRequest.newBuilder()
+        .addCompare(isUnchangedSince(revision, entry(key)))
+        .addCompare(isUnchangedSince(revision, marker(key)))
+        .addCompare(isUnchangedSince(revision, cleared))
+        .addSuccess(put(entry(key), value, lease))
+        .build();
+  }
+
+  /// Writes the marker too, because the entry may expire before a slow load ends.
+  TxnRequest replace(String key, ByteString value, long lease) {
+    return TxnRequest.newBuilder()
+        .addSuccess(put(entry(key), value, lease))
+        .addSuccess(mark(marker(key)))
+        .build();
+  }
+
+  TxnRequest evict(String key) {
+    return TxnRequest.newBuilder()
+        .addSuccess(delete(entry(key)))
+        .addSuccess(mark(marker(key)))
+        .build();
+  }
+
+  TxnRequest clear() {
+    return TxnRequest.newBuilder()
+        .addSuccess(delete(entries))
+        .addSuccess(delete(below("markers")))
+        .addSuccess(mark(cleared))
+        .build();
+  }
+
+  private static Compare isUnchangedSince(long revision, Keys single) {
+    return Compare.newBuilder()
+        .setKey(single.key())
+        .setTarget(Compare.CompareTarget.MOD)
+        .setResult(Compare.CompareResult.LESS)
+        .setModRevision(revision + 1)
+        .build();
+  }
+
+  private static RequestOp mark(Keys marker) {
+    return put(marker, ByteString.EMPTY, 0);
+  }
+
+  private static RequestOp put(Keys single, ByteString value, long lease) {
+    var put = PutRequest.newBuilder().setKey(single.key()).setValue(value).setLease(lease);
+    return RequestOp.newBuilder().setRequestPut(put).build();
+  }
+
+  private static RequestOp delete(Keys keys) {
+    return RequestOp.newBuilder().setRequestDeleteRange(deletion(keys)).build();
+  }
+
+  static DeleteRangeRequest deletion(Keys keys) {
+    return DeleteRangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).build();
+  }
+}

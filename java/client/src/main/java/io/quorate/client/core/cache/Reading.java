@@ -1,0 +1,50 @@
+package io.quorate.client.core.cache;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.core.History;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// What a cache held for one key at one revision. Any thread may use it.
+///
+/// @param <V> the type of the decoded value
+public final class Reading<V> {
+  /// An estimate of the objects and map nodes that a local copy needs.
+  private static final int OVERHEAD_BYTES = 256;
+
+  final String key;
+  final History history;
+  final long revision;
+  private final @Nullable ByteString bytes;
+  private volatile @Nullable V value;
+
+  /// Whether it was a hit since [LocalCopies] last looked. A lost update only costs a read.
+  boolean isUsed;
+
+  /// @param bytes null for a miss
+  Reading(String key, History history, long revision, @Nullable ByteString bytes) {
+    this.key = key;
+    this.history = history;
+    this.revision = revision;
+    this.bytes = bytes;
+  }
+
+  public boolean isHit() {
+    return bytes != null;
+  }
+
+  /// Returns the value; null for a miss. The first caller decodes it, so that a codec never runs on
+  /// the loop.
+  public @Nullable V value(Function<ByteString, V> decoder) {
+    var known = value;
+    if (known == null && bytes != null) {
+      known = decoder.apply(bytes);
+      value = known;
+    }
+    return known;
+  }
+
+  long weight() {
+    return (long) OVERHEAD_BYTES + key.length() + (bytes == null ? 0 : bytes.size());
+  }
+}

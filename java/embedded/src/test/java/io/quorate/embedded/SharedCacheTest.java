@@ -1,0 +1,188 @@
+package io.quorate.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.CacheBuilder;
+import io.quorate.client.Codec;
+import io.quorate.client.Consistency;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.SharedCache;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/// The public side of a shared cache, with real threads and a real node.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(60)
+class SharedCacheTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final EmbeddedCluster cluster = EmbeddedCluster.start();
+  private final QuorateClient first = cluster.connect();
+  private final QuorateClient second = cluster.connect();
+  private String name = "";
+
+  @BeforeEach
+  void nameTheCache(TestInfo test) {
+    name = test.getDisplayName();
+  }
+
+  @AfterAll
+  void close() {
+    first.close();
+    second.close();
+    cluster.close();
+  }
+
+  private CacheBuilder<String> cache(QuorateClient client) {
+    return SharedCache.builder(client, name, Codec.STRING).lookupTimeout(PATIENCE);
+  }
+
+  private static void awaitLocalHit(SharedCache<String> cache, String key) {
+    for (long before = cache.statistics().localHits(); cache.statistics().localHits() == before; ) {
+      assertThat(cache.get(key)).isPresent();
+    }
+  }
+
+  @Test
+  void oneCallerOfAllProgramsLoads() throws Exception {
+    var loads = new AtomicInteger();
+    var north = cache(first).build();
+    var south = cache(second).consistency(Consistency.maxStaleness(PATIENCE)).build();
+    var callers = new ArrayList<Callable<String>>();
+    for (int i = 0; i < 20; i++) {
+      var cache = i % 2 == 0 ? north : south;
+      callers.add(() -> cache.getLoadingOnce("tea", key -> "price " + loads.incrementAndGet()));
+    }
+    var threads = Executors.newFixedThreadPool(callers.size());
+    for (var each : threads.invokeAll(callers)) {
+      assertThat(each.get()).isEqualTo("price 1");
+    }
+    threads.shutdown();
+    assertThat(north.statistics().misses() + south.statistics().misses()).isOne();
+    assertThat(north.statistics().hits() + south.statistics().hits()).isEqualTo(19);
+  }
+
+  @Test
+  void callerLoadsByItselfIfAnotherTakesTooLong() {
+    var north = cache(first).loadWait(Duration.ofMillis(200)).build();
+    var south = cache(second).loadWait(Duration.ofMillis(200)).build();
+    var slow =
+        north.getLoadingOnce(
+            "tea",
+            key -> {
+              var inNorth =
+                  CompletableFuture.supplyAsync(() -> north.getLoadingOnce(key, same -> "a"));
+              assertThat(inNorth.join()).isEqualTo("a");
+              south.evict(key);
+              assertThat(south.getLoadingOnce(key, same -> "b")).isEqualTo("b");
+              return "slow";
+            });
+    assertThat(slow).isEqualTo("slow");
+    assertThat(north.get("tea")).contains("b");
+    assertThat(north.statistics().rejectedLoads()).isOne();
+  }
+
+  @Test
+  void failedLoaderEndsItsTurn() {
+    var north = cache(first).loadWait(Duration.ofDays(1)).build();
+    assertThatIllegalStateException()
+        .isThrownBy(() ->
+            north.getLoadingOnce(
+                "tea",
+                key -> {
+                  throw new IllegalStateException("no database");
+                }));
+    assertThat(north.getLoadingOnce("tea", key -> "3")).isEqualTo("3");
+  }
+
+  @Test
+  void copiesFollowChangesInsideANamespace() throws InterruptedException {
+    var settings = QuorateClient.builder().endpoints(cluster.addresses()).namespace("shop/");
+    try (var shop = settings.build()) {
+      var north = cache(shop).consistency(Consistency.eventual()).build();
+      var south = cache(shop).build();
+      south.put("thé/vert", "3");
+      awaitLocalHit(north, "thé/vert");
+      assertThat(cache(first).build().get("thé/vert")).isEmpty();
+      south.clear();
+      while (north.statistics().localEntries() > 0) {
+        Thread.sleep(1);
+      }
+      assertThat(north.get("thé/vert")).isEmpty();
+    }
+  }
+
+  @Test
+  void unreadableValueIsReplacedByALoad() {
+    cache(first).build().put("tea", "three");
+    var numbers = SharedCache.builder(second, name, Codec.LONG).lookupTimeout(PATIENCE).build();
+    assertThat(numbers.get("tea", key -> 3L)).isEqualTo(3);
+    assertThat(numbers.get("tea")).contains(3L);
+    assertThat(numbers.statistics().failures()).isOne();
+  }
+
+  @Test
+  void valueThatCannotBeStoredStillRemovesTheOldOne() {
+    var cache = cache(first).build();
+    var large = "x".repeat(1_600_000);
+    cache.put("tea", "3");
+    assertThatThrownBy(() -> cache.put("tea", large)).isInstanceOf(QuorateException.Refused.class);
+    assertThat(cache.get("tea", key -> large)).isSameAs(large);
+    cache.put("tea", "3");
+    assertThatIllegalArgumentException().isThrownBy(() -> cache.put("tea", "\ud800"));
+    assertThat(cache.get("tea")).isEmpty();
+  }
+
+  @Test
+  void interruptedThreadStillEvicts() {
+    var cache = cache(first).build();
+    cache.put("tea", "3");
+    Thread.currentThread().interrupt();
+    cache.evict("tea");
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(cache.get("tea")).isEmpty();
+  }
+
+  @Test
+  void outageIsAMissOrAFailure() {
+    try (var stopped = EmbeddedCluster.start();
+        var client = stopped.connect().within(Duration.ofMillis(300))) {
+      stopped.stop(1);
+      var lenient = cache(client).build();
+      var strict = cache(client).failingWhenUnavailable().build();
+      var miss = lenient.lookup("tea");
+      assertThat(lenient.getLoadingOnce("tea", key -> "3")).isEqualTo("3");
+      assertThatThrownBy(() -> strict.get("tea", key -> "3")).isInstanceOf(QuorateException.class);
+      assertThatThrownBy(() -> lenient.evict("tea")).isInstanceOf(QuorateException.class);
+      assertThat(miss.store("3")).isFalse();
+      assertThat(lenient.statistics().failures()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void wrongUseIsRefused() {
+    var builder = cache(first);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder.timeToLive(Duration.ofMillis(1500)));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder.consistency(Consistency.maxStaleness(Duration.ofMillis(99))));
+    var cache = builder.build();
+    assertThatIllegalArgumentException().isThrownBy(() -> cache.get("\ud800"));
+    cache.close();
+    assertThatIllegalStateException().isThrownBy(() -> cache.get("tea"));
+  }
+}
