@@ -11,7 +11,7 @@
 
   <artifactId>quorate-spring-boot-starter</artifactId>
   <name>Quorate: spring</name>
-  <description>A client, health, metrics, locks and leader events for Spring Boot 3.5 and 4</description>
+  <description>A client, a shared cache, health, metrics, locks and leader events for Spring Boot 3.5 and 4</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -60,6 +60,20 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
       <version>2.21</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- Values of caches in Spring Boot 3.5. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>2.21.4</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- Values of caches in Spring Boot 4. -->
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>3.1.4</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -1,0 +1,75 @@
+package io.quorate.spring;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
+import io.quorate.client.CacheStatistics;
+import io.quorate.client.SharedCache;
+import java.util.function.ToLongFunction;
+
+/// Shows the [CacheStatistics] of a cache as Micrometer's usual meters for caches, and some more.
+final class CacheMeters extends CacheMeterBinder<SharedCache<?>> {
+  private final SharedCache<?> cache;
+
+  /// Spring Boot gives other caches these tags, and Prometheus needs the same for one meter.
+  CacheMeters(SharedCache<?> cache) {
+    super(cache, cache.name(), Tags.of("cache.manager", "quorate", "name", cache.name()));
+    this.cache = cache;
+  }
+
+  @Override
+  protected Long size() {
+    return cache.statistics().localEntries();
+  }
+
+  @Override
+  protected long hitCount() {
+    return cache.statistics().hits();
+  }
+
+  @Override
+  protected Long missCount() {
+    return cache.statistics().misses();
+  }
+
+  @Override
+  protected Long evictionCount() {
+    return cache.statistics().displacedCopies();
+  }
+
+  @Override
+  protected long putCount() {
+    return cache.statistics().puts();
+  }
+
+  @Override
+  protected void bindImplementationSpecificMetrics(MeterRegistry registry) {
+    count(registry, "local.hits", "Hits that needed no call", CacheStatistics::localHits);
+    count(
+        registry, "removals", "Evictions and clears by this instance", CacheStatistics::evictions);
+    count(
+        registry,
+        "loads.rejected",
+        "Loaded values that may have been outdated, or came second",
+        CacheStatistics::rejectedLoads);
+    count(
+        registry, "failures", "Failed operations and unreadable values", CacheStatistics::failures);
+    Gauge.builder(
+            "quorate.cache.local.size", cache, each -> (double) each.statistics().localBytes())
+        .description("The size of the local copies")
+        .baseUnit("bytes")
+        .tags(getTagsWithCacheName())
+        .register(registry);
+  }
+
+  private void count(
+      MeterRegistry registry, String name, String text, ToLongFunction<CacheStatistics> number) {
+    FunctionCounter.builder(
+            "quorate.cache." + name, cache, each -> (double) number.applyAsLong(each.statistics()))
+        .description(text)
+        .tags(getTagsWithCacheName())
+        .register(registry);
+  }
+}

@@ -1,0 +1,34 @@
+package io.quorate.spring;
+
+import io.quorate.client.Codec;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.support.SimpleValueWrapper;
+
+/// Adds `null` to the values of a codec, because Spring caches that result too. It is stored as no
+/// bytes. Any other value follows an equals sign.
+record NullableValues<V>(Codec<V> codec) implements Codec<ValueWrapper> {
+  private static final byte PRESENT = '=';
+
+  @Override
+  @SuppressWarnings("unchecked") // the application has promised that the codec takes all values
+  public byte[] encode(ValueWrapper wrapper) {
+    var value = wrapper.get();
+    if (value == null) {
+      return new byte[0];
+    }
+    var bytes = codec.encode((V) value);
+    return ByteBuffer.allocate(1 + bytes.length).put(PRESENT).put(bytes).array();
+  }
+
+  @Override
+  public ValueWrapper decode(byte[] bytes) {
+    if (bytes.length == 0) {
+      return new SimpleValueWrapper(null);
+    } else if (bytes[0] != PRESENT) {
+      throw new IllegalArgumentException("the value was not written by Spring's cache manager");
+    }
+    return new SimpleValueWrapper(codec.decode(Arrays.copyOfRange(bytes, 1, bytes.length)));
+  }
+}

@@ -1,0 +1,93 @@
+package io.quorate.spring;
+
+import io.quorate.client.Codec;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.SharedCache;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.CacheManager;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
+
+/// Spring's `CacheManager` for [shared caches][SharedCache]. It creates a cache for any name.
+///
+/// A `put` that follows a miss of the same key, on the same `Cache` object and thread, counts as
+/// the result of a load. It is dropped if the key was evicted or replaced meanwhile.
+public final class QuorateCacheManager implements CacheManager, SmartInitializingSingleton {
+  private final QuorateClient client;
+  private final CacheProperties properties;
+  private final CachedTypes types;
+  private final CacheCodecs codecs;
+  private final SingletonSupplier<Json> json = SingletonSupplier.of(Json::find);
+  private final Map<String, SharedCache<ValueWrapper>> caches = new ConcurrentHashMap<>();
+  private final List<Consumer<SharedCache<?>>> observers = new ArrayList<>();
+
+  QuorateCacheManager(
+      QuorateClient client, CacheProperties properties, CachedTypes types, CacheCodecs codecs) {
+    this.client = client;
+    this.properties = properties;
+    this.types = types;
+    this.codecs = codecs;
+  }
+
+  /// Opens the known caches, so that a wrong setting stops the start.
+  @Override
+  public void afterSingletonsInstantiated() {
+    getCacheNames().forEach(this::open);
+  }
+
+  @Override
+  public Cache getCache(String name) {
+    var known = caches.get(name);
+    return new CacheHandle(known != null ? known : open(name), client.async());
+  }
+
+  /// The caches that annotations or properties name, and those that were asked for.
+  @Override
+  public Collection<String> getCacheNames() {
+    var names = new TreeSet<>(caches.keySet());
+    names.addAll(types.caches());
+    names.addAll(properties.caches().keySet());
+    return List.copyOf(names);
+  }
+
+  private synchronized SharedCache<ValueWrapper> open(String name) {
+    var known = caches.get(name);
+    if (known != null) {
+      return known;
+    }
+    var builder = SharedCache.builder(client, name, new NullableValues<>(codecOf(name)));
+    properties.applyTo(builder, name);
+    var cache = builder.build();
+    caches.put(name, cache);
+    observers.forEach(each -> each.accept(cache));
+    return cache;
+  }
+
+  private Codec<?> codecOf(String name) {
+    var own = codecs.codecOf(name);
+    if (own != null) {
+      return own;
+    }
+    properties.of(name).types().forEach(each -> types.add(name, ResolvableType.forClass(each)));
+    return new JsonValues(name, types.of(name), json.obtain());
+  }
+
+  /// Shows each cache to an observer, including those that are opened later.
+  synchronized void observe(Consumer<SharedCache<?>> observer) {
+    observers.add(observer);
+    caches.values().forEach(observer);
+  }
+
+  void closeCaches() {
+    caches.values().forEach(SharedCache::close);
+  }
+}
