@@ -134,6 +134,12 @@
       <version>4.7.7</version>
     </dependency>
     <dependency>
+      <!-- The local cache with which CacheBenchmark compares. -->
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+      <version>3.3.1</version>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
