@@ -38,8 +38,10 @@
     <module>bench</module>
     <module>examples/bank</module>
     <module>examples/cache</module>
+    <module>examples/counter</module>
     <module>examples/files</module>
     <module>examples/jobs</module>
+    <module>examples/sql</module>
     <module>system-tests</module>
   </modules>
 
