@@ -2,6 +2,7 @@ package io.quorate.examples.sql;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -42,7 +43,7 @@ public sealed interface Answer {
               .map(i -> table.stream().mapToInt(row -> row.get(i).length()).reduce(1, Math::max))
               .mapToObj(width -> "%-" + width + "s")
               .collect(Collectors.joining(" | ", "| ", " |"));
-      return table.stream().map(row -> format.formatted(row.toArray())).toList();
+      return table.stream().map(row -> String.format(Locale.ROOT, format, row.toArray())).toList();
     }
   }
 }
