@@ -92,6 +92,6 @@ final class Deadlines {
     }
     return trouble == null
         ? "the copy has not answered in time: its machine is busy, or the cluster is slow"
-        : "the copy has not answered in time: " + trouble.status().getDescription();
+        : "the copy has not answered in time: " + trouble.explained().getDescription();
   }
 }
