@@ -15,7 +15,7 @@
 /// | `experiment` | measurements that compare protocols |
 /// | `lab` | scenes and recordings for the lab |
 ///
-/// `docs/testing.md` lists the invariants and scenarios.
+/// `docs/internals/testing.md` lists the invariants, and links to the scenarios.
 @NullMarked
 package io.quorate.simulation;
 

@@ -1,6 +1,7 @@
 package io.quorate.simulation.consensus;
 
-/// The ids of shared invariants that differ between protocols, as `docs/testing.md` lists them.
+/// The ids of shared invariants that differ between protocols, as `docs/internals/testing.md` lists
+/// them.
 ///
 /// @param oneLeader a term has at most one leader
 /// @param membership the members are those of the era, and only voters lead

@@ -1,5 +1,5 @@
-/// Checks of the invariants of Raft. `docs/testing.md` lists them by id. [RaftWatch] is the entry
-/// point.
+/// Checks of the invariants of Raft. `docs/internals/testing.md` lists them by id. [RaftWatch] is
+/// the entry point.
 @NullMarked
 package io.quorate.simulation.raft;
 

@@ -21,7 +21,7 @@ public record Report(
     long decided,
     Workload.Counts calls) {
 
-  /// @param invariant its id, as docs/testing.md lists it
+  /// @param invariant its id, as docs/internals/testing.md lists it
   /// @param what description of the violation
   /// @param at virtual nanoseconds
   /// @param cluster a line per node

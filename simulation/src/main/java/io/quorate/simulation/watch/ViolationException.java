@@ -3,7 +3,7 @@ package io.quorate.simulation.watch;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// An invariant was violated. Names its id in `docs/testing.md`.
+/// An invariant was violated. Names its id in `docs/internals/testing.md`.
 public final class ViolationException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

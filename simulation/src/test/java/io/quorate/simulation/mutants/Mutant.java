@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// A deliberate bug, or a benign change that violates no invariant, as patches for copies of the
 /// sources. The README beside the mutants' files describes their format.
 ///
-/// @param id the id in `docs/testing.md`
+/// @param id the id, which begins with M
 /// @param usually number of seeds that usually detect it; 0: seeds detect it rarely or never
 /// @param scripts tests that fail with it
 record Mutant(
@@ -24,7 +24,7 @@ record Mutant(
     int usually,
     List<Script> scripts,
     List<Patch> patches) {
-  /// @param scenario the scenario in `docs/testing.md`
+  /// @param scenario the scenario in `docs/internals/scenarios.md`
   /// @param test the test class of any module, without `io.quorate.`
   /// @param name a part of the failing test's name
   record Script(String scenario, String test, String name) {}

@@ -21,10 +21,11 @@ import org.junit.jupiter.api.Test;
 /// Checks that every id cited in the sources is explained in `docs`.
 class CitationsTest {
   private static final Path ROOT = Path.of("..");
-  private static final Path LIST = ROOT.resolve("docs/etcd-behaviour.md");
+  private static final Path LIST = ROOT.resolve("docs/internals/etcd-behaviour.md");
   private static final Set<String> TEXT = Set.of("java", "js", "md", "proto", "sh", "txt", "yml");
 
-  private static final Path TESTING = ROOT.resolve("docs/testing.md");
+  private static final Path TESTING = ROOT.resolve("docs/internals/testing.md");
+  private static final Path SCENARIOS = ROOT.resolve("docs/internals/scenarios.md");
 
   /// A table row of a scenario: its ids, its description and its tests.
   private static final Pattern ROW =
@@ -34,8 +35,8 @@ class CitationsTest {
 
   private static final Pattern ENTRY = Pattern.compile("(?m)^\\| etcd-(\\w+) \\|");
 
-  /// One or more facts with the same prefix. Ids of `docs/testing.md`, such as `L7`, may follow,
-  /// except after a fact about locks.
+  /// One or more facts with the same prefix. Ids of `docs/internals/testing.md`, such as `L7`, may
+  /// follow, except after a fact about locks.
   private static final Pattern CITATION =
       Pattern.compile(
           "\\betcd-(L\\d+(?:(?:, | to )L\\d+)*|[ACFGHJMP]?\\d+(?:(?:, | to"
@@ -100,10 +101,10 @@ class CitationsTest {
   @Test
   void scenariosOfMutantsAreListedAndTheirTestsExist() throws IOException {
     var rows = new TreeMap<String, String>();
-    ROW.matcher(Files.readString(TESTING))
+    ROW.matcher(Files.readString(SCENARIOS))
         .results()
         .forEach(row -> scenarios(row.group(1)).forEach(id -> rows.put(id, row.group(2))));
-    assertThat(rows).as("rows of %s", TESTING).hasSizeGreaterThan(50);
+    assertThat(rows).as("rows of %s", SCENARIOS).hasSizeGreaterThan(50);
 
     var names = new TreeSet<String>();
     for (var file : texts()) {
@@ -113,7 +114,7 @@ class CitationsTest {
           var fails = FAILS.matcher(line);
           if (fails.matches()) {
             assertThat(rows.keySet())
-                .as("%s names a scenario that %s lacks", file, TESTING)
+                .as("%s names a scenario that %s lacks", file, SCENARIOS)
                 .containsAll(List.of(fails.group(1).split(", (?=S[A-Z]\\d)", -1)));
           }
         }
@@ -123,7 +124,7 @@ class CitationsTest {
       for (var test : row.getValue().replace("`", "").split(", ", -1)) {
         var name = test.substring(test.lastIndexOf('/') + 1);
         assertThat(names)
-            .as("%s names a test of %s", TESTING, row.getKey())
+            .as("%s names a test of %s", SCENARIOS, row.getKey())
             .contains(name.endsWith(".txt") ? name : name + ".java");
       }
     }
