@@ -35,9 +35,9 @@ final class StartupChecks {
     if (ofEtcd != null) {
       throw new UsageException(
           ("%s holds etcd's data, which Quorate cannot open, so this node would start empty. To"
-               + " keep the data, run quorate snapshot restore with a snapshot of etcd and a new"
-               + " --data-dir: see \"Move from etcd\" in docs/operations.md. To start empty, move"
-               + " etcd's data away, or give an empty --data-dir and no --wal-dir")
+                  + " keep the data, run quorate snapshot restore with a snapshot of etcd and a new"
+                  + " --data-dir: see docs/move-from-etcd.md. To start empty, move"
+                  + " etcd's data away, or give an empty --data-dir and no --wal-dir")
               .formatted(ofEtcd));
     }
     if (config.cluster().forceNewCluster()) {
