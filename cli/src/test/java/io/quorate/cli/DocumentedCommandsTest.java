@@ -28,7 +28,9 @@ class DocumentedCommandsTest {
   private static final CommandLine QUORATE = Main.commandLine();
 
   private static List<Path> pages() throws IOException {
-    var pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+    var pages =
+        new ArrayList<>(
+            List.of(ROOT.resolve("README.md"), ROOT.resolve("packaging/first-page.md")));
     for (var folder : List.of("docs", "examples")) {
       try (var files = Files.walk(ROOT.resolve(folder), 2)) {
         files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);

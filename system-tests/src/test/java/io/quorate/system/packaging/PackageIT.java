@@ -9,6 +9,7 @@ import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.Follow;
+import io.quorate.system.sources.Markdown;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -299,39 +299,10 @@ class PackageIT {
     }
   }
 
-  private static List<Path> pages() throws IOException {
-    try (var files = Files.walk(HOME)) {
-      return files.filter(file -> file.toString().endsWith(".md")).toList();
-    }
-  }
-
-  /// The anchors that GitHub gives the headings of a page.
-  private static List<String> anchors(Path page) throws IOException {
-    return Files.readAllLines(page).stream()
-        .filter(line -> line.matches("#+ .*"))
-        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
-        .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'))
-        .toList();
-  }
-
   @Test
   void linksOfTheDocumentsHaveTargets() throws IOException {
-    var link = Pattern.compile("]\\(([^):#]*)(?:#([^)]*))?\\)");
-    var dead = new ArrayList<String>();
-    int count = 0;
-    for (var page : pages()) {
-      for (var found : link.matcher(Files.readString(page)).results().toList()) {
-        count++;
-        var target = found.group(1).isEmpty() ? page : page.resolveSibling(found.group(1));
-        boolean namesHeading = found.group(2) != null && target.toString().endsWith(".md");
-        if (Files.notExists(target)
-            || (namesHeading && !anchors(target).contains(found.group(2)))) {
-          dead.add(HOME.relativize(page) + ": " + found.group());
-        }
-      }
-    }
-    assertThat(count).isGreaterThan(100);
-    assertThat(dead).isEmpty();
+    assertThat(Markdown.pages(HOME)).hasSizeGreaterThan(30);
+    assertThat(Markdown.deadLinks(HOME)).isEmpty();
   }
 
   /// `DocumentedCommandsTest` checks their subcommands and options.
@@ -339,12 +310,13 @@ class PackageIT {
   void commandsOfTheDocumentsFitThePackage() throws IOException {
     assertThat(HOME.resolve("README.md"))
         .content()
-        .contains("bin/quorate dev", "You need Linux and Java 25.")
-        .doesNotContain("mvn ");
+        .contains("bin/quorate dev", "You need Linux and Java 25.", "This package has")
+        .doesNotContain("mvn ", "](../");
     assertThat(HOME.resolve("packaging/Dockerfile")).content().doesNotContain("cli/target");
     var ofACheckout =
-        Pattern.compile("(?m)(^|`)(\\./quorate |mvn |packaging/install|examples/run|bench/run)");
-    for (var page : pages()) {
+        Pattern.compile(
+            "(?m)(^|`)(\\./quorate |mvn |packaging/install|examples/run|bench/run|\\.ci/)");
+    for (var page : Markdown.pages(HOME)) {
       var text = Files.readString(page);
       if (!page.endsWith("CHANGELOG.md") && ofACheckout.matcher(text).find()) {
         assertThat(text).as("%s", page).containsPattern("\n> .* a checkout of the sources");
