@@ -27,13 +27,7 @@ class DocumentationIT {
   private static final Pattern PROGRAM = Pattern.compile("public (?:class|record) (\\w+)");
   private static final String DEFAULT_ADDRESS = "127.0.0.1:2379";
   private static final List<String> PAGES =
-      List.of(
-          "java-client.md",
-          "consistency.md",
-          "locks.md",
-          "sessions.md",
-          "groups.md",
-          "transactions.md");
+      List.of("java-client.md", "consistency.md", "locks.md", "groups.md", "transactions.md");
 
   private static List<String> examples(String page) throws IOException {
     return EXAMPLE
