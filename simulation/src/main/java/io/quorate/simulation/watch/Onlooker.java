@@ -49,6 +49,10 @@ public interface Onlooker {
   default void onStep(
       long host, int group, List<Input> inputs, List<Emission> emissions, Status after) {}
 
+  /// Follows each step with the time until the machine acts without an input, by its node's clock.
+  /// It is `Long.MAX_VALUE` for never.
+  default void onDeadline(long host, int group, long nanos) {}
+
   /// The state of a link in one direction. It may be the same as before.
   default void onLink(long from, long to, boolean isCut) {}
 

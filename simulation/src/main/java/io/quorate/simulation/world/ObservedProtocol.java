@@ -33,6 +33,9 @@ final class ObservedProtocol implements Protocol {
     /// A step has ended. Called before its effects are carried out, during which the node may
     /// crash.
     void onStep(List<Input> inputs, List<Emission> emissions, Status after);
+
+    /// See [io.quorate.simulation.watch.Onlooker#onDeadline].
+    default void onDeadline(long nanos) {}
   }
 
   private final Protocol protocol;
@@ -88,6 +91,8 @@ final class ObservedProtocol implements Protocol {
       var seen = List.copyOf(inputs);
       machine.step(now, inputs, recorder);
       observer.onStep(seen, recorder.emissions, machine.status());
+      long deadline = machine.nextDeadline();
+      observer.onDeadline(deadline == Long.MAX_VALUE ? deadline : Math.max(deadline, now) - now);
       recorder.emissions.forEach(emission -> pass(emission, out));
     }
 

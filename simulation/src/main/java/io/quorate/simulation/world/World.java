@@ -232,6 +232,11 @@ public final class World {
           public void onStep(List<Input> inputs, List<Emission> emissions, Status after) {
             trace.onlooker().onStep(host.id(), group, inputs, emissions, after);
           }
+
+          @Override
+          public void onDeadline(long nanos) {
+            trace.onlooker().onDeadline(host.id(), group, nanos);
+          }
         });
   }
 
