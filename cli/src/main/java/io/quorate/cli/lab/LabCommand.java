@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "lab",
     description = {
       "Shows Raft, Multi-Paxos and Zab at work, on a page for your browser.",
-      "The real code runs in the simulator. You can step through a run, and cause faults.",
+      "The real code runs in the simulator. Follow the course, or cause faults yourself.",
       "With --seed, it replays a run of quorate sim, and takes the same options for it."
     },
     exitCodeList = {
@@ -57,7 +57,9 @@ public final class LabCommand extends BaseCommand {
       names = "--scene",
       paramLabel = "NAME",
       completionCandidates = SceneNames.class,
-      description = "The scene to begin with: ${COMPLETION-CANDIDATES} (default: election).")
+      description =
+          "The scene to begin with: ${COMPLETION-CANDIDATES} (default: replicas, the first of the"
+              + " course).")
   @Nullable String scene;
 
   @Option(names = "--seed", paramLabel = "N", description = "Replay this seed of quorate sim.")
@@ -123,9 +125,13 @@ public final class LabCommand extends BaseCommand {
   private Programme programme() {
     var number = seed;
     if (number == null) {
-      return new Programme.Scenes(
-          scene == null ? Scene.ELECTION : Setups.scene(scene),
-          requireNonNullElse(options.protocol, "raft"));
+      var first = scene == null ? Scene.course().getFirst() : Setups.scene(scene);
+      if (options.protocol != null && !first.protocols().contains(options.protocol)) {
+        throw new IllegalArgumentException(
+            "the scene %s runs only with %s: leave out --protocol"
+                .formatted(first.id(), first.protocols().getFirst()));
+      }
+      return new Programme.Scenes(first, requireNonNullElse(options.protocol, "raft"));
     }
     var plan = options.plan(number);
     return new Programme.Seed(plan, options.describe(plan, null), (long) (at * 1e6));

@@ -1,11 +1,12 @@
 package io.quorate.cli.lab;
 
 import com.google.gson.JsonObject;
-import io.quorate.node.Protocols;
 import io.quorate.simulation.lab.Lab;
 import io.quorate.simulation.lab.LabCluster;
+import io.quorate.simulation.lab.Recording;
 import io.quorate.simulation.lab.Scene;
 import io.quorate.simulation.runs.Plan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -20,9 +21,9 @@ public sealed interface Programme {
   /// @throws IllegalArgumentException with a message for the user if the request is not valid
   Show show(JsonObject request);
 
-  /// Each run is executed with all protocols.
+  /// Each run is executed with all protocols that its scene has.
   ///
-  /// @param protocol the protocol to show first
+  /// @param protocol the protocol to show first, where a scene has it
   record Scenes(Scene first, String protocol) implements Programme {
     @Override
     public JsonObject opening() {
@@ -38,15 +39,30 @@ public sealed interface Programme {
       complete.addProperty("seed", setup.seed());
       complete.addProperty("nodes", setup.nodes());
       complete.addProperty("until", setup.until());
+      var scene = setup.scene();
+      var recordings = new ArrayList<Recording>();
+      scene.protocols().forEach(each -> recordings.add(Lab.run(setup, each)));
+      var rule = scene.rule();
+      rule.ifPresent(each -> recordings.add(BrokenRuns.of(scene)));
       return new Show(
-          setup.scene().title(),
-          setup.scene().summary(),
+          scene.title(),
+          scene.opening(),
           complete,
-          Stream.of(Scene.values()).map(each -> new Show.Choice(each.id(), each.title())).toList(),
-          setup.scene() == Scene.PARTIAL ? "all" : protocol,
+          Stream.of(Scene.values())
+              .map(each -> new Show.Choice(each.id(), each.title(), Scene.course().contains(each)))
+              .toList(),
+          viewOf(scene),
+          rule.map(each -> List.of(each.kept(), each.broken())).orElse(List.of()),
           LabCluster.DELAY / 1_000,
-          Setups.MAX_MICROS,
-          Protocols.names().stream().map(each -> Lab.run(setup, each)).toList());
+          rule.isPresent() ? 0 : Setups.MAX_MICROS,
+          recordings);
+    }
+
+    private String viewOf(Scene scene) {
+      if (scene.isComparison()) {
+        return "all";
+      }
+      return scene.protocols().contains(protocol) ? protocol : scene.protocols().getFirst();
     }
   }
 
@@ -81,6 +97,7 @@ public sealed interface Programme {
           request,
           List.of(),
           plan.protocol().name(),
+          List.of(),
           0,
           0,
           List.of(recording));

@@ -28,7 +28,11 @@ public final class Setups {
   private Setups() {}
 
   public static Scene scene(String id) {
-    return constant("scene", id, Scene.class);
+    var known = oneOf("scene", id, Stream.of(Scene.values()).map(Scene::id).toList());
+    return Stream.of(Scene.values())
+        .filter(each -> each.id().equals(known))
+        .findAny()
+        .orElseThrow();
   }
 
   /// Only the scene is required.
@@ -40,14 +44,20 @@ public final class Setups {
       throw new IllegalArgumentException(
           "the scene %s needs %s nodes".formatted(scene.id(), scene.nodes()));
     }
-    return new Lab.Setup(
-        scene,
-        request.has("seed") ? number(request, "seed", 0, MAX_SEED) : 1,
-        nodes,
-        request.has("actions") ? actions(request, nodes) : List.of(),
-        request.has("until")
-            ? number(request, "until", 1, MAX_MICROS)
-            : scene.seconds() * 1_000_000L);
+    var usual = Lab.Setup.of(scene);
+    var setup =
+        new Lab.Setup(
+            scene,
+            request.has("seed") ? number(request, "seed", 0, MAX_SEED) : usual.seed(),
+            nodes,
+            request.has("actions") ? actions(request, nodes) : List.of(),
+            request.has("until") ? number(request, "until", 1, MAX_MICROS) : usual.until());
+    if (scene.rule().isPresent() && !setup.equals(usual)) {
+      throw new IllegalArgumentException(
+          "the scene %s is a recording, so its seed, length and actions cannot change"
+              .formatted(scene.id()));
+    }
+    return setup;
   }
 
   private static List<Action.Timed> actions(JsonObject request, int nodes) {
@@ -111,13 +121,10 @@ public final class Setups {
   }
 
   private static Consistency.Level level(JsonObject object) {
-    return constant("level", text(object, "level"), Consistency.Level.class);
-  }
-
-  private static <E extends Enum<E>> E constant(String what, String given, Class<E> type) {
     var names =
-        Stream.of(type.getEnumConstants()).map(each -> each.name().toLowerCase(Locale.ROOT));
-    return Enum.valueOf(type, oneOf(what, given, names.toList()).toUpperCase(Locale.ROOT));
+        Stream.of(Consistency.Level.values()).map(each -> each.name().toLowerCase(Locale.ROOT));
+    var name = oneOf("level", text(object, "level"), names.toList());
+    return Consistency.Level.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
   private static String oneOf(String what, String given, List<String> all) {

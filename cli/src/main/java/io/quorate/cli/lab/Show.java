@@ -7,22 +7,27 @@ import java.util.List;
 
 /// Everything that the page needs to play a run. It has the same type in `types.js`.
 ///
+/// @param summary the text with which the run begins
 /// @param request what determines the run
 /// @param scenes the scenes that the user may choose; empty for a seed of the simulator
 /// @param view the protocol to show first, or `all`
+/// @param captions the title of each recording, if they are not those of their protocols
 /// @param delay the one-way delay between nodes in microseconds; 0 if it varies
-/// @param limit the length in microseconds to which the run can be extended; 0 if it cannot
+/// @param limit the length in microseconds to which the run can be extended; 0 if it cannot be
+///   changed
 public record Show(
     String title,
     String summary,
     JsonObject request,
     List<Choice> scenes,
     String view,
+    List<String> captions,
     long delay,
     long limit,
     List<Recording> recordings) {
 
-  public record Choice(String id, String title) {}
+  /// @param isInCourse whether the course leads through it
+  public record Choice(String id, String title, boolean isInCourse) {}
 
   /// The result is safe inside an HTML element, because Gson escapes `<`, `>` and `&`.
   String toJson() {

@@ -20,7 +20,8 @@ class LabCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--scene nothing, use one of free",
+    "--scene nothing, use one of replicas",
+    "--scene zab --protocol raft, runs only with zab",
     "--protocol chubby, --protocol must be one of",
     "--changes, --changes needs --seed",
     "--at 3, --at needs --seed",

@@ -90,7 +90,8 @@ class LabServerTest {
           """
           {"scene"                            | not valid JSON
           []                                  | must be a JSON object
-          {"scene": "x"}                      | use one of free, election
+          {"scene": "x"}                      | use one of replicas, paxos
+          {"scene": "vote", "seed": 2}        | is a recording
           {"scene": "write", "nodes": 5}      | needs 3 nodes
           {"scene": "free", "nodes": 99}      | from 3 to 7
           {"scene": "free", "until": 1e30}    | until must be a whole number

@@ -19,6 +19,7 @@ import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -44,9 +45,25 @@ final class Clients {
     }
   }
 
+  /// The requests for whose answers clients wait. A put needs no read.
+  enum Demand {
+    NONE,
+    PUTS,
+    ANY
+  }
+
+  private static final String PUT = "etcdserverpb.KV/Put";
+
+  /// The name of the client that sends the user's requests.
+  static final String USER = "You";
+
   private final LabCluster cluster;
   private final Recorder recorder;
   private final List<Call> calls = new ArrayList<>();
+
+  /// The methods of the calls that have no answer yet.
+  private final List<String> waiting = new ArrayList<>();
+
   private long seenRevision;
 
   Clients(LabCluster cluster, Recorder recorder) {
@@ -59,6 +76,33 @@ final class Clients {
     return calls.stream().filter(call -> call.at() >= 0).toList();
   }
 
+  Demand demand() {
+    if (waiting.isEmpty()) {
+      return Demand.NONE;
+    }
+    return waiting.stream().allMatch(PUT::equals) ? Demand.PUTS : Demand.ANY;
+  }
+
+  /// The answer to the latest request of a client, also if it is an error; empty while it waits.
+  String answerTo(String client) {
+    return latest(client).map(Call::answer).orElse("");
+  }
+
+  /// Whether the latest request of a client has succeeded.
+  boolean isServed(String client) {
+    return latest(client).filter(Call::isOk).isPresent();
+  }
+
+  /// The one-way delays that the latest request of a client took.
+  long delaysOf(String client) {
+    var call = latest(client).orElseThrow();
+    return Math.round((call.ends() - call.at()) * 1_000.0 / LabCluster.DELAY);
+  }
+
+  private Optional<Call> latest(String client) {
+    return calls.reversed().stream().filter(call -> call.client().equals(client)).findFirst();
+  }
+
   /// The highest revision of the group `default` that a put or get has returned.
   long seenRevision() {
     return seenRevision;
@@ -67,7 +111,7 @@ final class Clients {
   static Request<PutResponse> put(String key, String value) {
     return new Request<>(
         "put %s=%s".formatted(key, value),
-        "etcdserverpb.KV/Put",
+        PUT,
         Rpc.Metadata.NONE,
         putOf(key, value),
         PutResponse.parser(),
@@ -115,13 +159,13 @@ final class Clients {
                 .formatted(response.getEra(), Vocabulary.of(response.getProtocol()).title()));
   }
 
-  <R> void send(int node, Request<R> request) {
-    send(node, request, response -> {});
+  <R> void send(String client, int node, Request<R> request) {
+    send(client, node, request, response -> {});
   }
 
   /// @param then takes the response if the call succeeds
-  <R> void send(int node, Request<R> request, Consumer<R> then) {
-    var call = new OpenCall<>(node, request, then);
+  <R> void send(String client, int node, Request<R> request, Consumer<R> then) {
+    var call = new OpenCall<>(client, node, request, then);
     if (cluster.isUp(node)) {
       cluster.call(
           node,
@@ -137,18 +181,27 @@ final class Clients {
 
   private final class OpenCall<R> implements Rpc.Reply {
     private final int position = calls.size();
+    private final String client;
     private final int node;
     private final Request<R> request;
     private final Consumer<R> then;
 
-    OpenCall(int node, Request<R> request, Consumer<R> then) {
+    OpenCall(String client, int node, Request<R> request, Consumer<R> then) {
+      this.client = client;
       this.node = node;
       this.request = request;
       this.then = then;
       long at =
           recorder.tell(
-              Kind.CLIENT, node, "A client asks %s: %s.".formatted(Names.of(node), request.text));
-      calls.add(new Call(at, -1, node, request.text, "", false));
+              Kind.CLIENT,
+              node,
+              "%s %s: %s."
+                  .formatted(
+                      client.equals(USER) ? "You ask" : client + " asks",
+                      Names.of(node),
+                      request.text));
+      waiting.add(request.method);
+      calls.add(new Call(at, -1, client, node, request.text, "", false));
     }
 
     @Override
@@ -185,7 +238,8 @@ final class Clients {
                 ? "%s answers “%s”: %s.".formatted(Names.of(node), request.text, answer)
                 : "“%s” fails at %s: %s.".formatted(request.text, Names.of(node), answer);
         long at = recorder.tell(Kind.CLIENT, node, sentence);
-        calls.set(position, new Call(open.at(), at, node, request.text, answer, isOk));
+        waiting.remove(request.method);
+        calls.set(position, new Call(open.at(), at, client, node, request.text, answer, isOk));
       }
     }
   }

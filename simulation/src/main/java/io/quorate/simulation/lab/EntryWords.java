@@ -1,52 +1,130 @@
 package io.quorate.simulation.lab;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
-import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Payload;
 import io.quorate.replica.Commands;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.LeaseExpiry;
+import io.quorate.store.command.TransactionCommands;
+import io.quorate.store.request.Compare;
+import io.quorate.store.request.Request;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
-/// Describes the content of a log entry in a few words.
+/// Describes the content of the log entries of a run in a few words.
 final class EntryWords {
   private static final int MAX_CHARACTERS = 32;
 
-  private EntryWords() {}
+  /// @param isInternal whether the cluster wrote the entry for itself
+  record Label(String text, boolean isInternal) {}
 
-  static String of(Payload payload) {
+  /// The session and number of each transaction across groups that has been prepared.
+  private final Set<List<Long>> prepared = new LinkedHashSet<>();
+
+  private final BooleanSupplier isPreparing;
+
+  /// @param isPreparing whether a scene is being set up. Its entries then count as internal
+  EntryWords(BooleanSupplier isPreparing) {
+    this.isPreparing = isPreparing;
+  }
+
+  /// @param isEarlier whether an earlier entry of the same log has a text
+  Label of(Payload payload, Predicate<String> isEarlier) {
     return switch (payload) {
-      case Payload.NoOp() -> "no-op";
-      case Payload.StopSign(var next) -> "stop-sign → " + Vocabulary.of(next.protocol()).title();
-      case Payload.Batch batch -> ofBatch(batch.commands());
+      case Payload.NoOp() -> new Label("no-op", true);
+      case Payload.StopSign(var next) ->
+          new Label("stop-sign → " + Vocabulary.of(next.protocol()).title(), false);
+      case Payload.Batch batch -> ofBatch(batch.commands(), isEarlier);
     };
   }
 
-  private static String ofBatch(Bytes batch) {
+  /// A batch with commands of clients is named after these alone.
+  private Label ofBatch(Bytes batch, Predicate<String> isEarlier) {
+    var commands = new ArrayList<Command>();
     try {
-      var commands = Commands.split(batch);
-      if (commands.isEmpty()) {
-        return "empty batch";
+      for (var encoded : Commands.split(batch)) {
+        commands.add(Command.decode(encoded));
       }
-      var first = of(Command.decode(commands.getFirst()));
-      return commands.size() == 1 ? first : "%s +%s".formatted(first, commands.size() - 1);
-    } catch (MalformedException | InvalidProtocolBufferException e) {
-      return "malformed command";
+    } catch (MalformedException e) {
+      return new Label("malformed command", false);
     }
+    var ofClients = commands.stream().filter(command -> !isInternal(command.type())).toList();
+    var texts =
+        (ofClients.isEmpty() ? commands : ofClients)
+            .stream().map(command -> of(command, isEarlier)).toList();
+    var first = texts.isEmpty() ? "empty batch" : texts.getFirst();
+    return new Label(
+        texts.size() > 1 ? "%s +%s".formatted(first, texts.size() - 1) : first,
+        ofClients.isEmpty() || isPreparing.getAsBoolean());
   }
 
-  private static String of(Command command) throws InvalidProtocolBufferException {
-    if (command.type() != Command.Type.PUT) {
-      return command.type().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    }
-    var put = PutRequest.parseFrom(command.request().asByteBuffer());
-    return text(put.getKey()) + "=" + text(put.getValue());
+  private static boolean isInternal(Command.Type type) {
+    return switch (type) {
+      case LEASE_EXPIRE, TXN_FINISH -> false;
+      case CREATE_GROUP, OPEN_SESSION, ACKNOWLEDGE, CHANGE_PLAN -> true;
+      default -> !type.mayComeFromClients();
+    };
   }
 
-  private static String text(ByteString bytes) {
+  private String of(Command command, Predicate<String> isEarlier) {
+    return switch (command.action()) {
+      case Request.Put put -> pair(put.key(), put.value());
+      case Request.Txn txn -> of(txn);
+      case Action.Grant(var grant) -> "lease of %s s".formatted(grant.ttlSeconds());
+      case LeaseExpiry _ -> "lease expires";
+      case TransactionCommands.Prepare prepare -> {
+        prepared.add(List.of(prepare.id().session(), prepare.id().number()));
+        yield "prepare T" + prepare.id().number();
+      }
+      case TransactionCommands.Decide _ -> "decide T" + command.sequence();
+      case Action.FinishTransaction(var finish) ->
+          (finish.position() == 0 ? "abort T" : "commit T") + finish.id().number();
+      // The coordinator aborts a transaction if it is asked before it has decided.
+      case Action.OfSession _
+          when command.type() == Command.Type.SETTLE
+              && prepared.contains(List.of(command.session(), command.sequence())) ->
+          (isEarlier.test("decide T" + command.sequence()) ? "look up T" : "abort T")
+              + command.sequence();
+      default -> command.type().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    };
+  }
+
+  /// Names the two transactions that a lock needs: joining its queue, and a guarded write.
+  private static String of(Request.Txn txn) {
+    if (txn.compares().size() != 1
+        || txn.success().isEmpty()
+        || !(txn.success().getFirst() instanceof Request.Put put)) {
+      return "txn";
+    }
+    var guard = txn.compares().getFirst();
+    if (guard.target() != Compare.Target.CREATE || guard.result() != Compare.Result.EQUAL) {
+      return "txn";
+    } else if (guard.key().equals(put.key())) {
+      return guard.number() == 0 ? "create " + text(put.key()) : "txn";
+    }
+    return guard.number() > 0 ? guarded(pair(put.key(), put.value()), guard.number()) : "txn";
+  }
+
+  /// The text of a write that needs a fencing token.
+  static String guarded(String pair, long token) {
+    return "%s, token %s".formatted(pair, token);
+  }
+
+  static String pair(Bytes key, Bytes value) {
+    return text(key) + "=" + text(value);
+  }
+
+  private static String text(Bytes encoded) {
+    var bytes = ByteString.copyFrom(encoded.asByteBuffer());
     var text = bytes.isValidUtf8() ? bytes.toStringUtf8() : TextFormat.escapeBytes(bytes);
     return text.codePointCount(0, text.length()) <= MAX_CHARACTERS
         ? text

@@ -16,25 +16,46 @@ public final class Lab {
   /// Everything that determines a run, except for its protocol.
   ///
   /// @param until the length of the run in microseconds
-  public record Setup(Scene scene, long seed, int nodes, List<Action.Timed> actions, long until) {}
+  public record Setup(Scene scene, long seed, int nodes, List<Action.Timed> actions, long until) {
+    /// A scene as it is.
+    public static Setup of(Scene scene) {
+      return new Setup(scene, 1, scene.nodes(), List.of(), scene.millis() * 1_000L);
+    }
+  }
 
   private Lab() {}
 
-  /// Runs a scene. A run with further actions is the same up to the first of them.
+  /// Runs a scene. A run with further actions is the same up to the first of them. From there on it
+  /// has no notes, because they may no longer be true.
   public static Recording run(Setup setup, String protocol) {
-    var stage = new Stage(setup.seed, setup.nodes, protocol);
-    setup.scene.begin(stage);
+    return run(setup, protocol, true);
+  }
+
+  /// Runs a scene as it is, and goes on where an invariant is violated. With a mutant, this shows
+  /// what the violation does to the data.
+  public static Recording runUnchecked(Scene scene) {
+    return run(Setup.of(scene), scene.protocols().getFirst(), false);
+  }
+
+  private static Recording run(Setup setup, String protocol, boolean isChecked) {
+    var stage = new Stage(setup.seed, setup.nodes, protocol, isChecked);
+    setup.scene.write(stage);
     for (var timed : setup.actions) {
       stage.cluster.at(
-          Stage.ORIGIN + timed.at() * MICROSECOND + 1, () -> stage.perform(timed.action()));
+          Stage.ORIGIN + timed.at() * MICROSECOND + 1,
+          () -> {
+            if (!(timed.action() instanceof Action.Drop drop) || drop.protocol().equals(protocol)) {
+              stage.script.silence();
+              stage.perform(timed.action());
+            }
+          });
     }
-    var violation = "";
     try {
-      stage.cluster.runUntil(Stage.ORIGIN + setup.until * MICROSECOND);
+      stage.runUntil(setup.until);
+      return stage.finish("");
     } catch (ViolationException e) {
-      violation = e.invariant() + ": " + e.getMessage();
+      return stage.finish(e.invariant() + ": " + e.getMessage());
     }
-    return stage.recorder.finish(protocol, violation, stage.clients.calls());
   }
 
   /// Runs a plan of the simulator to its end, and records a part of it.
@@ -52,6 +73,6 @@ public final class Lab {
     if (found != null) {
       recorder.onFault("The run violates the invariant " + violation);
     }
-    return recorder.finish(plan.protocol().name(), violation, List.of());
+    return recorder.finish(plan.protocol().name(), violation);
   }
 }

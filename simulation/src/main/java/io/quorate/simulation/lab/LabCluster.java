@@ -2,19 +2,24 @@ package io.quorate.simulation.lab;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.consensus.Protocol;
+import io.quorate.consensus.Self;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.experiment.Testbed;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;
 import io.quorate.simulation.watch.Onlooker;
+import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.NumberedCluster;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
+import io.quorate.store.KvStore;
+import java.util.Collections;
+import java.util.Map;
 
 /// The cluster of the lab: whole nodes with production limits, on a network with one exact delay.
-/// Unlike a [Testbed], it may have several groups and protocols, and all invariants are checked.
+/// Unlike a [Testbed], it may have several groups and protocols.
 public final class LabCluster extends NumberedCluster {
   /// The one-way delay between any two nodes.
   public static final long DELAY = 10_000_000;
@@ -22,17 +27,54 @@ public final class LabCluster extends NumberedCluster {
   /// Short enough that latencies are whole numbers of delays.
   private static final long FLUSH = 50_000;
 
+  /// No election timer runs longer.
+  static final long LONGEST_TIMER = 2 * Self.Timing.DEFAULT.electionNanos();
+
   /// Creates a cluster and starts its nodes.
-  public LabCluster(long seed, int nodes, Protocol protocol, Onlooker onlooker) {
+  ///
+  /// @param isChecked whether a violated invariant ends the run
+  LabCluster(long seed, int nodes, Protocol protocol, Onlooker onlooker, boolean isChecked) {
     super(seed, nodes, protocol, Trace.seenBy(onlooker));
+    if (!isChecked) {
+      world.replaceWatch(Watch.NONE);
+    }
     world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world.network().apart(DELAY);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));
     world.startAll();
   }
 
-  public void runUntil(long time) {
-    world.run(time - now());
+  void runUntil(long time, Runnable afterEachEvent) {
+    while (world.timeline().step(time)) {
+      afterEachEvent.run();
+    }
+  }
+
+  /// Moves the clock of a node forwards until its election timer has expired. No protocol relies on
+  /// clocks for its safety.
+  void expireTimer(int node) {
+    world.host(node).clock().jump(LONGEST_TIMER);
+    if (isUp(node)) {
+      world.host(node).onLoop(() -> {});
+    }
+  }
+
+  /// Adds a delay to the messages from one node to another.
+  ///
+  /// @return ends the delay for messages that are sent later
+  Runnable slow(int from, int to, long nanos) {
+    return world.network().slow(world.host(from).id(), world.host(to).id(), nanos);
+  }
+
+  /// The stores of a node by the number of their group; none unless it serves clients.
+  Map<Integer, KvStore> stores(int node) {
+    var host = world.host(node);
+    return host.takesCalls() ? caller.machines().all(host) : Collections.emptyMap();
+  }
+
+  /// Runs a task on the loop of a node, unless it crashes before.
+  void onLoop(int node, Runnable task) {
+    world.host(node).onLoop(task);
   }
 
   /// Hands the leadership of the group `default` to the first node, and keeps nodes from spreading

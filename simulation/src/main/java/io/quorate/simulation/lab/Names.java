@@ -10,6 +10,12 @@ import java.util.TreeMap;
 
 /// The numbers and names of the machines and groups of a run.
 final class Names {
+  static final int N1 = 0;
+  static final int N2 = 1;
+  static final int N3 = 2;
+  static final int N4 = 3;
+  static final int N5 = 4;
+
   private final List<Long> hosts = new ArrayList<>();
   private final Map<Long, Long> hostOfNode = new TreeMap<>();
   private final Map<Integer, String> groups = new TreeMap<>();

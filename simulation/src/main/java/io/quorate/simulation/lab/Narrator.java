@@ -7,24 +7,40 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
 import io.quorate.simulation.watch.Emission;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
-/// Explains one step of a protocol machine in a sentence, from its inputs and effects.
+/// Explains one step of a protocol machine in words, from its inputs and effects.
 final class Narrator {
-  /// A busy step has more clauses than anyone would read.
-  private static final int MAX_CLAUSES = 6;
+  /// A busy step of a seed has more clauses than anyone would read.
+  private static final int MAX_CLAUSES = 9;
+
+  private static final int CLAUSES_PER_SENTENCE = 2;
+
+  /// A step of a protocol machine.
+  ///
+  /// @param undecided the entries of clients that were undecided before it
+  record Facts(
+      Status before,
+      List<ReplicaView.Held> undecided,
+      List<Input> inputs,
+      List<Emission> emissions,
+      Clients.Demand demand) {}
 
   private final Names names;
   private final ReplicaView replica;
+  private final Facts facts;
   private final Vocabulary words;
   private final List<String> causes = new ArrayList<>();
-  private final List<String> changes = new ArrayList<>();
+  private final Set<String> changes = new LinkedHashSet<>();
 
   /// The names of the other nodes, by the name of a message or by the words for sending it.
   private final Map<String, List<String>> received = new LinkedHashMap<>();
@@ -33,20 +49,43 @@ final class Narrator {
   private boolean hasOwnMessage;
 
   /// @param replica its state after the step
-  Narrator(
-      Names names,
-      ReplicaView replica,
-      Status before,
-      List<Input> inputs,
-      List<Emission> emissions) {
+  Narrator(Names names, ReplicaView replica, Facts facts) {
     this.names = names;
     this.replica = replica;
+    this.facts = facts;
     this.words = replica.words();
-    inputs.forEach(this::addInput);
-    addReasons(before, emissions);
-    addRole(before, replica.status());
-    addLog(before, emissions);
-    emissions.forEach(this::addEffect);
+    facts.inputs.forEach(this::addInput);
+    addReasons(facts.before, facts.emissions);
+    addRole(facts.before, replica.status());
+    addLog(facts.before, facts.emissions);
+    facts.emissions.forEach(this::addEffect);
+  }
+
+  /// Whether the step keeps its leader, and serves no client.
+  boolean isUpkeep() {
+    var before = facts.before;
+    long settled =
+        before.peers().stream()
+            .filter(peer -> peer.silenceNanos() < Self.Timing.DEFAULT.heartbeatNanos())
+            .mapToLong(Status.Peer::matched)
+            .reduce(before.decided(), Math::min);
+    return facts.demand == Clients.Demand.NONE
+        && before.leadership().leader() != null
+        && before.leadership().equals(replica.status().leadership())
+        && facts.undecided.isEmpty()
+        && replica.ofClientsAfter(settled).isEmpty()
+        && facts.inputs.stream().allMatch(this::isRoutine)
+        && facts.emissions.stream().noneMatch(Emission.Reported.class::isInstance);
+  }
+
+  /// A follower hears from other nodes than its leader only in an election.
+  private boolean isRoutine(Input input) {
+    return switch (input) {
+      case Input.Received(var from, var _) ->
+          replica.leads(names) || from.equals(replica.status().leadership().leader());
+      case Input.Propose _, Input.ReadBarrier _ -> true;
+      default -> false;
+    };
   }
 
   /// Whether the step did more than exchange messages.
@@ -74,7 +113,20 @@ final class Narrator {
         !messages.isEmpty()
             ? "On %s, ".formatted(shortened(messages))
             : hasOwnMessage ? "With its own disk write done, " : "";
-    return "%s%s %s.".formatted(opening, subject, shortened(clauses));
+    return opening + sentences(subject, clauses);
+  }
+
+  private static String sentences(String subject, List<String> clauses) {
+    var sentences = new ArrayList<String>();
+    int told = Math.min(clauses.size(), MAX_CLAUSES);
+    for (int first = 0; first < told; first += CLAUSES_PER_SENTENCE) {
+      var part = clauses.subList(first, Math.min(told, first + CLAUSES_PER_SENTENCE));
+      sentences.add("%s %s.".formatted(first == 0 ? subject : "It", Vocabulary.list(part)));
+    }
+    if (told < clauses.size()) {
+      sentences.add("The rest of this step is left out.");
+    }
+    return String.join(" ", sentences);
   }
 
   private String whyNothingFollows() {
@@ -95,7 +147,21 @@ final class Narrator {
       return "%s has given its promise to %s"
           .formatted(subject, names.of(requireNonNull(cause.peer())));
     }
+    if (cause.reason() == ElectionEvent.Reason.HIGHER_TERM) {
+      return "%s knows of a newer leadership".formatted(names.of(requireNonNull(cause.peer())));
+    }
     return cause.describe(names::of).replace("this node", subject);
+  }
+
+  private String reason(ElectionEvent.VoteRefused refused) {
+    var candidate = names.of(refused.candidate());
+    return switch (refused.cause().reason()) {
+      case LOG_BEHIND ->
+          "the log of %s is behind that of %s".formatted(candidate, Names.of(replica.node));
+      case TERM_OVER ->
+          "%s has missed %s".formatted(candidate, words.term(replica.status().leadership().term()));
+      default -> reason(refused.cause());
+    };
   }
 
   private static String shortened(List<String> parts) {
@@ -116,8 +182,14 @@ final class Narrator {
         }
       }
       case Input.Propose(var payload) ->
-          cause("takes the command “%s”".formatted(EntryWords.of(payload)));
-      case Input.ReadBarrier _ -> cause("takes a linearizable read");
+          cause("takes the command “%s”".formatted(replica.label(payload, Long.MAX_VALUE).text()));
+      case Input.ReadBarrier _ -> {
+        if (facts.demand == Clients.Demand.ANY) {
+          cause("takes a linearizable read");
+        } else if (facts.inputs.size() == 1) {
+          cause("starts a read of its own, to check that its data are current");
+        }
+      }
       case Input.CaughtUp(var point) -> cause("has fetched the log up to " + point.index());
       case Input.Transfer(var to) -> cause("gets a request to hand over to " + names.of(to));
       case Input.Suspect(var peer, var suspicion) ->
@@ -145,8 +217,7 @@ final class Narrator {
           && before.leadership().leader() != null) {
         changes.add("no longer has a leader (%s)".formatted(reason(why)));
       } else if (emission instanceof Emission.Reported(ElectionEvent.VoteRefused refused)) {
-        changes.add(
-            "objects to %s (%s)".formatted(names.of(refused.candidate()), reason(refused.cause())));
+        changes.add("objects to %s (%s)".formatted(names.of(refused.candidate()), reason(refused)));
       }
     }
   }
@@ -179,7 +250,15 @@ final class Narrator {
         decided.addAll(entries);
       }
     }
-    if (kept < before.last()) {
+    var lost =
+        facts.undecided.stream()
+            .filter(held -> !replica.holds(held))
+            .map(held -> "“%s”".formatted(held.label().text()))
+            .distinct()
+            .toList();
+    if (!lost.isEmpty()) {
+      changes.add("discards the undecided " + shortened(lost));
+    } else if (kept < before.last()) {
       changes.add("drops its log after position " + kept);
     }
     if (!stored.isEmpty()) {
@@ -201,12 +280,17 @@ final class Narrator {
       case Emission.Sent(var to, var message) -> addSent(to, message);
       case Emission.SentDurably(var to, var message) -> addSent(to, message);
       case Emission.Refused _ -> changes.add("refuses the write for now");
-      case Emission.ReadReady ready -> changes.add("lets a read see position " + ready.index());
-      case Emission.ReadLost _ -> changes.add("cannot confirm a read");
+      case Emission.ReadReady ready ->
+          changes.add("lets %s see position %s".formatted(read(), ready.index()));
+      case Emission.ReadLost _ -> changes.add("cannot confirm " + read());
       case Emission.Behind behind ->
           changes.add("starts to fetch the log up to " + behind.atLeast());
       case Emission.Journaled _, Emission.Decided _, Emission.Led _, Emission.Reported _ -> {}
     }
+  }
+
+  private String read() {
+    return facts.demand == Clients.Demand.ANY ? "a read" : "its own read";
   }
 
   private void addSent(ReplicaId to, Message message) {

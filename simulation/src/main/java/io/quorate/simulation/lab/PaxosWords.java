@@ -50,7 +50,7 @@ record PaxosWords() implements Vocabulary {
               "Chosen", "tells PEERS that all slots up to %s are chosen".formatted(commit.upTo()));
       case PaxosMessage.Check check ->
           new Wording(
-              "Ballot check",
+              heartbeat(),
               "asks PEERS whether ballot %s is still the highest".formatted(check.ballot()),
               true);
       case PaxosMessage.Checked _ ->
@@ -70,6 +70,34 @@ record PaxosWords() implements Vocabulary {
       case PaxosMessage.Fill(long upTo) ->
           new Wording("Fill", "asks PEERS to fill all slots up to " + upTo);
     };
+  }
+
+  @Override
+  public String heartbeat() {
+    return "Ballot check";
+  }
+
+  @Override
+  public boolean supports(Message message, long term) {
+    return message instanceof PaxosMessage.Promise promise && promise.ballot().number() == term;
+  }
+
+  @Override
+  public String support() {
+    return "Promises";
+  }
+
+  @Override
+  public boolean acknowledges(Message message, long term, long index) {
+    return message instanceof PaxosMessage.Accepted accepted
+        && accepted.ballot().number() == term
+        && accepted.slots().stream()
+            .anyMatch(slots -> slots.first() <= index && index <= slots.last());
+  }
+
+  @Override
+  public boolean waitsForTimer(String role) {
+    return role.equals("acceptor");
   }
 
   @Override

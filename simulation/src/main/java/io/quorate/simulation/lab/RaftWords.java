@@ -32,7 +32,7 @@ record RaftWords() implements Vocabulary {
       case RaftMessage.Outdated(long term) ->
           new Wording("Newer term", "tells PEERS that %s has begun".formatted(term(term)));
       case RaftMessage.Append append when append.entries().isEmpty() ->
-          new Wording("Heartbeat", "sends PEERS a heartbeat", true);
+          new Wording(heartbeat(), "sends PEERS a heartbeat", true);
       case RaftMessage.Append append ->
           new Wording(
               "AppendEntries",
@@ -42,12 +42,12 @@ record RaftWords() implements Vocabulary {
       case RaftMessage.Appended appended ->
           new Wording(
               "Append OK",
-              "tells PEERS that its log matches up to entry " + appended.matched(),
+              "sends PEERS an acknowledgement up to entry " + appended.matched(),
               true);
       case RaftMessage.Conflict conflict ->
           new Wording(
               "Append rejected",
-              "tells PEERS that its log does not match at entry " + conflict.previous());
+              "tells PEERS that the two logs differ at entry " + conflict.previous());
       case RaftMessage.Decide decide ->
           new Wording("Commit index", "sends PEERS the commit index " + decide.upTo());
       case RaftMessage.Behind _ ->
@@ -55,13 +55,39 @@ record RaftWords() implements Vocabulary {
       case RaftMessage.Position position ->
           new Wording(
               "Position", "reports its commit index %s to PEERS".formatted(position.decided()));
-      case RaftMessage.Confirm _ ->
-          new Wording("Confirm", "asks PEERS to confirm that it still leads", true);
+      case RaftMessage.Confirm _ -> new Wording(heartbeat(), "sends PEERS a heartbeat", true);
       case RaftMessage.Confirmed _ ->
-          new Wording("Confirmed", "confirms that PEERS still leads", true);
+          new Wording("Heartbeat OK", "confirms PEERS as the leader", true);
       case RaftMessage.TimeoutNow _ ->
           new Wording("TimeoutNow", "tells PEERS to start an election at once");
     };
+  }
+
+  @Override
+  public String heartbeat() {
+    return "Heartbeat";
+  }
+
+  @Override
+  public boolean supports(Message message, long term) {
+    return message instanceof RaftMessage.VoteAnswer vote && vote.granted() && vote.term() == term;
+  }
+
+  @Override
+  public String support() {
+    return "Votes";
+  }
+
+  @Override
+  public boolean acknowledges(Message message, long term, long index) {
+    return message instanceof RaftMessage.Appended appended
+        && appended.term() == term
+        && appended.matched() >= index;
+  }
+
+  @Override
+  public boolean waitsForTimer(String role) {
+    return true;
   }
 
   @Override

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// Turns the events of a world into a [Recording]. It follows the whole run, but keeps steps,
 /// states and packets only from a given time on, and only up to a limit.
@@ -45,7 +46,11 @@ final class Recorder implements Onlooker {
   private final List<State> states = new ArrayList<>();
   private final List<Recording.Life> lives = new ArrayList<>();
   private final List<Recording.Link> links = new ArrayList<>();
-  private BiConsumer<Integer, String> onStored = (group, entry) -> {};
+  private final Set<String> refused = new TreeSet<>();
+  private final EntryWords entryWords = new EntryWords(() -> now() < 0);
+  private final Timers timers = new Timers();
+  private final Quorums quorums = new Quorums(names);
+  private Supplier<Clients.Demand> demand = () -> Clients.Demand.ANY;
   private LongSupplier clock = () -> 0;
   private boolean tellsLives;
   private boolean hasBegun;
@@ -64,9 +69,19 @@ final class Recorder implements Onlooker {
     tellsLives = true;
   }
 
-  /// Sets the listener for the group and the text of each entry that a replica adds to its log.
-  void whenStored(BiConsumer<Integer, String> listener) {
-    onStored = listener;
+  /// Without the clients of a run, each step may be serving one.
+  void knowClients(Clients clients) {
+    demand = clients::demand;
+  }
+
+  /// Marks the entries with this text as having changed nothing.
+  void onRefused(String entry) {
+    refused.add(entry);
+  }
+
+  /// @throws NullPointerException if the node has not started a replica of the group
+  ReplicaView replica(int node, int group) {
+    return requireNonNull(requireNonNull(replicas.get(group)).get(node));
   }
 
   /// The time of the recording. It is rounded up, so no event is shown before it has happened.
@@ -83,6 +98,7 @@ final class Recorder implements Onlooker {
     if (!hasBegun && now() >= from) {
       hasBegun = true;
       replicas.values().forEach(group -> group.values().forEach(each -> addState(from, each)));
+      timers.keepFrom(from);
     }
     return hasBegun && steps.size() < maxSteps;
   }
@@ -97,7 +113,7 @@ final class Recorder implements Onlooker {
     if (isKept) {
       steps.add(step);
     }
-    if ((kind == Kind.FAULT || kind == Kind.NOTE) && at >= 0) {
+    if ((kind == Kind.FAULT || kind == Kind.NOTE || kind == Kind.LESSON) && at >= 0) {
       marks.add(step);
     }
     return at;
@@ -159,9 +175,12 @@ final class Recorder implements Onlooker {
         replicas
             .computeIfAbsent(group, each -> new TreeMap<>())
             .computeIfAbsent(
-                names.numberOf(host), number -> new ReplicaView(number, group, era, decidedLog));
+                names.numberOf(host),
+                number -> new ReplicaView(number, group, era, decidedLog, entryWords));
     boolean isNewEra = replica.era().number() != era.number();
     replica.onMachine(era, decided.index(), records);
+    timers.onDeadline(now(), replica, Long.MAX_VALUE);
+    quorums.end(now(), replica);
     if (isKept) {
       var text =
           "%s begins era %s after position %s, and runs %s in it."
@@ -174,27 +193,40 @@ final class Recorder implements Onlooker {
   public void onStep(
       long host, int group, List<Input> inputs, List<Emission> emissions, Status after) {
     boolean isKept = isKeeping();
-    var replica = requireNonNull(requireNonNull(replicas.get(group)).get(names.numberOf(host)));
+    var replica = replica(names.numberOf(host), group);
     var before = replica.status();
+    var undecided = replica.ofClientsAfter(before.decided());
     replica.onStep(inputs, emissions, after);
     var news = replica.news(inputs);
     if (!isKept) {
       return;
     }
-    var narrator = new Narrator(names, replica, before, news, emissions);
+    var narrator =
+        new Narrator(
+            names, replica, new Narrator.Facts(before, undecided, news, emissions, demand.get()));
     boolean isHeartbeat = traffic.onStep(replica, inputs, emissions, narrator.hasChanges());
     if (narrator.isEmpty()) {
       addState(now(), replica);
     } else {
       var sentence = inGroup(group, narrator.sentence());
       boolean isRoutine = isHeartbeat || replica.repeats(sentence, narrator.hasChanges());
-      addState(tell(isRoutine ? Kind.HEARTBEAT : Kind.PROTOCOL, replica.node, sentence), replica);
+      var kind = isRoutine ? Kind.HEARTBEAT : narrator.isUpkeep() ? Kind.UPKEEP : Kind.PROTOCOL;
+      addState(tell(kind, replica.node, sentence), replica);
     }
-    for (var emission : emissions) {
-      if (emission instanceof Emission.Journaled(var record)) {
-        record.entries().forEach(entry -> onStored.accept(group, EntryWords.of(entry.payload())));
-      }
+    quorums.onStep(latestTime(), replica, before, inputs);
+  }
+
+  @Override
+  public void onDeadline(long host, int group, long nanos) {
+    if (steps.size() < maxSteps) {
+      long due = nanos == Long.MAX_VALUE ? nanos : micros(clock.getAsLong() + nanos);
+      timers.onDeadline(latestTime(), replica(names.numberOf(host), group), due);
     }
+  }
+
+  /// The time of the latest step may be a little ahead, because steps have distinct times.
+  long latestTime() {
+    return steps.isEmpty() ? now() : Math.max(now(), steps.getLast().at());
   }
 
   private String inGroup(int group, String sentence) {
@@ -219,9 +251,8 @@ final class Recorder implements Onlooker {
             micros(leaves),
             micros(leaves + delay));
     if (traffic.isForwarding(id)) {
-
       tell(
-          Kind.PROTOCOL,
+          demand.get() == Clients.Demand.NONE ? Kind.UPKEEP : Kind.PROTOCOL,
           names.numberOf(sender),
           "%s forwards a command to %s, because only a leader may propose it."
               .formatted(nameOf(sender), nameOf(receiver)));
@@ -255,13 +286,33 @@ final class Recorder implements Onlooker {
   }
 
   private int positionOf(ReplicaView.Held held) {
+    var label = held.label();
     var entry =
-        new LogEntry(held.entry().index(), held.term(), EntryWords.of(held.entry().payload()));
+        new LogEntry(held.entry().index(), held.term(), label.text(), label.isInternal(), false);
     return entries.computeIfAbsent(entry, each -> entries.size());
   }
 
+  private LogEntry withOutcome(LogEntry entry) {
+    return new LogEntry(
+        entry.index(),
+        entry.term(),
+        entry.text(),
+        entry.isInternal(),
+        refused.contains(entry.text()));
+  }
+
+  /// Ends the recording of a run without a [Stage].
+  Recording finish(String protocol, String violation) {
+    return finish(protocol, violation, List.of(), List.of(), List.of());
+  }
+
   /// Ends the recording at the present time.
-  Recording finish(String protocol, String violation, List<Recording.Call> calls) {
+  Recording finish(
+      String protocol,
+      String violation,
+      List<Recording.Data> data,
+      List<Recording.Board> boards,
+      List<Recording.Call> calls) {
     boolean isWhole = isKeeping();
     long last = steps.isEmpty() ? from : steps.getLast().at();
     long end = Math.max(now(), last);
@@ -278,10 +329,14 @@ final class Recorder implements Onlooker {
         steps,
         marks,
         states,
-        List.copyOf(entries.keySet()),
+        entries.keySet().stream().map(this::withOutcome).toList(),
         traffic.packets(end),
         lives,
         links,
+        timers.recorded(),
+        quorums.recorded(),
+        data,
+        boards,
         calls);
   }
 }

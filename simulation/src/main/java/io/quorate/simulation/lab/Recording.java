@@ -6,11 +6,12 @@ import java.util.List;
 /// microseconds, and each list is ordered by time. The page has the same types in `types.js`.
 ///
 /// @param protocol the protocol with which the run began
-/// @param from the time at which `steps`, `states` and `packets` begin; the other lists are whole
+/// @param from the time at which `steps`, `states`, `packets`, `timers` and `quorums` begin; the
+///   other lists are whole
 /// @param to the time at which they end
 /// @param end the time at which the run ends
 /// @param violation the invariant that the run violated, with its description; otherwise empty
-/// @param marks the steps that are faults or notes, of the whole run
+/// @param marks the steps that are faults, notes or lessons, of the whole run
 /// @param entries the log entries to which states refer
 public record Recording(
     String protocol,
@@ -27,6 +28,10 @@ public record Recording(
     List<Packet> packets,
     List<Life> lives,
     List<Link> links,
+    List<Timer> timers,
+    List<Quorum> quorums,
+    List<Data> data,
+    List<Board> boards,
     List<Call> calls) {
 
   public record Group(int number, String name) {}
@@ -36,11 +41,15 @@ public record Recording(
     PROTOCOL,
     /// A heartbeat, its answer, or a step that only repeats an earlier one.
     HEARTBEAT,
+    /// A step that concerns only the cluster's own entries or reads.
+    UPKEEP,
     /// A client sends a request or gets its answer.
     CLIENT,
     FAULT,
     /// A note of the scene for the viewer.
-    NOTE
+    NOTE,
+    /// The last note of a scene, which answers its question.
+    LESSON
   }
 
   /// An event with its explanation. No two steps of a recording have the same time.
@@ -67,7 +76,10 @@ public record Recording(
 
   /// @param term the term, ballot or epoch under which the replica took it; empty if it has learnt
   ///   the value without one
-  public record LogEntry(long index, String term, String text) {}
+  /// @param isInternal whether the cluster wrote it for itself
+  /// @param isRefused whether it is a guarded write whose client learnt that it changed nothing
+  public record LogEntry(
+      long index, String term, String text, boolean isInternal, boolean isRefused) {}
 
   /// A frame between two nodes.
   ///
@@ -93,8 +105,47 @@ public record Recording(
   /// A link is cut or mended, in one direction.
   public record Link(long at, int from, int to, boolean isCut) {}
 
+  /// The election timer of a replica is set.
+  ///
+  /// @param due when it expires; -1 if the replica has none now
+  public record Timer(long at, int node, int group, long due) {}
+
+  /// The answers that a replica has collected for an election or an entry.
+  ///
+  /// @param subject what is counted, such as `Votes for term 3`; empty if the count has ended
+  /// @param members the nodes that have agreed
+  /// @param needed how many must agree
+  public record Quorum(
+      long at, int node, int group, String subject, List<Integer> members, int needed) {}
+
+  /// What the store of a replica holds from a moment on.
+  ///
+  /// @param pairs the keys that were written last, each as `key=value`
+  public record Data(long at, int node, int group, List<String> pairs) {}
+
+  /// The state of a lock or a transaction from a moment on.
+  ///
+  /// @param kind `lock`, or `phases` for fields that follow each other
+  public record Board(long at, String kind, String title, List<Field> fields) {}
+
+  /// @param since the beginning of a time that runs out, such as that of a lease
+  /// @param until its end; 0 if the field has no such time
+  public record Field(String label, String text, Tone tone, long since, long until) {
+    Field(String label, String text, Tone tone) {
+      this(label, text, tone, 0, 0);
+    }
+  }
+
+  public enum Tone {
+    IDLE,
+    PENDING,
+    GOOD,
+    BAD
+  }
+
   /// A request of a client.
   ///
   /// @param ends when the client got its answer; -1 if it got none
-  public record Call(long at, long ends, int node, String request, String answer, boolean isOk) {}
+  public record Call(
+      long at, long ends, String client, int node, String request, String answer, boolean isOk) {}
 }

@@ -5,6 +5,7 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.paxos.PaxosRecord;
@@ -21,8 +22,8 @@ import java.util.TreeSet;
 
 /// The status of one replica and the end of its log, followed through the records that it journals.
 final class ReplicaView {
-  /// The number of entries that are shown.
-  private static final int SHOWN = 8;
+  /// The number of entries that the page gets. It may hide those of the cluster itself.
+  private static final int SHOWN = 14;
 
   /// More are kept, because a truncation uncovers earlier ones.
   private static final int KEPT = 256;
@@ -30,7 +31,7 @@ final class ReplicaView {
   private static final String STARTING = "starting";
 
   /// @param term see [Recording.LogEntry]
-  record Held(Entry entry, String term) {}
+  record Held(Entry entry, String term, EntryWords.Label label) {}
 
   final int node;
   final int group;
@@ -44,11 +45,15 @@ final class ReplicaView {
   /// The sentences about its steps since the last one that changed something.
   private final Set<String> told = new TreeSet<>();
 
+  private final EntryWords entryWords;
+
   private Era era;
   private Status status = starting(0, 0);
 
   /// @param decidedLog shared by the replicas of the group
-  ReplicaView(int node, int group, Era era, NavigableMap<Long, Held> decidedLog) {
+  ReplicaView(
+      int node, int group, Era era, NavigableMap<Long, Held> decidedLog, EntryWords entryWords) {
+    this.entryWords = entryWords;
     this.decidedLog = decidedLog;
     this.node = node;
     this.group = group;
@@ -72,12 +77,59 @@ final class ReplicaView {
     return !status.role().equals(STARTING);
   }
 
+  boolean leads(Names names) {
+    var leader = status.leadership().leader();
+    return leader != null && names.numberOf(leader) == node;
+  }
+
+  /// Whether its next deadline is that of its election timer.
+  boolean awaitsLeader() {
+    return status.leadership().leader() == null
+        ? words().waitsForTimer(status.role())
+        : status.peers().isEmpty();
+  }
+
   Vocabulary words() {
     return Vocabulary.of(era.protocol());
   }
 
   List<Held> shown() {
     return List.copyOf(log.tailMap(status.last() - SHOWN, false).values());
+  }
+
+  /// The words for a payload at a position of this log.
+  EntryWords.Label label(Payload payload, long index) {
+    return entryWords.of(
+        payload,
+        text ->
+            log.headMap(index).values().stream().anyMatch(held -> held.label.text().equals(text)));
+  }
+
+  /// The last position with this text; 0 if there is none.
+  long positionOf(String text) {
+    return log.descendingMap().values().stream()
+        .filter(held -> held.label.text().equals(text))
+        .mapToLong(held -> held.entry.index())
+        .findFirst()
+        .orElse(0);
+  }
+
+  boolean hasDecided(String text) {
+    return log.headMap(status.decided(), true).values().stream()
+        .anyMatch(held -> held.label.text().equals(text));
+  }
+
+  /// The entries of clients among the shown ones after a position.
+  List<Held> ofClientsAfter(long index) {
+    return log.tailMap(Math.max(index, status.last() - SHOWN), false).values().stream()
+        .filter(held -> !held.label.isInternal())
+        .toList();
+  }
+
+  /// Whether the log still has the payload of an entry, at its position.
+  boolean holds(Held earlier) {
+    var now = log.get(earlier.entry.index());
+    return now != null && now.entry.payload().equals(earlier.entry.payload());
   }
 
   /// Leaves out the suspicions that the network only repeats.
@@ -151,7 +203,9 @@ final class ReplicaView {
     log.tailMap(Math.max(keptBy(record), decided), false).clear();
     for (var entry : record.entries()) {
       if (entry.index() > decided) {
-        log.put(entry.index(), new Held(entry, termOf(entry, record)));
+        log.put(
+            entry.index(),
+            new Held(entry, termOf(entry, record), label(entry.payload(), entry.index())));
       }
     }
   }

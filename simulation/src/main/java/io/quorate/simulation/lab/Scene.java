@@ -1,68 +1,115 @@
 package io.quorate.simulation.lab;
 
+import io.quorate.node.Protocols;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A starting point for a run. A scene only sends requests, causes faults and adds notes for the
-/// viewer. What follows is up to the nodes.
+/// viewer. What follows is up to the nodes. The scenes of the course come first, in its order.
 public enum Scene {
-  FREE(
-      "Free play",
-      "A healthy cluster, and no script. Write a key, or click a node, a link or a message.",
-      3,
-      5),
-  ELECTION("An election", "The leader crashes, and the others choose a new one.", 3, 3),
-  WRITE("A write", "One write goes to the leader, and another one to a follower.", 3, 1),
-  MINORITY(
-      "A leader in the minority",
-      "The network splits, and the leader is on the smaller side. Both sides get a write.",
-      5,
-      10),
-  PARTIAL(
-      "A partial partition",
-      "Only one node reaches a majority, and its log is behind. Compare all three protocols.",
-      5,
-      12),
-  READS(
-      "Four read levels",
-      "A node is cut off and misses a write. Clients then read from it at each level.",
-      3,
-      9),
-  FENCE(
-      "A paused lock holder",
-      "The holder of a lock is paused until its lease has expired, and then writes again.",
-      3,
-      6),
-  TRANSACTION(
-      "A coordinator dies",
-      "A transaction writes to two groups. Its coordinator dies once before and once after the"
-          + " decision.",
-      3,
-      14),
-  SWITCH("A switch of protocol", "A group changes its protocol between two writes.", 3, 3);
+  REPLICAS("Why replicas disagree", 3, 1_500),
+  PAXOS("Paxos: one value", 3, 1_600),
+  PROMISE("Paxos: a broken promise", 3, 130),
+  MULTI_PAXOS("Multi-Paxos: a log of values", 3, 2_800),
+  ELECTION("Raft: an election", 3, 4_500),
+  WRITE("Raft: a write", 3, 1_000),
+  MINORITY("Raft: a leader in the minority", 5, 10_000),
+  VOTE("Raft: a careless vote", 3, 1_350),
+  ZAB("Zab: synchronize, then broadcast", 3, 1_500),
+  READS("Four read levels", 3, 9_000),
+  FENCE("A paused lock holder", 3, 3_500),
+  NO_FENCE("A lock without a fence", 3, 2_750),
+  TRANSACTION("A transaction across groups", 3, 14_000),
+  COMPARE("Three protocols, one task", 3, 1_000),
+  PARTIAL("Which protocol to take", 5, 12_000),
+  SWITCH("A switch of protocol", 3, 3_000),
+  FREE("Free play", 3, 5_000);
+
+  /// A rule that a scene shows by breaking it. A run of the mutant is recorded in advance, so the
+  /// product contains no broken code.
+  ///
+  /// @param mutant the id of the mutant that breaks it
+  /// @param kept the title of the real run
+  /// @param broken the title of the mutant's run
+  public record Rule(String mutant, String kept, String broken) {}
 
   private final String title;
-  private final String summary;
   private final int nodes;
-  private final int seconds;
+  private final int millis;
 
-  Scene(String title, String summary, int nodes, int seconds) {
+  Scene(String title, int nodes, int millis) {
     this.title = title;
-    this.summary = summary;
     this.nodes = nodes;
-    this.seconds = seconds;
+    this.millis = millis;
+  }
+
+  public static List<Scene> course() {
+    return Stream.of(values()).filter(each -> each != SWITCH && each != FREE).toList();
   }
 
   /// The name for commands and addresses.
   public String id() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   public String title() {
     return title;
   }
 
-  public String summary() {
-    return summary;
+  /// The text with which the scene begins. It ends with the question that its lesson answers.
+  public String opening() {
+    return switch (this) {
+      case REPLICAS ->
+          "One machine can fail, so we keep the data on three: the nodes n1, n2 and n3. Each copy"
+              + " is a replica. Why is it hard to keep the replicas equal?";
+      case PAXOS ->
+          "There is no leader, and two clients want different values in the same place of the log."
+              + " n1 and n3 cannot even reach each other. How do the nodes agree on one value?";
+      case PROMISE ->
+          "The same race runs twice. On the right, one check is removed from the code: an acceptor"
+              + " forgets its promise when a proposal arrives. What can go wrong?";
+      case MULTI_PAXOS ->
+          "Paxos needs two round trips to choose one value, and a log has millions of values. Does"
+              + " each of them need both phases?";
+      case ELECTION ->
+          "Only a leader may add entries to the log. Its machine can fail without a word. How do"
+              + " the others notice that, and who leads next?";
+      case WRITE ->
+          "A client that hears “stored” relies on it, even if a node fails a moment later. When may"
+              + " the leader say so?";
+      case MINORITY ->
+          "The network splits five nodes into two and three. The leader is on the smaller side."
+              + " Can both sides accept writes, and end with different data?";
+      case VOTE ->
+          "A Raft node votes only for a candidate whose log is as new as its own. On the right,"
+              + " that check is removed from the code. What can go wrong?";
+      case ZAB ->
+          "Zab is the protocol of ZooKeeper. It calls a log a history, and a term an epoch. What"
+              + " does its new leader do about a follower that has missed writes?";
+      case READS ->
+          "Each node has a replica, but a replica can be behind without knowing it. When may a node"
+              + " answer a read from its own data?";
+      case FENCE ->
+          "A lock lets one client at a time work on something. Its holder can freeze at any moment."
+              + " What if it wakes up after another client has got the lock?";
+      case NO_FENCE ->
+          "The paused lock holder runs twice. On the right, the check of the token is removed from"
+              + " the code. Is the lock alone not enough?";
+      case TRANSACTION ->
+          "Data can be split into groups, each with a log of its own. An order must change the"
+              + " groups default and stock, both or neither. What if a node dies halfway?";
+      case COMPARE ->
+          "Raft, Multi-Paxos and Zab get the same network, the same requests and the same crash."
+              + " Is one of them faster?";
+      case PARTIAL ->
+          "The three protocols give the same guarantees at the same price. Is there a fault that"
+              + " only one of them survives, and which should you take?";
+      case SWITCH -> "A group is running, and has data. Can it change its protocol?";
+      case FREE ->
+          "A healthy cluster, and no script. Write a key, or click a node, a link or a message.";
+    };
   }
 
   /// The number of nodes. Only [#FREE] may have another one.
@@ -71,21 +118,55 @@ public enum Scene {
   }
 
   /// The time that the scene needs.
-  public int seconds() {
-    return seconds;
+  public int millis() {
+    return millis;
   }
 
-  void begin(Stage stage) {
+  /// The protocols with which the scene can run. The first is the default.
+  public List<String> protocols() {
+    return switch (this) {
+      case PAXOS, PROMISE, MULTI_PAXOS -> List.of("paxos");
+      case VOTE, NO_FENCE -> List.of("raft");
+      case ZAB -> List.of("zab");
+      default -> Protocols.names();
+    };
+  }
+
+  /// Whether its runs belong side by side.
+  public boolean isComparison() {
+    return this == COMPARE || this == PARTIAL || rule().isPresent();
+  }
+
+  public Optional<Rule> rule() {
+    return Optional.ofNullable(
+        switch (this) {
+          case PROMISE -> new Rule("MP11", "The promise is kept", "The promise is forgotten");
+          case VOTE -> new Rule("M09a", "Voters check the log", "Voters do not check the log");
+          case NO_FENCE -> new Rule("ML02", "The token is checked", "The token is ignored");
+          default -> null;
+        });
+  }
+
+  /// Fills the script of a stage.
+  void write(Stage stage) {
     switch (this) {
+      case REPLICAS -> LogScripts.replicas(stage);
+      case PAXOS -> PaxosScripts.oneValue(stage);
+      case PROMISE -> PaxosScripts.promise(stage);
+      case MULTI_PAXOS -> PaxosScripts.log(stage);
+      case ELECTION -> ElectionScripts.timeout(stage);
+      case WRITE -> LogScripts.write(stage);
+      case MINORITY -> LogScripts.minority(stage);
+      case VOTE -> ElectionScripts.vote(stage);
+      case ZAB -> ElectionScripts.zab(stage);
+      case READS -> ReadScript.write(stage);
+      case FENCE -> new LockScript(stage).fence();
+      case NO_FENCE -> new LockScript(stage).noFence();
+      case TRANSACTION -> new TransactionScript(stage).write();
+      case COMPARE -> ProtocolScripts.compare(stage);
+      case PARTIAL -> ProtocolScripts.partial(stage);
+      case SWITCH -> ProtocolScripts.change(stage);
       case FREE -> {}
-      case ELECTION -> Scripts.election(stage);
-      case WRITE -> Scripts.write(stage);
-      case MINORITY -> Scripts.minority(stage);
-      case PARTIAL -> Scripts.partial(stage);
-      case READS -> Scripts.reads(stage);
-      case FENCE -> new FenceScript(stage).begin();
-      case TRANSACTION -> new TransactionScript(stage).begin();
-      case SWITCH -> Scripts.protocolSwitch(stage);
     }
   }
 }

@@ -1,10 +1,18 @@
 package io.quorate.simulation.lab;
 
+import static io.quorate.simulation.lab.Names.N1;
+
+import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.simulation.lab.Recording.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A recorded cluster, with the means by which scenes and users act on it.
 final class Stage {
@@ -20,40 +28,137 @@ final class Stage {
   final Recorder recorder;
   final LabCluster cluster;
   final Clients clients;
+  final Stores stores;
+  final Vocabulary words;
+  final Script script = new Script(this);
 
-  Stage(long seed, int nodes, String protocol) {
+  private final List<Recording.Board> boards = new ArrayList<>();
+  private Runnable drawBoard = () -> {};
+
+  /// @param isChecked whether a violated invariant ends the run
+  Stage(long seed, int nodes, String protocol, boolean isChecked) {
     this.protocol = protocol;
+    words = Vocabulary.of(protocol);
     recorder = new Recorder(ORIGIN, 0, Integer.MAX_VALUE);
-    cluster = new LabCluster(seed, nodes, Protocols.named(protocol), recorder);
+    cluster = new LabCluster(seed, nodes, Protocols.named(protocol), recorder, isChecked);
     clients = new Clients(cluster, recorder);
+    stores = new Stores(cluster, recorder);
+    recorder.knowClients(clients);
     // So that a fault of a node means the same for all protocols.
     cluster.at(ORIGIN / 2, cluster::leadFromFirstNode);
   }
 
-  /// Schedules a part of a scene.
-  ///
-  /// @param millis since the beginning of the recording; negative for a preparation
-  void at(long millis, Runnable action) {
-    cluster.at(ORIGIN + millis * MILLISECOND, action);
+  /// @param micros the time of the recording
+  void runUntil(long micros) {
+    cluster.runUntil(
+        ORIGIN + micros * 1_000,
+        () -> {
+          stores.poll();
+          drawBoard.run();
+          script.advance();
+        });
   }
 
-  void after(long millis, Runnable action) {
-    cluster.at(cluster.now() + millis * MILLISECOND, action);
+  Recording finish(String violation) {
+    return recorder.finish(protocol, violation, stores.recorded(), boards, clients.calls());
   }
 
-  /// Tells the user what to look at.
-  void note(String text) {
-    recorder.tell(Kind.NOTE, -1, text);
+  /// Records a board whenever its content changes.
+  void showBoard(String kind, Supplier<String> title, Supplier<List<Recording.Field>> fields) {
+    drawBoard =
+        () -> {
+          var board = new Recording.Board(recorder.latestTime(), kind, title.get(), fields.get());
+          if (boards.isEmpty() || !boards.getLast().fields().equals(board.fields())) {
+            boards.add(board);
+          }
+        };
   }
 
-  /// The leader, or the first node if there is not exactly one.
+  /// Sends the request of a client that writes `key=value`.
+  void put(String client, int node, String key, String value) {
+    clients.send(client, node, Clients.put(key, value));
+  }
+
+  void get(String client, int node, String key, Consistency level) {
+    clients.send(client, node, Clients.get(key, level));
+  }
+
+  /// The replica of the group `default` on a node.
+  ReplicaView replica(int node) {
+    return recorder.replica(node, Node.DEFAULT_GROUP);
+  }
+
+  /// The term, ballot or epoch of a node with its name.
+  String termOf(int node) {
+    return replica(node).words().term(replica(node).status().leadership().term());
+  }
+
+  /// Whether a node runs and takes itself for the leader.
+  boolean leads(int node) {
+    return cluster.isUp(node) && replica(node).leads(recorder.names);
+  }
+
+  boolean hasLeader(int node) {
+    return replica(node).status().leadership().leader() != null;
+  }
+
+  /// The node that leads in the highest term; -1 for none.
   int leader() {
-    return Math.max(0, cluster.leader());
+    return nodes()
+        .filter(this::leads)
+        .max(Comparator.comparingLong(node -> replica(node).status().leadership().term()))
+        .orElse(-1);
   }
 
-  /// The node at a distance from another one, in the order of their numbers.
-  int next(int node, int by) {
-    return (node + by) % cluster.nodes();
+  /// The node to which a client of the leader goes. The user may have left none.
+  int leaderOrFirst() {
+    return Math.max(N1, leader());
+  }
+
+  String leaderName() {
+    return Names.of(leader());
+  }
+
+  /// The first running node that has no leader; -1 for none.
+  int seeker() {
+    return nodes().filter(node -> cluster.isUp(node) && !hasLeader(node)).findFirst().orElse(-1);
+  }
+
+  /// The first running node that does not lead.
+  int follower() {
+    return nodes().filter(node -> cluster.isUp(node) && !leads(node)).findFirst().orElse(0);
+  }
+
+  Stream<Integer> nodes() {
+    return IntStream.range(0, cluster.nodes()).boxed();
+  }
+
+  /// Whether the log of a node has an entry with this text.
+  boolean holds(int node, String entry) {
+    return replica(node).positionOf(entry) > 0;
+  }
+
+  /// Whether a node knows that an entry with this text is decided.
+  boolean hasDecided(int node, String entry) {
+    return replica(node).hasDecided(entry);
+  }
+
+  /// Whether the store of a node has this `key=value`.
+  boolean has(int node, String pair) {
+    return stores.pairs(node, Node.DEFAULT_GROUP).contains(pair);
+  }
+
+  boolean allHave(String pair) {
+    return nodes().allMatch(node -> has(node, pair));
+  }
+
+  boolean sendsHeartbeat(int node) {
+    return recorder.traffic.isFlying(words.heartbeat(), node);
+  }
+
+  /// Whether a message of this name is on its way from a node.
+  boolean sends(int node, String message) {
+    return recorder.traffic.isFlying(message, node);
   }
 
   /// Opens the links between the nodes that a test accepts, and cuts all others.
@@ -74,12 +179,27 @@ final class Stage {
         (one, other) -> side.contains(one) == side.contains(other));
   }
 
+  /// Mends the links of a node, and starts it.
+  void powerOn(int node) {
+    nodes().filter(other -> other != node).forEach(other -> cluster.link(node, other, true));
+    perform(new Action.Restart(node));
+  }
+
+  /// Crashes a node so that no connection reports it, as when its machine loses power.
+  void powerOff(int node) {
+    nodes().filter(other -> other != node).forEach(other -> cluster.link(node, other, false));
+    fault(node, " loses power.");
+    cluster.crash(node);
+  }
+
   void perform(Action action) {
     switch (action) {
-      case Action.Put(int node, var key, var value) -> clients.send(node, Clients.put(key, value));
+      case Action.Put(int node, var key, var value) ->
+          clients.send(Clients.USER, node, Clients.put(key, value));
       case Action.Get(int node, var key, var level) ->
-          clients.send(node, Clients.get(key, consistency(level)));
-      case Action.Switch(int node, var next) -> clients.send(node, Clients.switchTo(next));
+          clients.send(Clients.USER, node, Clients.get(key, consistency(level)));
+      case Action.Switch(int node, var next) ->
+          clients.send(Clients.USER, node, Clients.switchTo(next));
       case Action.Crash(int node) -> {
         fault(node, cluster.isUp(node) ? " crashes." : " is down already.");
         cluster.crash(node);
@@ -96,11 +216,7 @@ final class Stage {
           cluster.restart(node);
         }
       }
-      case Action.Drop(var of, long packet) -> {
-        if (of.equals(protocol)) {
-          drop(packet);
-        }
-      }
+      case Action.Drop drop -> drop(drop.packet());
     }
   }
 

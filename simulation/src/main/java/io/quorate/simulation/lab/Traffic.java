@@ -41,7 +41,7 @@ final class Traffic {
   /// The latest messages that look like heartbeats, but have another cause.
   private final Deque<Sent> caused = new ArrayDeque<>();
 
-  private final Map<Long, Flight> flights = new TreeMap<>();
+  private final TreeMap<Long, Flight> flights = new TreeMap<>();
 
   /// @param clock the time of the recording
   Traffic(Names names, LongSupplier clock) {
@@ -104,6 +104,18 @@ final class Traffic {
   boolean isForwarding(long id) {
     var flight = flights.get(id);
     return flight != null && flight.messages.contains(FORWARDED);
+  }
+
+  /// Whether a message of this name is on its way from a node.
+  boolean isFlying(String name, int from) {
+    long now = clock.getAsLong();
+    return flights.descendingMap().values().stream()
+        .limit(REMEMBERED)
+        .anyMatch(flight ->
+            flight.from == from
+                && flight.ends < 0
+                && now < flight.due
+                && flight.messages.contains(name));
   }
 
   /// Keeps a frame from landing.

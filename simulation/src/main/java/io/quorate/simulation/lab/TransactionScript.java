@@ -1,5 +1,8 @@
 package io.quorate.simulation.lab;
 
+import static io.quorate.simulation.lab.Names.N1;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.RequestOp;
@@ -15,25 +18,133 @@ import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.lab.Clients.Request;
+import io.quorate.simulation.lab.Recording.Field;
+import io.quorate.simulation.lab.Recording.Tone;
 import io.quorate.store.command.GroupEntry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Two transactions across the groups `default` and `stock`. The first group is their coordinator.
 /// Its leader runs the two-phase commit, and is killed in the middle of it.
 final class TransactionScript {
   private static final String STOCK = "stock";
   private static final int STOCK_NUMBER = Node.DEFAULT_GROUP + 1;
+  private static final int COORDINATOR = Node.DEFAULT_GROUP;
   private static final int TTL = 600;
+  private static final String MISSING = "not found";
+  private static final String WRITTEN = "“1”";
 
   private final Stage stage;
 
-  /// The nodes that hold the entry at which the leader is killed.
-  private int holders;
+  private @Nullable SessionId session;
+
+  /// The number of the latest transaction; 0 before the first.
+  private int number;
+
+  /// The node that runs it.
+  private int driver;
 
   TransactionScript(Stage stage) {
     this.stage = stage;
+    stage.showBoard("phases", () -> "Transaction T" + Math.max(1, number), this::board);
   }
 
-  void begin() {
+  void write() {
+    var clients = stage.clients;
+    stage
+        .script
+        .at(-2_500)
+        .then(this::prepare)
+        .until(() -> session != null)
+        .at(50)
+        .then(() -> commit("a"))
+        .until(() -> isOnQuorum(STOCK_NUMBER, "prepare T1"))
+        .then(this::killDriver)
+        .until(() -> isDecided(STOCK_NUMBER, "prepare T1"))
+        .note(() ->
+            "A sends T1 to %s, which runs a two-phase commit. First the group stock prepares: it locks the key a, and promises to write it if told to. Then %s dies."
+                .formatted(Names.of(driver), Names.of(driver)))
+        .at(600)
+        .then(() -> read("a"))
+        .at(900)
+        .until(() -> clients.answerTo("B").equals(MISSING) && clients.answerTo("C").isEmpty())
+        .note(
+            "stock cannot know whether T1 was decided, so it may neither commit nor abort by"
+                + " itself. Its key stays locked, and C’s read waits.")
+        .until(() -> isDecided(COORDINATOR, "abort T1"))
+        .note(
+            "stock asks the coordinator, the group default. That group has a new leader, and its"
+                + " log has no decision for T1. So it records one: abort.")
+        .until(() -> clients.answerTo("C").equals(MISSING))
+        .note(
+            "stock aborts T1 too, and frees the key. Both readers find nothing: T1 has changed"
+                + " neither group.")
+        .at(6_500)
+        .then(() -> stage.perform(new Action.Heal()))
+        .at(8_000)
+        .then(() -> commit("b"))
+        .until(() -> isOnQuorum(COORDINATOR, "decide T2"))
+        .then(this::killDriver)
+        .until(() -> isDecided(COORDINATOR, "decide T2") && !isDecided(STOCK_NUMBER, "commit T2"))
+        .note(() ->
+            "The node is back, and T2 gets further. stock has prepared, and the coordinator has logged the decision to commit. %s dies before it can tell stock or A."
+                .formatted(Names.of(driver)))
+        .at(8_600)
+        .then(() -> read("b"))
+        .until(() -> isDecided(STOCK_NUMBER, "commit T2"))
+        .note(
+            "The decision has survived, because it is in a replicated log. stock gets it from the"
+                + " coordinator’s new leader, and commits.")
+        .until(() -> clients.answerTo("B").equals(WRITTEN) && clients.answerTo("C").equals(WRITTEN))
+        .after(20)
+        .lesson(
+            "One entry in the coordinator’s log decides a transaction. T1 had none, and was aborted"
+                + " in both groups. T2 had one, and was committed in both. The death of a node only"
+                + " delays the outcome.");
+  }
+
+  /// Whether a majority of the nodes hold an entry with this text.
+  private boolean isOnQuorum(int group, String entry) {
+    long holders =
+        stage
+            .nodes()
+            .filter(node -> stage.recorder.replica(node, group).positionOf(entry) > 0)
+            .count();
+    return holders > stage.cluster.nodes() / 2;
+  }
+
+  /// Whether a node has decided an entry with this text.
+  private boolean isDecided(int group, String entry) {
+    return number > 0
+        && stage
+            .nodes()
+            .map(node -> stage.recorder.replica(node, group))
+            .anyMatch(replica -> replica.hasDecided(entry));
+  }
+
+  private List<Field> board() {
+    var name = " T" + number;
+    return List.of(
+        isDecided(STOCK_NUMBER, "prepare" + name)
+            ? new Field("1. stock prepares", "prepared", Tone.GOOD)
+            : new Field("1. stock prepares", "not yet", Tone.IDLE),
+        outcome("2. default decides", COORDINATOR, "decide" + name, "commit", "abort"),
+        outcome("3. stock follows", STOCK_NUMBER, "commit" + name, "committed", "aborted"));
+  }
+
+  private Field outcome(String label, int group, String entry, String success, String failure) {
+    if (isDecided(group, entry)) {
+      return new Field(label, success, Tone.GOOD);
+    } else if (isDecided(group, "abort T" + number)) {
+      return new Field(label, failure, Tone.BAD);
+    }
+    return group == STOCK_NUMBER && isDecided(group, "prepare T" + number)
+        ? new Field(label, "waits, key locked", Tone.PENDING)
+        : new Field(label, "not yet", Tone.IDLE);
+  }
+
+  /// Creates the second group, and the session that a transaction needs.
+  private void prepare() {
     stage.recorder.names.nameGroup(STOCK_NUMBER, STOCK);
     var create =
         new Request<>(
@@ -51,13 +162,11 @@ final class TransactionScript {
             LeaseGrantRequest.newBuilder().setTTL(TTL).build(),
             LeaseGrantResponse.parser(),
             lease -> "granted");
-    stage.at(
-        -2_500,
-        () ->
-            stage.clients.send(
-                0,
-                create,
-                created -> stage.clients.send(0, grant, lease -> openSession(lease.getID()))));
+    stage.clients.send(
+        "A",
+        N1,
+        create,
+        created -> stage.clients.send("A", N1, grant, lease -> openSession(lease.getID())));
   }
 
   private void openSession(long lease) {
@@ -69,46 +178,22 @@ final class TransactionScript {
             OpenSessionRequest.newBuilder().setLeaseId(lease).build(),
             OpenSessionResponse.parser(),
             opened -> "opened");
-    stage.clients.send(0, open, opened -> play(SessionId.parse(opened.getSession())));
+    stage.clients.send("A", N1, open, opened -> session = SessionId.parse(opened.getSession()));
   }
 
-  private void play(SessionId session) {
-    stage.at(
-        50,
-        () -> {
-          stage.note(
-              "A transaction writes a key in each group. The group default is its coordinator, and"
-                  + " its leader will die as soon as the group stock has prepared.");
-          commit(session, 1, "a", STOCK_NUMBER, "txn prepare");
-        });
-    stage.at(6_500, () -> stage.perform(new Action.Heal()));
-    stage.at(
-        8_000,
-        () -> {
-          stage.note(
-              "A second transaction gets further. This time the leader dies when a quorum holds the"
-                  + " decision, and before the group stock receives it.");
-          commit(session, 2, "b", Node.DEFAULT_GROUP, "txn decide");
-        });
-  }
-
-  /// Commits a write of the key in both groups, and kills its node when a quorum holds an entry.
-  private void commit(SessionId session, long number, String key, int group, String entry) {
-    int node = stage.leader();
-    holders = 0;
-    stage.recorder.whenStored((in, text) -> {
-      if (in == group && text.startsWith(entry) && ++holders > stage.cluster.nodes() / 2) {
-        stage.recorder.whenStored((anyGroup, anyText) -> {});
-        stage.after(0, () -> kill(node, key));
-      }
-    });
+  /// Commits a write of the key in both groups, through the coordinator's leader.
+  private void commit(String key) {
+    number++;
+    driver = stage.leaderOrFirst();
     var write = RequestOp.newBuilder().setRequestPut(Clients.putOf(key, "1"));
     stage.clients.send(
-        node,
+        "A",
+        driver,
         new Request<>(
-            "commit %s=1 in default and in %s".formatted(key, STOCK),
+            "T%s: %s=1 in both groups".formatted(number, key),
             "quorate.v1.Transactions/Commit",
-            new Rpc.Metadata(false, null, new SessionId.Sequence(session, number, 0), null),
+            new Rpc.Metadata(
+                false, null, new SessionId.Sequence(requireNonNull(session), number, 0), null),
             CommitRequest.newBuilder()
                 .addParts(GroupPart.newBuilder().setGroup(GroupEntry.DEFAULT).addWrites(write))
                 .addParts(GroupPart.newBuilder().setGroup(STOCK).addWrites(write))
@@ -117,17 +202,13 @@ final class TransactionScript {
             response -> response.getCommitted() ? "committed" : "aborted"));
   }
 
-  private void kill(int node, String key) {
-    stage.perform(new Action.Crash(node));
-    stage.after(
-        500,
-        () -> {
-          stage.note(
-              "Clients read the key in both groups. In stock it is locked until that group has"
-                  + " asked the coordinator for the outcome. Both answers must agree.");
-          var get = Clients.get(key, Consistency.LINEARIZABLE);
-          stage.clients.send(stage.next(node, 1), get.in(GroupEntry.DEFAULT));
-          stage.clients.send(stage.next(node, 1), get.in(STOCK));
-        });
+  private void killDriver() {
+    stage.perform(new Action.Crash(driver));
+  }
+
+  private void read(String key) {
+    var get = Clients.get(key, Consistency.LINEARIZABLE);
+    stage.clients.send("B", (driver + 1) % stage.cluster.nodes(), get.in(GroupEntry.DEFAULT));
+    stage.clients.send("C", (driver + 2) % stage.cluster.nodes(), get.in(STOCK));
   }
 }

@@ -32,6 +32,21 @@ sealed interface Vocabulary permits RaftWords, PaxosWords, ZabWords {
 
   Wording wording(Message message, Names names);
 
+  /// The name of the message that an idle leader sends.
+  String heartbeat();
+
+  /// Whether a message gives its receiver the support that it needs to lead in this term.
+  boolean supports(Message message, long term);
+
+  /// The name of such messages, in the plural.
+  String support();
+
+  /// Whether a message tells the leader of this term that its sender holds a position.
+  boolean acknowledges(Message message, long term, long index);
+
+  /// Whether a member without a leader waits for a timer in this role.
+  boolean waitsForTimer(String role);
+
   /// What a member does that has entered a role.
   String entering(String role, String phase, long term);
 

@@ -66,8 +66,33 @@ record ZabWords() implements Vocabulary {
       case Said.Propose propose ->
           new Wording("PROPOSE", "broadcasts %s to PEERS".formatted(proposals(propose.entries())));
       case Said.Commit(long upTo) -> new Wording("COMMIT", "tells PEERS to commit up to " + upTo);
-      case Said.Ping _ -> new Wording("PING", "pings PEERS", true);
+      case Said.Ping _ -> new Wording(heartbeat(), "pings PEERS", true);
     };
+  }
+
+  @Override
+  public String heartbeat() {
+    return "PING";
+  }
+
+  @Override
+  public boolean supports(Message message, long term) {
+    return message instanceof ZabMessage.AckLeader ack && ack.epoch() == term;
+  }
+
+  @Override
+  public String support() {
+    return "Synchronized nodes";
+  }
+
+  @Override
+  public boolean acknowledges(Message message, long term, long index) {
+    return message instanceof ZabMessage.Ack ack && ack.epoch() == term && ack.upTo() >= index;
+  }
+
+  @Override
+  public boolean waitsForTimer(String role) {
+    return false;
   }
 
   @Override

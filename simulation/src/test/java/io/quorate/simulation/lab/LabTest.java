@@ -99,7 +99,7 @@ class LabTest {
     var recorder = new Recorder(0, 3_000_000, 20_000);
     assertThat(Simulation.run(plan, Trace.seenBy(recorder)))
         .isEqualTo(Simulation.run(plan, Trace.NONE));
-    assertThat(recorder.finish(protocol, "", List.of()).steps()).isNotEmpty();
+    assertThat(recorder.finish(protocol, "").steps()).isNotEmpty();
   }
 
   @Tag("slow")

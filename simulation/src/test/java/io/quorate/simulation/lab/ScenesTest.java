@@ -1,130 +1,218 @@
 package io.quorate.simulation.lab;
 
+import static io.quorate.simulation.lab.Names.N1;
+import static io.quorate.simulation.lab.Names.N2;
+import static io.quorate.simulation.lab.Names.N3;
+import static io.quorate.simulation.lab.Names.N5;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.node.Node;
 import io.quorate.node.Protocols;
-import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Kind;
-import io.quorate.simulation.lab.Recording.State;
+import io.quorate.simulation.lab.Recording.LogEntry;
 import io.quorate.simulation.lab.Recording.Step;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each scene shows what its guide tells the user to look for, with each protocol.
+/// At each note, the recording shows what the note claims, with each protocol.
 @ParameterizedClass
 @ValueSource(strings = {"raft", "paxos", "zab"})
 class ScenesTest {
+  private static final int STOCK = Node.DEFAULT_GROUP + 1;
+
   @Parameter String protocol = "";
 
-  private Recording run(Scene scene) {
-    return run(scene, protocol);
-  }
-
-  private static Recording run(Scene scene, String protocol) {
-    var setup = new Lab.Setup(scene, 1, scene.nodes(), List.of(), scene.seconds() * 1_000_000L);
-    var recording = Lab.run(setup, protocol);
-    assertThat(recording.violation()).isEmpty();
-    assertThat(recording.steps().stream().map(Step::at)).isSorted().doesNotHaveDuplicates();
-    assertThat(recording.steps()).allMatch(step -> step.text().endsWith("."));
-    return recording;
-  }
-
-  private static List<String> answers(Recording recording) {
-    return recording.calls().stream().map(call -> call.isOk() ? call.answer() : "fails").toList();
-  }
-
-  private static State last(Recording recording, int node) {
-    return recording.states().stream().filter(state -> state.node() == node).toList().getLast();
-  }
-
-  private static List<String> log(Recording recording, State state) {
-    return state.log().stream().map(position -> recording.entries().get(position).text()).toList();
-  }
-
-  private static long delays(Call call) {
-    return Math.round((call.ends() - call.at()) * 1_000.0 / LabCluster.DELAY);
+  private Replay run(Scene scene) {
+    return Replay.of(scene, protocol);
   }
 
   @Test
-  void idleClusterSendsOnlyHeartbeats() {
-    var recording = run(Scene.FREE);
+  void idleClusterSendsOnlyHeartbeatsAndHasOnlyItsOwnEntries() {
+    var recording = run(Scene.FREE).recording();
     assertThat(recording.steps()).isNotEmpty().allMatch(step -> step.kind() == Kind.HEARTBEAT);
     assertThat(recording.packets())
         .isNotEmpty()
         .allMatch(packet -> packet.heartbeats() == packet.messages().size() && !packet.isLost());
+    assertThat(recording.entries()).isNotEmpty().allMatch(LogEntry::isInternal);
   }
 
   @Test
-  void electionIsToldInTheTermsOfTheProtocol() {
-    var recording = run(Scene.ELECTION);
-    var words =
-        switch (protocol) {
-          case "raft" -> List.of("“RequestVote”", "becomes the leader of term");
-          case "paxos" -> List.of("“Promise (1b)”", "enters phase 2");
-          default -> List.of("“NEWLEADER”", "enters the broadcast phase as the leader");
-        };
-    assertThat(String.join("\n", recording.steps().stream().map(Step::text).toList()))
-        .contains(words);
-    assertThat(last(recording, 0).leader()).isPositive();
-    assertThat(log(recording, last(recording, 0))).contains("x=1");
+  void replicasDisagreeAndEndEqual() {
+    var run = run(Scene.REPLICAS);
+    assertThat(run.at("still on their way").log(N1)).containsExactly("x=red?");
+    assertThat(run.at("still on their way").log(N2)).isEmpty();
+    assertThat(run.at("have arrived").data()).containsOnly("x=red");
+    assertThat(run.at("only for a quorum").quorum(N1).members()).containsExactly(N1, N2);
+    assertThat(run.at("The replicas disagree").data()).containsExactly("x=blue", "x=blue", "x=red");
+    assertThat(run.at("The replicas disagree").answers()).endsWith("“blue”", "“red”");
+    assertThat(run.at("agrees again").data()).containsOnly("x=blue");
+    assertThat(run.at("Order is").flying()).filteredOn("Forwarded write"::equals).hasSize(2);
+    assertThat(run.log(N2)).hasSize(4).isEqualTo(run.log(N1)).isEqualTo(run.log(N3));
+    assertThat(run.data()).containsOnly(run.log(N1).getLast());
+  }
+
+  @Test
+  void timerRunsOutAndAQuorumElects() {
+    var run = run(Scene.ELECTION);
+    assertThat(run.at("ten times a second").timer(N1)).isNegative();
+    assertThat(run.at("ten times a second").timer(N2)).isBetween(900_000L, 2_000_000L);
+    var silence = run.at("run down");
+    assertThat(silence.isUp(N1)).isFalse();
+    long first = silence.time() + Math.min(silence.timer(N2), silence.timer(N3));
+    assertThat(run.at("has expired").time()).isBetween(first, first + 6_000);
+    var elected = run.at("That is a quorum");
+    assertThat(elected.leaders()).hasSize(1);
+    assertThat(elected.quorum(elected.leaders().getFirst()).members()).containsExactly(N2, N3);
+    assertThat(elected.story())
+        .contains("no message from leader n1")
+        .contains(
+            switch (protocol) {
+              case "raft" -> List.of("“RequestVote”", "becomes the leader of term");
+              case "paxos" -> List.of("“Promise (1b)”", "enters phase 2");
+              default -> List.of("“NEWLEADER”", "enters the broadcast phase as the leader");
+            });
+    assertThat(run.state(N1).leader()).isEqualTo(elected.leaders().getFirst());
+    assertThat(run.data()).containsOnly("x=1");
+  }
+
+  @Test
+  void workOfTheClusterForItselfIsToldApart() {
+    var run = run(Scene.ELECTION);
+    assertThat(run.story()).doesNotContain("linearizable read");
+    var steps = run.recording().steps();
+    assertThat(steps)
+        .filteredOn(step -> step.text().contains("become lessor"))
+        .isNotEmpty()
+        .allMatch(step -> step.kind() == Kind.UPKEEP);
+    assertThat(steps)
+        .filteredOn(step -> step.kind() == Kind.UPKEEP)
+        .map(Step::text)
+        .noneMatch(text -> text.matches(".*(x=1|vote|Promise|NEWEPOCH).*"));
   }
 
   @Test
   void writeTakesTwoDelaysAtTheLeaderAndFourAtAFollower() {
-    assertThat(run(Scene.WRITE).calls()).map(ScenesTest::delays).containsExactly(2L, 4L);
+    var run = run(Scene.WRITE);
+    assertThat(run.at("is dashed").log(N1)).containsExactly("x=1?");
+    assertThat(run.at("A still waits").log(N3)).containsExactly("x=1?");
+    assertThat(run.at("A still waits").answers()).containsExactly("waits");
+    assertThat(run.at("after 2 message delays").data()).containsExactly("x=1", "", "");
+    assertThat(run.at("a little later").data()).containsOnly("x=1");
+    assertThat(run.at("takes 4 delays").delays()).containsExactly(2L, 4L);
   }
 
   @Test
   void minorityHoldsAnEntryThatIsNeverDecided() {
-    var recording = run(Scene.MINORITY);
-    assertThat(recording.calls()).map(Call::isOk).containsExactly(false, true);
-    assertThat(recording.states())
-        .anyMatch(state -> state.node() == 0 && log(recording, state).contains("x=minority"));
-    assertThat(log(recording, last(recording, 0)))
-        .contains("y=majority")
-        .doesNotContain("x=minority");
-  }
-
-  @Test
-  void onlyMultiPaxosSurvivesThePartialPartition() {
-    var recording = run(Scene.PARTIAL);
-    assertThat(recording.calls()).map(Call::isOk).containsExactly(true, protocol.equals("paxos"));
-  }
-
-  @Test
-  void allProtocolsGetTheSameFaults() {
-    for (var scene : List.of(Scene.ELECTION, Scene.MINORITY, Scene.PARTIAL, Scene.READS)) {
-      assertThat(run(scene).marks()).isNotEmpty().isEqualTo(run(scene, "raft").marks());
-    }
+    var run = run(Scene.MINORITY);
+    var lacking = run.at("are no quorum").quorum(N1);
+    assertThat(lacking.members()).containsExactly(N1, N2);
+    assertThat(lacking.needed()).isEqualTo(3);
+    var split = run.at("times out");
+    assertThat(split.answers()).containsExactly("fails", "stored at revision 2");
+    assertThat(split.log(N1)).containsOnly("x=minority?");
+    assertThat(split.data()).containsExactly("", "", "y=majority", "y=majority", "y=majority");
+    assertThat(run.at("It discards").story()).contains("discards the undecided “x=minority”");
+    assertThat(run.story()).doesNotContain("left out");
+    assertThat(run.log(N1)).containsExactly("y=majority");
   }
 
   @Test
   void nodeThatIsCutOffAnswersOnlyWhereTheLevelAllowsOldData() {
-    assertThat(answers(run(Scene.READS)))
-        .endsWith("“old”", "“old”", "fails", "“old”", "fails", "fails");
+    var run = run(Scene.READS);
+    assertThat(run.at("took 4 delays").answers()).endsWith("“old”");
+    assertThat(run.at("still allowed").data()).containsExactly("x=new", "x=new", "x=old");
+    assertThat(run.at("so A waits").answers())
+        .endsWith("“old”", "“old”", "waits", "waits", "waits");
+    assertThat(run.at("fails in the end").answers()).endsWith("fails", "fails", "fails");
   }
 
   @Test
   void fenceStopsThePausedHolder() {
-    assertThat(answers(run(Scene.FENCE))).endsWith("stored", "stopped by the fence", "“B”");
+    var run = run(Scene.FENCE);
+    assertThat(run.at("fencing token: 2").board()).containsExactly("A", "2", "of 2 s", "none");
+    assertThat(run.at("A freezes").board()).containsExactly("A, frozen", "2", "of 2 s", "B");
+    assertThat(run.at("higher token 4").board()).containsExactly("B", "4", "of 60 s", "none");
+    assertThat(run.at("higher token 4").log(N2)).endsWith("lease expires");
+    assertThat(run.answers()).endsWith("stored", "stopped by the fence");
+    assertThat(run.entries(N1, Node.DEFAULT_GROUP))
+        .filteredOn(LogEntry::isRefused)
+        .map(LogEntry::text)
+        .containsExactly("owner=A2, token 2");
+    assertThat(run.at("changes nothing").data()).containsOnly("owner=B");
   }
 
   @Test
   void transactionTakesEffectInBothGroupsOrInNone() {
-    assertThat(answers(run(Scene.TRANSACTION)))
+    var run = run(Scene.TRANSACTION);
+    assertThat(run.at("A sends T1").isUp(N1)).isFalse();
+    assertThat(run.at("stays locked").board())
+        .containsExactly("prepared", "not yet", "waits, key locked");
+    assertThat(run.at("stays locked").answers()).containsExactly("fails", "not found", "waits");
+    assertThat(run.at("aborts T1 too").board()).containsExactly("prepared", "abort", "aborted");
+    var decided = run.at("T2 gets further");
+    assertThat(decided.board()).containsExactly("prepared", "commit", "waits, key locked");
+    assertThat(decided.story()).doesNotContain("commit T2");
+    assertThat(run.board()).containsExactly("prepared", "commit", "committed");
+    int survivor = run.leaders().getFirst();
+    assertThat(run.log(survivor)).startsWith("abort T1", "decide T2").doesNotContain("abort T2");
+    assertThat(run.log(survivor, STOCK))
+        .containsExactly("prepare T1", "abort T1", "prepare T2", "commit T2");
+    assertThat(run.answers())
         .containsExactly("fails", "not found", "not found", "fails", "“1”", "“1”");
   }
 
   @Test
+  void comparisonWritesAtTheLeaderAndAtAFollowerWhoeverLeads() {
+    var run = run(Scene.COMPARE);
+    assertThat(run.delays()).containsExactly(2L, 4L, 2L, 4L);
+    assertThat(run.at("own kind of election").leaders()).isEmpty();
+    assertThat(run.leaders()).containsExactly(run.recording().calls().get(2).node());
+  }
+
+  @Test
+  void comparedProtocolsGetTheSameFaultsAndRequestsAtTheSameTimes() {
+    for (var scene : List.of(Scene.COMPARE, Scene.PARTIAL)) {
+      assertThat(conditions(run(scene)))
+          .isNotEmpty()
+          .isEqualTo(conditions(Replay.of(scene, "raft")));
+    }
+  }
+
+  private static List<String> conditions(Replay run) {
+    var conditions = new ArrayList<String>();
+    run.recording().marks().stream()
+        .filter(mark -> mark.kind() == Kind.FAULT)
+        .forEach(fault -> conditions.add(fault.at() / 1_000 + fault.text()));
+    run.recording().calls().forEach(call -> conditions.add(call.at() / 1_000 + call.request()));
+    return conditions;
+  }
+
+  @Test
+  void onlyMultiPaxosSurvivesThePartialPartition() {
+    var run = run(Scene.PARTIAL);
+    assertThat(run.at("lacks the last write").data()).containsExactly("x=1", "x=1", "x=1", "", "");
+    if (protocol.equals("paxos")) {
+      assertThat(run.at("has learnt x=1").leaders()).containsExactly(N5);
+      assertThat(run.log(N5)).containsExactly("x=1", "y=2");
+    } else {
+      assertThat(run.at("there is no leader").leaders()).isEmpty();
+      assertThat(run.at("has failed").answers()).endsWith("fails");
+    }
+    if (protocol.equals("raft")) {
+      assertThat(run.story()).contains("objects to n5 (the log of n5 is behind that of n2)");
+    }
+  }
+
+  @Test
   void switchContinuesTheLogWithAnotherProtocol() {
-    var recording = run(Scene.SWITCH);
-    var state = last(recording, 1);
-    assertThat(state.protocol()).isIn(Protocols.names()).isNotEqualTo(protocol);
-    assertThat(log(recording, state))
-        .containsSubsequence(
-            "x=1", "stop-sign → " + Vocabulary.of(state.protocol()).title(), "x=2");
+    var run = run(Scene.SWITCH);
+    var next = run.state(N2).protocol();
+    assertThat(next).isIn(Protocols.names()).isNotEqualTo(protocol);
+    assertThat(run.log(N2))
+        .containsExactly("x=1", "stop-sign → " + Vocabulary.of(next).title(), "x=2");
   }
 }

@@ -1,0 +1,120 @@
+package io.quorate.simulation.lab;
+
+import io.quorate.consensus.Input;
+import io.quorate.consensus.Status;
+import io.quorate.simulation.lab.Recording.Quorum;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Records the answers that replicas collect: the support for their election, and then the
+/// acknowledgements of each entry of a client.
+final class Quorums {
+  /// The answers to one replica in one term.
+  private static final class Count {
+    final long term;
+    final Set<Integer> supporters = new TreeSet<>();
+
+    /// The nodes that hold each undecided position.
+    final TreeMap<Long, Set<Integer>> holders = new TreeMap<>();
+
+    Count(long term) {
+      this.term = term;
+    }
+  }
+
+  private final Names names;
+  private final Map<ReplicaView, Count> counts = new LinkedHashMap<>();
+  private final Map<ReplicaView, Quorum> latest = new LinkedHashMap<>();
+  private final List<Quorum> recorded = new ArrayList<>();
+
+  Quorums(Names names) {
+    this.names = names;
+  }
+
+  /// @param replica its state after the step
+  void onStep(long at, ReplicaView replica, Status before, List<Input> inputs) {
+    var leadership = replica.status().leadership();
+    var count = counts.get(replica);
+    if (count == null
+        || count.term != leadership.term()
+        || (before.leadership().leader() != null && leadership.leader() == null)
+        || (leadership.leader() != null && !replica.leads(names))) {
+      end(at, replica);
+      count = new Count(leadership.term());
+      counts.put(replica, count);
+    }
+    if (before.leadership().leader() == null) {
+      countSupport(at, replica, count, inputs);
+    } else if (replica.leads(names)) {
+      countHolders(at, replica, count, before.decided(), inputs);
+    }
+  }
+
+  private void countSupport(long at, ReplicaView replica, Count count, List<Input> inputs) {
+    var words = replica.words();
+    for (var input : inputs) {
+      if (input instanceof Input.Received(var from, var message)
+          && replica.era().voters().contains(from)
+          && words.supports(message, count.term)) {
+        count.supporters.add(names.numberOf(from));
+        var subject = "%s for %s".formatted(words.support(), words.term(count.term));
+        int needed = needed(replica, replica.era().options().electing());
+        add(at, replica, subject, count.supporters, needed);
+      }
+    }
+  }
+
+  /// Shows the count of the oldest entry that was undecided.
+  private void countHolders(
+      long at, ReplicaView replica, Count count, long decided, List<Input> inputs) {
+    var undecided = replica.ofClientsAfter(decided);
+    count.holders.headMap(decided, true).clear();
+    for (var held : undecided) {
+      long index = held.entry().index();
+      var holders = count.holders.computeIfAbsent(index, each -> new TreeSet<>());
+      for (var input : inputs) {
+        if (input instanceof Input.Received(var from, var message)
+            && replica.era().voters().contains(from)
+            && replica.words().acknowledges(message, count.term, index)) {
+          holders.add(names.numberOf(from));
+        }
+      }
+      if (held.equals(undecided.getFirst()) && !holders.isEmpty()) {
+        int needed = needed(replica, replica.era().options().deciding());
+        add(at, replica, "Copies of “%s”".formatted(held.label().text()), holders, needed);
+      }
+    }
+  }
+
+  /// @param chosen the size in the era's options; 0 for a majority
+  private static int needed(ReplicaView replica, int chosen) {
+    return chosen > 0 ? chosen : replica.era().voters().size() / 2 + 1;
+  }
+
+  /// The replica counts nothing any more.
+  void end(long at, ReplicaView replica) {
+    counts.remove(replica);
+    if (latest.remove(replica) != null) {
+      recorded.add(new Quorum(at, replica.node, replica.group, "", List.of(), 0));
+    }
+  }
+
+  private void add(long at, ReplicaView replica, String subject, Set<Integer> members, int needed) {
+    var quorum = new Quorum(at, replica.node, replica.group, subject, List.copyOf(members), needed);
+    var last = latest.put(replica, quorum);
+    if (last == null
+        || !last.subject().equals(subject)
+        || !last.members().equals(quorum.members())) {
+      recorded.add(quorum);
+    }
+  }
+
+  List<Quorum> recorded() {
+    return recorded;
+  }
+}

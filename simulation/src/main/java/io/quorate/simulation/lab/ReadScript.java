@@ -1,0 +1,74 @@
+package io.quorate.simulation.lab;
+
+import static io.quorate.simulation.lab.Names.N1;
+import static io.quorate.simulation.lab.Names.N2;
+import static io.quorate.simulation.lab.Names.N3;
+import static io.quorate.simulation.lab.Stage.MILLISECOND;
+
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Consistency.Level;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The scene about the consistency levels of reads.
+final class ReadScript {
+  private static final String OLD = "“old”";
+  private static final long STALENESS = 1_000 * MILLISECOND;
+
+  private ReadScript() {}
+
+  static void write(Stage stage) {
+    var clients = stage.clients;
+    var bounded = new Consistency(Level.BOUNDED, 0, STALENESS);
+    stage
+        .script
+        .at(50)
+        .then(() -> stage.put("A", N1, "x", "old"))
+        .until(() -> stage.allHave("x=old"))
+        .at(150)
+        .then(() -> stage.get("B", N3, "x", Consistency.LINEARIZABLE))
+        .until(() -> clients.answerTo("B").equals(OLD))
+        .note(() ->
+            "By default, a read is linearizable: it sees every write that was completed before it. So n3 first asks the leader, which checks with a quorum that it still leads. That took %s delays."
+                .formatted(clients.delaysOf("B")))
+        .at(350)
+        .then(() -> stage.split(List.of(N3)))
+        .then(() -> stage.put("A", N1, "x", "new"))
+        .until(() -> stage.has(N2, "x=new"))
+        .then(() -> stage.get("B", N3, "x", Consistency.EVENTUAL))
+        .until(() -> clients.answerTo("B").equals(OLD))
+        .note(
+            "n3 is cut off, and misses x=new. An eventual read takes whatever the node has. B gets"
+                + " an answer at once, but it is “old”.")
+        .at(500)
+        .then(() -> stage.get("B", N3, "x", bounded))
+        .until(() -> clients.answerTo("B").equals(OLD))
+        .note(
+            "A bounded read sets a limit for the age of the data, here one second. n3 was current"
+                + " less than a second ago, so “old” is still allowed.")
+        .at(1_500)
+        .then(() -> stage.get("B", N3, "x", bounded))
+        .then(() ->
+            stage.get("A", N3, "x", new Consistency(Level.SEQUENTIAL, clients.seenRevision(), 0)))
+        .then(() -> stage.get("C", N3, "x", Consistency.LINEARIZABLE))
+        .at(1_550)
+        .until(() -> clients.answerTo("A").isEmpty())
+        .note(
+            "A now reads at n3. Its read is sequential: it names the newest revision of the data"
+                + " that A has seen, which includes its own write. n3 lacks that revision, so A"
+                + " waits.")
+        .until(() ->
+            Stream.of("A", "B", "C")
+                .allMatch(
+                    client -> !clients.answerTo(client).isEmpty() && !clients.isServed(client)))
+        .note(
+            "A’s read fails in the end. So do C’s linearizable read and B’s next bounded read,"
+                + " because n3 is more than a second behind. A node never gives an answer that the"
+                + " level forbids.")
+        .after(10)
+        .lesson(
+            "A weaker level answers sooner and survives a cut, but may be out of date. Read"
+                + " linearizably when a decision depends on the value. Take sequential to see your"
+                + " own writes, bounded for caches, and eventual for monitoring.");
+  }
+}

@@ -1,0 +1,104 @@
+package io.quorate.simulation.lab;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.mvcc.KeyValue;
+import io.quorate.base.Bytes;
+import io.quorate.simulation.lab.Recording.Data;
+import io.quorate.store.KvStore;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Records the data of each replica, by reading its store whenever the revision has changed.
+final class Stores {
+  private static final int SHOWN = 3;
+  private static final Bytes ALL = Bytes.of(new byte[1]);
+  private static final Request.Range EVERYTHING =
+      new Request.Range(
+          ALL,
+          ALL,
+          0,
+          0,
+          Request.SortOrder.NONE,
+          Request.SortTarget.KEY,
+          true,
+          false,
+          false,
+          0,
+          0,
+          0,
+          0);
+
+  private record Replica(int node, int group) {}
+
+  private record Version(KvStore store, long revision) {}
+
+  private final LabCluster cluster;
+  private final Recorder recorder;
+  private final Map<Replica, Version> asked = new LinkedHashMap<>();
+  private final Map<Replica, List<KeyValue>> contents = new LinkedHashMap<>();
+  private final List<Data> recorded = new ArrayList<>();
+
+  Stores(LabCluster cluster, Recorder recorder) {
+    this.cluster = cluster;
+    this.recorder = recorder;
+  }
+
+  void poll() {
+    for (int node = 0; node < cluster.nodes(); node++) {
+      for (var each : cluster.stores(node).entrySet()) {
+        var replica = new Replica(node, each.getKey());
+        var version = new Version(each.getValue(), each.getValue().revision());
+        if (!version.equals(asked.put(replica, version))) {
+          cluster.onLoop(
+              node, () -> version.store.range(EVERYTHING, outcome -> onRead(replica, outcome)));
+        }
+      }
+    }
+  }
+
+  private void onRead(Replica replica, Outcome outcome) {
+    if (outcome instanceof Outcome.Done done) {
+      var before = pairs(replica.node, replica.group);
+      try {
+        contents.put(replica, RangeResponse.parseFrom(done.body().asByteBuffer()).getKvsList());
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalStateException("the answer of a store is malformed", e);
+      }
+      var after = pairs(replica.node, replica.group);
+      if (!after.equals(before)) {
+        recorded.add(new Data(recorder.latestTime(), replica.node, replica.group, after));
+      }
+    }
+  }
+
+  /// All keys of a replica.
+  List<KeyValue> keys(int node, int group) {
+    return contents.getOrDefault(new Replica(node, group), List.of());
+  }
+
+  /// The keys that were written last, without those of locks, each as `key=value`.
+  List<String> pairs(int node, int group) {
+    return keys(node, group).stream()
+        .filter(key -> key.getLease() == 0)
+        .sorted(Comparator.comparingLong(KeyValue::getModRevision).reversed())
+        .limit(SHOWN)
+        .map(key -> EntryWords.pair(bytes(key.getKey()), bytes(key.getValue())))
+        .sorted()
+        .toList();
+  }
+
+  private static Bytes bytes(ByteString text) {
+    return Bytes.of(text.toByteArray());
+  }
+
+  List<Data> recorded() {
+    return recorded;
+  }
+}

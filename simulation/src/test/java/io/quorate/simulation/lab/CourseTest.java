@@ -1,0 +1,99 @@
+package io.quorate.simulation.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulation.lab.Recording.Kind;
+import io.quorate.simulation.lab.Recording.Step;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The form that all guided scenes share.
+class CourseTest {
+  private static final int WORDS_PER_MINUTE = 150;
+
+  /// The page plays the way to a note in at most this time.
+  private static final double SECONDS_PER_NOTE = 4.5;
+
+  /// The page makes one stop of notes that are closer.
+  private static final long SAME_MOMENT_MICROS = 1_000;
+
+  @ParameterizedTest
+  @EnumSource(names = "FREE", mode = EnumSource.Mode.EXCLUDE)
+  void leadsFromAQuestionToOneLesson(Scene scene) {
+    assertThat(scene.opening()).endsWith("?");
+    for (var protocol : scene.protocols()) {
+      var run = Replay.of(scene, protocol);
+      var notes = run.notes();
+      assertThat(notes).hasSizeGreaterThan(2);
+      assertThat(notes)
+          .filteredOn(note -> note.kind() == Kind.LESSON)
+          .containsExactly(notes.getLast());
+      for (int note = 1; note < notes.size(); note++) {
+        assertThat(notes.get(note).at())
+            .isGreaterThan(notes.get(note - 1).at() + SAME_MOMENT_MICROS);
+      }
+      var steps = run.recording().steps();
+      assertThat(steps.stream().map(Step::at)).isSorted().doesNotHaveDuplicates();
+      assertThat(steps).allMatch(step -> step.text().endsWith("."));
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "FREE", mode = EnumSource.Mode.EXCLUDE)
+  void reachesItsLessonWithOtherSeeds(Scene scene) {
+    for (var protocol : scene.protocols()) {
+      for (long seed = 2; seed <= 4; seed++) {
+        var setup =
+            new Lab.Setup(scene, seed, scene.nodes(), List.of(), Lab.Setup.of(scene).until());
+        assertThat(Lab.run(setup, protocol).marks())
+            .as("%s with seed %s", protocol, seed)
+            .anyMatch(mark -> mark.kind() == Kind.LESSON);
+      }
+    }
+  }
+
+  @Test
+  void takesAtMostHalfAnHour() {
+    double minutes = 0;
+    for (var scene : Scene.course()) {
+      minutes += minutesToRead(scene.opening());
+      for (var note : Replay.of(scene, scene.protocols().getFirst()).notes()) {
+        minutes += minutesToRead(note.text()) + SECONDS_PER_NOTE / 60;
+      }
+    }
+    assertThat(minutes).isLessThanOrEqualTo(30);
+  }
+
+  private static double minutesToRead(String text) {
+    return (text.chars().filter(each -> each == ' ').count() + 1.0) / WORDS_PER_MINUTE;
+  }
+
+  @Test
+  void notesEndWhereTheUserActs() {
+    var cut = new Action.Timed(60_001, new Action.Cut(0, 2));
+    var run = Lab.run(new Lab.Setup(Scene.WRITE, 1, 3, List.of(cut), 1_000_000), "raft");
+    assertThat(new Replay(run, 0).notes()).hasSize(1);
+  }
+
+  /// A script may wait in vain, but it must not act on a node that does not exist.
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void survivesTheLossOfAllNodes(Scene scene) {
+    var usual = Lab.Setup.of(scene);
+    for (int share = 1; share < 4; share++) {
+      long at = usual.until() * share / 4;
+      var crashes =
+          IntStream.range(0, scene.nodes())
+              .mapToObj(node -> new Action.Timed(at, new Action.Crash(node)))
+              .toList();
+      var setup = new Lab.Setup(scene, 1, scene.nodes(), crashes, usual.until());
+      assertThat(Lab.run(setup, scene.protocols().getFirst()).violation()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.quorate.simulation.lab;
+
+import static io.quorate.simulation.lab.Names.N1;
+import static io.quorate.simulation.lab.Names.N2;
+import static io.quorate.simulation.lab.Names.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.node.Node;
+import org.junit.jupiter.api.Test;
+
+/// At each note of the scenes of one protocol, the recording shows what the note claims.
+class ProtocolScenesTest {
+  private static long slotOfFirstValue(Replay moment, int node) {
+    return moment.entries(node, Node.DEFAULT_GROUP).getFirst().index();
+  }
+
+  @Test
+  void twoProposersCompeteForOneSlot() {
+    var run = Replay.of(Scene.PAXOS, "paxos");
+    assertThat(new Replay(run.recording(), 0).leaders()).isEmpty();
+    assertThat(run.at("acts as a proposer").flying()).contains("Prepare (1a)");
+    assertThat(run.at("its message is slow").flying()).contains("Accept (2a)");
+    assertThat(run.at("n3 competes").log(N2)).isEmpty();
+    var chosen = run.at("have accepted blue");
+    assertThat(chosen.log(N1)).containsExactly("x=red?");
+    assertThat(chosen.log(N2)).containsExactly("x=blue?");
+    assertThat(chosen.log(N3)).containsExactly("x=blue");
+    assertThat(slotOfFirstValue(chosen, N1)).isEqualTo(slotOfFirstValue(chosen, N3));
+    assertThat(run.at("keeps its promise").flying()).contains("Nack");
+    assertThat(run.at("gives the slot to blue").log(N1)).startsWith("x=blue?");
+    assertThat(run.log(N1)).containsExactly("x=blue", "x=red");
+    assertThat(slotOfFirstValue(run, N1)).isEqualTo(slotOfFirstValue(run, N3));
+  }
+
+  @Test
+  void promiseStopsTheSlowProposal() {
+    var run = Replay.of(Scene.PROMISE, "paxos");
+    assertThat(run.at("Meanwhile").state(N2).term()).isEqualTo(run.state(N3).term());
+    assertThat(run.at("Meanwhile").flying()).contains("Accept (2a)", "Promise (1b)");
+    assertThat(run.at("n2 refuses it").flying()).contains("Nack");
+    assertThat(run.at("Only blue").answers()).containsExactly("waits", "stored at revision 2");
+    assertThat(run.at("not wrong").data()).containsExactly("", "", "x=blue");
+  }
+
+  @Test
+  void multiPaxosNeedsPhaseOneOnlyOnce() {
+    var run = Replay.of(Scene.MULTI_PAXOS, "paxos");
+    var elected = run.at("all future slots");
+    assertThat(run.recording().packets())
+        .filteredOn(packet -> packet.messages().contains("Prepare (1a)"))
+        .isNotEmpty()
+        .allMatch(packet -> packet.at() < elected.time());
+    assertThat(run.at("Two slots").log(elected.leaders().getFirst()))
+        .containsExactly("x=1", "x=2?", "y=3?");
+    assertThat(run.delays()).containsExactly(2L, 2L, 2L);
+  }
+
+  @Test
+  void checkOfTheLogKeepsACommittedWrite() {
+    var run = Replay.of(Scene.VOTE, "raft");
+    assertThat(run.at("expires first").state(N3).role()).isEqualTo("pre-candidate");
+    assertThat(run.at("expires first").state(N2).role()).isEqualTo("follower");
+    assertThat(run.at("n2 refuses").story()).contains("the log of n3 is behind that of n2");
+    assertThat(run.at("n2 is elected instead").log(N3)).containsExactly("x=1");
+    assertThat(run.answers()).containsExactly("stored at revision 2", "“1”");
+  }
+
+  @Test
+  void zabSynchronizesBeforeItLeads() {
+    var run = Replay.of(Scene.ZAB, "zab");
+    assertThat(run.at("Election.").flying()).contains("Notification");
+    assertThat(run.at("Discovery.").flying()).contains("NEWEPOCH");
+    var synchronization = run.at("Synchronization.");
+    assertThat(synchronization.flying()).contains("DIFF");
+    assertThat(synchronization.log(N3)).isEmpty();
+    assertThat(synchronization.leaders()).isEmpty();
+    assertThat(run.at("Only now").leaders()).containsExactly(N2);
+    assertThat(run.at("Only now").log(N3)).containsExactly("x=1?");
+    assertThat(run.delays()).containsExactly(2L, 2L);
+  }
+}
