@@ -19,9 +19,14 @@ public final class LabPage {
           INDEX,
           "lab.css",
           "main.js",
+          "board.js",
+          "clients.js",
           "controls.js",
           "diagram.js",
           "dom.js",
+          "geometry.js",
+          "guide.js",
+          "logs.js",
           "panel.js",
           "player.js",
           "recording.js",
@@ -32,7 +37,7 @@ public final class LabPage {
 
   private LabPage() {}
 
-  /// Returns one of [#FILES].
+  /// Returns a resource of this package, such as one of [#FILES].
   static String read(String name) {
     try (var in = LabPage.class.getResourceAsStream(name)) {
       if (in == null) {

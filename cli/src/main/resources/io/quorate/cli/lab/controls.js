@@ -1,7 +1,7 @@
 // The fields and buttons around the panels.
 
 import { fill, find, html, setText } from './dom.js';
-import { seconds, titleOf } from './recording.js';
+import { TITLES, isNote, seconds, titleOf } from './recording.js';
 import { isSaved } from './session.js';
 
 /** @import { Player } from './player.js' */
@@ -21,11 +21,27 @@ export const input = (id) => find(id, HTMLInputElement);
 export const isLive = (show) => !isSaved && show.limit > 0;
 
 /**
+ * Whether the run is a seed of the simulator, and not a scene.
+ * @param {Show} show
+ */
+export const isSeed = (show) => show.scenes.length === 0;
+
+/** @param {Show} show */
+function showScenes({ scenes, request }) {
+  const groups = [true, false].map((isCourse) => {
+    const options = scenes.filter((scene) => scene.isInCourse === isCourse).map(({ id, title }, position) =>
+      new Option(isCourse ? `${position + 1}. ${title}` : title, id, false, id === request.scene));
+    return html('optgroup', { label: isCourse ? 'The course' : 'More' }, ...options);
+  });
+  select('scene').replaceChildren(...groups);
+}
+
+/**
  * @param {string} id
  * @param {[string, string][]} options value and text
- * @param {string} chosen by default what is chosen now
  */
-function setOptions(id, options, chosen = select(id).value) {
+function setOptions(id, options) {
+  const chosen = select(id).value;
   select(id).replaceChildren(...options.map(([value, text]) => new Option(text, value, false, value === chosen)));
 }
 
@@ -36,18 +52,19 @@ function setOptions(id, options, chosen = select(id).value) {
 export function showChoices(show, choose) {
   const { request, recordings } = show;
   document.title = `${show.title} · Quorate lab`;
-  setText(element('title'), show.title);
-  for (const id of ['scenes', 'seeds', 'actions', 'help']) element(id).hidden = !isLive(show);
+  element('scenes').hidden = isSaved || isSeed(show);
+  for (const id of ['seeds', 'actions', 'help']) element(id).hidden = !isLive(show);
   element('sizes').hidden = !isLive(show) || request.scene !== 'free';
   element('save').hidden = isSaved;
   element('transport').hidden = false;
-  setOptions('scene', show.scenes.map(({ id, title }) => [id, title]), request.scene);
+  showScenes(show);
   setOptions('node', recordings[0]?.nodes.map((name, node) => [String(node), name]) ?? []);
-  setOptions('target', recordings.map(({ protocol }) => [protocol, titleOf(protocol)]));
+  setOptions('target', Object.entries(TITLES));
   select('nodes').value = String(request.nodes);
   input('seed').value = String(request.seed ?? '');
-  if (recordings.length > 1 && !element('views').hasChildNodes()) {
-    for (const view of [...recordings.map((each) => each.protocol), 'all']) {
+  element('views').hidden = recordings.length < 2 || show.captions.length > 0;
+  if (!element('views').hasChildNodes()) {
+    for (const view of [...Object.keys(TITLES), 'all']) {
       const button = html('button', { type: 'button', 'data-view': view }, view === 'all' ? 'All three' : titleOf(view));
       button.addEventListener('click', () => choose(view));
       element('views').append(button);
@@ -74,10 +91,9 @@ export function showTrack(recording, go) {
   element('marks').replaceChildren(
     ...marks.map((mark) => {
       const label = `${seconds(mark.at)}: ${mark.text}`;
-      const isNote = mark.kind === 'NOTE';
       // The keyboard reaches them with Page Up and Page Down, because a seed has dozens.
       const attributes = { type: 'button', tabindex: -1, title: label, 'aria-label': label };
-      const button = html('button', { ...attributes, class: isNote ? 'note' : 'fault' }, isNote ? '●' : '▲');
+      const button = html('button', { ...attributes, class: isNote(mark) ? 'note' : 'fault' }, isNote(mark) ? '●' : '▲');
       button.style.left = `${(100 * (mark.at - from)) / Math.max(1, to - from)}%`;
       button.addEventListener('click', () => go(mark.at));
       return button;

@@ -1,66 +1,32 @@
-// Draws the nodes, their links and the messages in flight.
+// Draws the nodes with their timers, their links, the quorums and the messages in flight.
 
+import { Clients } from './clients.js';
 import { fill, setText, svg } from './dom.js';
+import { moveTo } from './geometry.js';
 import { isHeartbeat, lostAt } from './recording.js';
 
 /** @import { Action, Packet, Recording } from './types.js' */
+/** @import { Box, Geometry } from './geometry.js' */
 /** @import { Moment } from './recording.js' */
-/** @typedef {{x: number, y: number}} Point */
 
-const WIDTH = 440;
-const HEIGHT = 340;
-const RADIUS = 42;
+/** A full ring is this much time, in microseconds. No election timer is longer. */
+const LONGEST_TIMER = 2_000_000;
 
 /** A busy seed has more messages in flight than anyone could tell apart. */
 const MAX_PACKETS = 120;
 const MAX_LABELS = 10;
 
-/**
- * The place of a node on an ellipse.
- * @param {number} node
- * @param {number} count
- * @returns {Point}
- */
-function placeOf(node, count) {
-  if (count === 1) return { x: WIDTH / 2, y: HEIGHT / 2 };
-  const angle = (2 * Math.PI * node) / count;
-  const lowest = -Math.cos((2 * Math.PI * Math.floor(count / 2)) / count);
-  const margin = RADIUS + 7;
-  return {
-    x: WIDTH / 2 + (WIDTH / 2 - margin) * Math.sin(angle),
-    y: margin + ((HEIGHT - 2 * margin) * (1 - Math.cos(angle))) / (1 + lowest),
-  };
-}
-
-/**
- * A point on the way from the rim of one node to that of another.
- * @param {Point} from
- * @param {Point} to
- * @param {number} share of the way
- * @param {number} aside the distance to the right of the direct line
- */
-function along(from, to, share, aside = 0) {
-  const length = Math.hypot(to.x - from.x, to.y - from.y);
-  const [x, y] = [(to.x - from.x) / length, (to.y - from.y) / length];
-  const rim = RADIUS + 10;
-  const way = rim + share * (length - 2 * rim);
-  return {
-    x: from.x + x * way - y * aside,
-    y: from.y + y * way + x * aside,
-    degrees: (Math.atan2(y, x) * 180) / Math.PI,
-  };
-}
-
-/** @param {Point} point */
-const moveTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
-
 export class Diagram {
   /**
    * @param {Recording} recording
+   * @param {Geometry} geometry
    * @param {((action: Action) => void) | undefined} act performs an action, if the run can be changed
    */
-  constructor(recording, act) {
+  constructor(recording, geometry, act) {
     this.recording = recording;
+    this.geometry = geometry;
+    this.clients = new Clients(geometry);
+    this.bands = svg('g');
     this.act = act;
     /** @type {Moment | undefined} */
     this.moment = undefined;
@@ -73,7 +39,9 @@ export class Diagram {
     this.air = svg('g');
     this.element = svg(
       'svg',
-      { class: 'diagram', viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'group', 'aria-label': 'Cluster', tabindex: -1 },
+      { class: 'diagram', viewBox: geometry.viewBox, role: 'group', 'aria-label': 'Cluster', tabindex: -1 },
+      this.bands,
+      this.clients.element,
       svg('g', {}, ...this.links.map((link) => link.shape)),
       svg('g', {}, ...this.nodes.map((node) => node.shape)),
       this.air,
@@ -90,7 +58,7 @@ export class Diagram {
 
   /** @param {number} node */
   place(node) {
-    return placeOf(node, this.recording.nodes.length);
+    return this.geometry.place(node);
   }
 
   /**
@@ -123,7 +91,7 @@ export class Diagram {
   createLink(node, other) {
     const [from, to] = [this.place(node), this.place(other)];
     const ends = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
-    const middle = along(from, to, 0.5);
+    const middle = this.geometry.along(from, to, 0.5);
     const sign = svg('text', { y: 5 });
     const title = svg('title');
     const shape = svg(
@@ -140,30 +108,33 @@ export class Diagram {
 
   /** @param {number} node */
   createNode(node) {
-    const name = svg('text', { class: 'name', y: -10 });
+    const { radius } = this.geometry;
+    const name = svg('text', { class: 'name', y: -9 });
     const role = svg('text', { y: 6 });
-    const term = svg('text', { y: 20 });
+    const term = svg('text', { y: 19 });
+    const timer = svg('circle', { class: 'timer', r: radius + 4, pathLength: 1, transform: 'rotate(-90)' });
     const title = svg('title');
     const shape = svg(
       'g',
       { 'data-node': node, transform: moveTo(this.place(node)) },
       title,
-      svg('circle', { class: 'halo', r: RADIUS + 5 }),
-      svg('circle', { class: 'body', r: RADIUS }),
+      svg('circle', { class: 'halo', r: radius + 9 }),
+      svg('circle', { class: 'body', r: radius }),
+      timer,
       name,
       role,
       term,
     );
     this.offer(shape, () => ({ kind: this.moment?.isUp(node) ? 'crash' : 'restart', node }));
-    return { shape, name, role, term, title };
+    return { shape, name, role, term, timer, title };
   }
 
   /** @param {Packet} packet */
   createPacket(packet) {
     const { nodes, protocol } = this.recording;
-    const { degrees } = along(this.place(packet.from), this.place(packet.to), 0);
+    const { degrees } = this.geometry.along(this.place(packet.from), this.place(packet.to), 0);
     const what = `${packet.messages.join(', ')} from ${nodes[packet.from]} to ${nodes[packet.to]}`;
-    const label = svg('text', { y: Math.abs(degrees) > 90 ? -13 : 21 });
+    const label = svg('text');
     const shape = svg(
       'g',
       { 'data-packet': packet.id },
@@ -187,7 +158,23 @@ export class Diagram {
     this.moment = moment;
     this.drawLinks(moment);
     this.drawNodes(moment, group, acting);
+    this.drawQuorums(moment, group);
+    this.clients.draw(moment);
     this.drawPackets(moment);
+  }
+
+  /**
+   * Puts a band around the nodes that have agreed.
+   * @param {Moment} moment
+   * @param {number} group
+   */
+  drawQuorums(moment, group) {
+    const bands = moment.quorumsOf(group).map(({ members, isReached }) => {
+      const corners = members.map((node) => this.place(node)).map(({ x, y }) => `${x} ${y}`);
+      const outline = { d: `M${corners.join('L')}Z`, 'stroke-width': 2 * this.geometry.radius + 22 };
+      return svg('path', { ...outline, class: isReached ? 'band reached' : 'band' });
+    });
+    this.bands.replaceChildren(...bands);
   }
 
   /** @param {Moment} moment */
@@ -209,7 +196,7 @@ export class Diagram {
    * @param {number} acting
    */
   drawNodes(moment, group, acting) {
-    this.nodes.forEach(({ shape, name, role, term, title }, node) => {
+    this.nodes.forEach(({ shape, name, role, term, timer, title }, node) => {
       const isUp = moment.isUp(node);
       const state = isUp ? moment.stateOf(node, group) : undefined;
       const leads = state?.leader === node;
@@ -218,6 +205,7 @@ export class Diagram {
       setText(name, `${leads ? '★ ' : ''}${this.recording.nodes[node]}`);
       setText(role, isUp ? (state?.role ?? 'no replica') : 'down');
       setText(term, state?.term ?? '');
+      fill(timer, { 'stroke-dasharray': `${(moment.timerOf(node, group) / LONGEST_TIMER).toFixed(3)} 1` });
       const offer = this.act ? `: ${isUp ? 'crash' : 'restart'} it` : '';
       const facts = [this.recording.nodes[node], role.textContent, term.textContent].filter(Boolean);
       setText(title, facts.join(', ') + offer);
@@ -233,22 +221,22 @@ export class Diagram {
       shape.remove();
       this.packets.delete(id);
     }
-    /** @type {Point[]} */
+    /** @type {Box[]} */
     const labelled = [];
     for (const packet of flying) {
       const drawn = this.packets.get(packet.id) ?? this.createPacket(packet);
       this.packets.set(packet.id, drawn);
       const share = Math.min(1, (moment.time - packet.at) / Math.max(1, packet.due - packet.at));
       const isLost = lostAt(packet) <= moment.time;
-      const point = along(this.place(packet.from), this.place(packet.to), isLost ? 0.5 : share, 10);
+      const point = this.geometry.along(this.place(packet.from), this.place(packet.to), isLost ? 0.5 : share, 10);
       fill(drawn.shape, { class: isLost ? 'packet lost' : 'packet', transform: moveTo(point) });
-      const hasRoom =
-        !isHeartbeat(packet) &&
-        labelled.length < MAX_LABELS &&
-        labelled.every((other) => Math.abs(other.x - point.x) > 80 || Math.abs(other.y - point.y) > 14);
-      if (hasRoom) labelled.push(point);
       const more = packet.messages.length > 1 ? ` +${packet.messages.length - 1}` : '';
-      setText(drawn.label, `${isLost ? '✕ ' : ''}${hasRoom ? `${packet.messages[0]}${more}` : ''}`);
+      const text = `${isLost ? '✕ ' : ''}${packet.messages[0]}${more}`;
+      const isWanted = !isHeartbeat(packet) && labelled.length < MAX_LABELS;
+      const box = isWanted ? this.geometry.roomForLabel(point, text.length, labelled) : undefined;
+      if (box) labelled.push(box);
+      fill(drawn.label, { x: (box?.x ?? point.x) - point.x, y: (box?.y ?? point.y) - point.y + 4 });
+      setText(drawn.label, box ? text : isLost ? '✕' : '');
     }
   }
 }

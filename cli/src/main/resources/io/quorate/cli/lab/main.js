@@ -1,12 +1,13 @@
 // Connects the controls, the player and the panels to the run that is loaded.
 
 import {
-  connectActions, connectKeys, element, input, isLive, select, showChoices, showTime, showTrack, showView,
+  connectActions, connectKeys, element, input, isLive, isSeed, select, showChoices, showTime, showTrack, showView,
 } from './controls.js';
 import { fill, setText } from './dom.js';
+import { Guide } from './guide.js';
 import { Panel } from './panel.js';
 import { Player } from './player.js';
-import { seconds, upTo } from './recording.js';
+import { seconds } from './recording.js';
 import { isSaved, run, save } from './session.js';
 
 /** @import { Action, RunRequest, Show } from './types.js' */
@@ -22,6 +23,8 @@ let show;
 let view = '';
 /** @type {Panel[]} */
 let panels = [];
+/** @type {Guide | undefined} */
+let guide;
 let layout = '';
 let queue = Promise.resolve();
 let waiting = 0;
@@ -65,11 +68,11 @@ function showStatus() {
 
 function draw() {
   if (!show) return;
-  panels.forEach((panel) => panel.draw(player.time));
-  const note = upTo(panels[0]?.recording.marks ?? [], player.time).findLast(
-    (mark) => mark.kind === (show?.limit ? 'NOTE' : 'FAULT'),
-  );
-  setText(element('note'), !note ? show.summary : show.limit ? note.text : `${show.summary} Latest fault: ${note.text}`);
+  guide?.draw(player.time);
+  panels.forEach((panel) => {
+    panel.remark = guide?.remarkOn(panel.recording, player.time) ?? '';
+    panel.draw(player.time);
+  });
   showTime(player);
   showStatus();
 }
@@ -78,18 +81,21 @@ function draw() {
 function arrange() {
   if (!show) return;
   const recordings = show.recordings.filter((each) => view === 'all' || each.protocol === view);
-  const columns = narrow.matches || recordings.length > 1 ? 4 : 6;
-  const wanted = JSON.stringify([columns, recordings.map((each) => [each.protocol, each.nodes, each.groups])]);
+  const { captions, delay } = show;
+  const size = narrow.matches || recordings.length > 2 ? 'small' : recordings.length > 1 ? 'medium' : 'large';
+  const actions = isLive(show) ? { act } : {};
+  const wanted = JSON.stringify([size, captions, recordings.map((each) => [each.protocol, each.nodes, each.groups])]);
   if (wanted !== layout) {
     layout = wanted;
-    const options = { delay: show.delay, columns, ...(isLive(show) ? { act } : {}) };
-    panels = recordings.map((each) => new Panel(each, options));
-    fill(element('panels'), { class: recordings.length > 1 ? 'several' : 'single' });
+    panels = recordings.map((each, position) => new Panel(each, { delay, size, caption: captions[position] ?? '', ...actions }));
+    fill(element('panels'), { 'data-panels': recordings.length });
     element('panels').replaceChildren(...panels.map((panel) => panel.element));
   }
-  const withHeartbeats = input('heartbeats').checked;
-  recordings.forEach((each, position) => panels[position]?.update(each, withHeartbeats));
-  player.load(recordings, withHeartbeats);
+  const detail = { heartbeats: input('heartbeats').checked, upkeep: input('upkeep').checked };
+  recordings.forEach((each, position) => panels[position]?.update(each, detail));
+  player.load(recordings, detail);
+  guide = new Guide(show, recordings);
+  fill(document.body, { 'data-guided': String(guide.hasStops) });
   showView(view);
   if (recordings[0]) showTrack(recordings[0], go);
 }
@@ -104,7 +110,7 @@ function choose(chosen) {
 /** @param {RunRequest} request */
 async function load(request) {
   const loaded = await run(request);
-  if (!show || (loaded.view === 'all' && loaded.request.scene !== show.request.scene)) view = loaded.view;
+  if (!show || loaded.request.scene !== show.request.scene) view = loaded.view;
   show = loaded;
   showChoices(show, choose);
   arrange();
@@ -142,7 +148,7 @@ function act(action) {
 function canContinue() {
   const first = show?.recordings[0];
   if (isSaved || !show || !first) return false;
-  return isLive(show) ? (show.request.until ?? 0) < show.limit : first.to < first.end;
+  return isSeed(show) ? first.to < first.end : (show.request.until ?? 0) < show.limit;
 }
 
 /** Loads what follows the end of the recordings. */
@@ -185,7 +191,7 @@ function back() {
  * @param {number} time
  */
 function go(time) {
-  if (isSaved || show?.limit || (time >= player.from && time <= player.to)) {
+  if (isSaved || !show || !isSeed(show) || (time >= player.from && time <= player.to)) {
     player.seek(time);
     return;
   }
@@ -203,7 +209,20 @@ function goToMark(isLater) {
   if (mark) go(mark.at);
 }
 
-/** Begins the chosen scene without any actions. */
+/** Plays up to the next note, or begins the next scene. A second press skips the rest of the way. */
+function nextMoment() {
+  const stop = guide?.stopAfter(player.time);
+  const scene = guide?.nextScene;
+  if (player.destination !== undefined) player.seek(player.destination);
+  else if (stop !== undefined) player.travel(stop);
+  else if (scene && waiting === 0) begin({ scene: scene.id });
+}
+
+function previousMoment() {
+  player.seek(guide?.stopBefore(player.time) ?? player.from);
+}
+
+/** Begins the scene again without any actions. */
 function startOver() {
   if (!input('seed').reportValidity()) return;
   const scene = select('scene').value;
@@ -211,7 +230,10 @@ function startOver() {
   begin({ scene, seed: input('seed').valueAsNumber, ...size });
 }
 
-for (const id of ['scene', 'nodes', 'seed']) element(id).addEventListener('change', startOver);
+element('scene').addEventListener('change', () => begin({ scene: select('scene').value }));
+element('next').addEventListener('click', nextMoment);
+element('previous').addEventListener('click', previousMoment);
+for (const id of ['nodes', 'seed']) element(id).addEventListener('change', startOver);
 element('reset').addEventListener('click', startOver);
 element('rewind').addEventListener('click', () => go(0));
 element('back').addEventListener('click', back);
@@ -221,7 +243,7 @@ element('save').addEventListener('click', () => enqueue(() => save(show?.request
 element('speed').addEventListener('change', () => {
   player.speed = Number(select('speed').value);
 });
-element('heartbeats').addEventListener('change', () => choose(view));
+for (const id of ['heartbeats', 'upkeep']) element(id).addEventListener('change', () => choose(view));
 narrow.addEventListener('change', () => choose(view));
 element('time').addEventListener('input', () => {
   const time = Math.floor(input('time').valueAsNumber);
@@ -230,6 +252,8 @@ element('time').addEventListener('input', () => {
 element('time').addEventListener('change', () => go(Math.floor(input('time').valueAsNumber)));
 connectActions(act);
 connectKeys({
+  n: nextMoment,
+  p: previousMoment,
   ' ': toggle,
   ArrowRight: forward,
   ArrowLeft: back,

@@ -1,32 +1,48 @@
 // Shows the run of one protocol: its cluster, its steps, its logs and its counts.
 
+import { BoardView } from './board.js';
 import { Diagram } from './diagram.js';
 import { html, setText } from './dom.js';
-import { Moment, countUpTo, seconds, stepsOf, titleOf, upTo } from './recording.js';
+import { Geometry } from './geometry.js';
+import { logTables } from './logs.js';
+import { Moment, countUpTo, isNote, outcomeOf, seconds, stepsOf, titleOf } from './recording.js';
 
-/** @import { Action, Call, Group, Recording, State } from './types.js' */
+/** @import { Action, Call, Detail, Recording, Step } from './types.js' */
 
 const EARLIER_STEPS = 4;
-const SHOWN_CALLS = 12;
+
+/** How many log entries and requests fit into a panel of each size. */
+const ROOM = {
+  large: { entries: 5, calls: 6 },
+  medium: { entries: 4, calls: 0 },
+  small: { entries: 3, calls: 2 },
+};
 
 export class Panel {
   /**
    * @param {Recording} recording
-   * @param {{delay: number, columns: number, act?: (action: Action) => void}} options
-   *   the one-way delay, and the number of log entries that fit
+   * @param {{delay: number, size: keyof ROOM, caption: string, act?: (action: Action) => void}} options
+   *   the one-way delay, and a title in place of the protocol's
    */
-  constructor(recording, { delay, columns, act }) {
+  constructor(recording, { delay, size, caption, act }) {
     this.recording = recording;
     this.delay = delay;
-    this.columns = columns;
+    this.room = ROOM[size];
+    this.caption = caption;
     this.group = recording.groups[0]?.number ?? 0;
-    this.steps = stepsOf(recording, false);
+    /** @type {Step[]} */
+    this.steps = [];
+    this.withUpkeep = false;
     this.time = recording.from;
-    this.diagram = new Diagram(recording, act);
+    /** A note of the scene that is true of this run alone. */
+    this.remark = '';
+    this.diagram = new Diagram(recording, new Geometry(size, recording.nodes.length, delay > 0), act);
     this.heading = html('h2');
+    this.quorums = html('p', { class: 'quorums' });
     this.sentence = html('p', { class: 'sentence', 'aria-live': 'polite' });
     this.earlier = html('ol', { class: 'earlier', 'aria-label': 'Earlier steps' });
     this.counts = html('dl', { class: 'counts' });
+    this.board = new BoardView();
     this.logs = html('div', { class: 'logs' });
     this.calls = html('div', { class: 'calls' });
     /** @type {Map<Element, string>} */
@@ -34,10 +50,10 @@ export class Panel {
     this.violation = html('p', { class: 'violation' });
     this.element = html(
       'section',
-      { class: 'panel', 'data-protocol': recording.protocol, 'aria-label': titleOf(recording.protocol) },
-      html('div', { class: 'stage' }, html('div', { class: 'caption' }, this.heading, this.groupChoice()),
-        this.violation, this.diagram.element, this.sentence),
-      html('div', { class: 'facts' }, this.counts, this.calls, this.logs, this.earlier),
+      { class: `panel ${size}`, 'data-protocol': recording.protocol, 'aria-label': caption || titleOf(recording.protocol) },
+      html('div', { class: 'stage' }, html('div', { class: 'caption' }, this.heading, this.groupChoice(), this.counts),
+        this.violation, this.diagram.element, this.quorums, this.sentence),
+      html('div', { class: 'facts' }, this.board.element, this.logs, this.calls, this.earlier),
     );
   }
 
@@ -56,12 +72,13 @@ export class Panel {
   /**
    * Takes a longer or changed recording of the same cluster. The elements stay, and so does the focus.
    * @param {Recording} recording
-   * @param {boolean} withHeartbeats
+   * @param {Detail} detail
    */
-  update(recording, withHeartbeats) {
+  update(recording, detail) {
     if (recording !== this.recording) this.diagram.update(recording);
     this.recording = recording;
-    this.steps = stepsOf(recording, withHeartbeats);
+    this.steps = stepsOf(recording, detail);
+    this.withUpkeep = detail.upkeep;
     this.drawn.clear();
     setText(this.violation, recording.violation && `Violated invariant ${recording.violation}`);
   }
@@ -84,24 +101,39 @@ export class Panel {
     const { recording } = this;
     const moment = new Moment(recording, time);
     const count = countUpTo(this.steps, time);
-    const told = this.steps.slice(Math.max(0, count - EARLIER_STEPS - 3), count).filter((step) => step.kind !== 'NOTE');
+    const told = this.steps.slice(Math.max(0, count - EARLIER_STEPS - 3), count).filter((step) => !isNote(step));
     const step = told.pop();
     this.diagram.draw(moment, this.group, step?.node ?? -1);
 
     const now = moment.states.findLast((state) => state.group === this.group)?.protocol ?? recording.protocol;
     const hasSwitched = now !== recording.protocol && recording.groups.length === 1;
-    setText(this.heading, hasSwitched ? `${titleOf(recording.protocol)} → ${titleOf(now)}` : titleOf(now));
-    setText(this.sentence, step?.text ?? 'Press Play or Step.');
+    setText(this.heading, this.caption || (hasSwitched ? `${titleOf(recording.protocol)} → ${titleOf(now)}` : titleOf(now)));
+    setText(this.sentence, this.remark || (step?.text ?? 'Each step of a node is described here.'));
+    this.sentence.classList.toggle('remark', this.remark !== '');
     this.refill(this.earlier, count, () =>
       told.slice(-EARLIER_STEPS).reverse().map((each) => html('li', {}, html('span', {}, seconds(each.at)), each.text)),
     );
     this.drawCounts(moment);
-    this.refill(this.logs, [moment.states.length, moment.lives.length], () =>
-      recording.groups.map((group) => this.logTable(moment, group)),
+    this.drawQuorums(moment);
+    this.board.draw(recording.boards, time);
+    this.refill(this.logs, [moment.states.length, moment.lives.length, moment.data.length], () =>
+      logTables(moment, { columns: this.room.entries, withUpkeep: this.withUpkeep, withData: this.delay > 0 }),
     );
-    const calls = upTo(recording.calls, time).slice(-SHOWN_CALLS);
-    const answers = calls.map((call) => call.ends >= 0 && call.ends <= time);
-    this.refill(this.calls, [calls.at(-1)?.at, answers], () => (calls.length ? [this.callTable(calls, answers)] : []));
+    const calls = moment.calls.slice(Math.max(0, moment.calls.length - this.room.calls));
+    const version = calls.map((call) => [call.at, outcomeOf(call, time).kind]);
+    this.refill(this.calls, version, () => (calls.length ? [this.callTable(calls)] : []));
+  }
+
+  /** @param {Moment} moment */
+  drawQuorums(moment) {
+    const quorums = moment.quorumsOf(this.group);
+    this.refill(this.quorums, quorums, () =>
+      quorums.map(({ subject, members, needed, isReached }) => {
+        const names = members.map((node) => this.recording.nodes[node]).join(', ');
+        const verdict = isReached ? 'a quorum ✓' : `${members.length} of the ${needed} needed`;
+        return html('span', { class: isReached ? 'reached' : '' }, `${subject}: ${names} – ${verdict}`);
+      }),
+    );
   }
 
   /** @param {Moment} moment */
@@ -115,72 +147,20 @@ export class Panel {
     );
   }
 
-  /**
-   * @param {Moment} moment
-   * @param {Group} group
-   */
-  logTable(moment, group) {
-    const { nodes, groups } = this.recording;
-    const states = nodes.map((_, node) => moment.stateOf(node, group.number));
-    const last = Math.max(this.columns, ...states.map((state) => state?.last ?? 0));
-    const indexes = Array.from({ length: this.columns }, (_, column) => last - this.columns + 1 + column);
-    const rows = states.map((state, node) => {
-      const isUp = moment.isUp(node);
-      const name = `${isUp && state?.leader === node ? '★ ' : ''}${nodes[node]}`;
-      const remark = !isUp ? 'down' : state && state.last <= last - this.columns ? `at ${state.last}` : '';
+  /** @param {Call[]} calls */
+  callTable(calls) {
+    const rows = calls.map((call) => {
+      const { kind, text } = outcomeOf(call, this.time);
       return html(
         'tr',
-        { 'data-node': node },
-        html('th', { scope: 'row' }, name, html('small', {}, remark)),
-        ...indexes.map((index) => this.logCell(state, index)),
+        { class: kind, title: `Sent at ${seconds(call.at)}` },
+        html('td', { class: 'route' }, `${call.client} → ${this.recording.nodes[call.node]}`),
+        html('td', {}, call.request),
+        html('td', {}, text),
+        html('td', {}, kind === 'ok' ? ((call.ends - call.at) / this.delay).toFixed(0) : ''),
       );
     });
-    return html(
-      'table',
-      {},
-      html('caption', {}, groups.length > 1 ? `Logs of the group ${group.name}` : 'Logs'),
-      html('tr', {}, html('td'), ...indexes.map((index) => html('th', { scope: 'col' }, String(index)))),
-      ...rows.filter((_, node) => states[node]),
-    );
-  }
-
-  /**
-   * @param {State | undefined} state
-   * @param {number} index
-   */
-  logCell(state, index) {
-    if (!state) return html('td');
-    const entry = state.log.map((position) => this.recording.entries[position]).find((each) => each?.index === index);
-    const isDecided = index <= state.decided;
-    if (!entry && !isDecided) return html('td');
-    const text = entry?.text ?? 'fetched';
-    return html(
-      'td',
-      { class: isDecided ? 'decided' : 'open', title: `${text} (${isDecided ? 'decided' : 'not decided yet'})` },
-      html('small', {}, `${entry?.term ?? ''}${isDecided ? ' ✓' : ''}`),
-      text,
-    );
-  }
-
-  /**
-   * @param {Call[]} calls
-   * @param {boolean[]} answers whether each has its answer
-   */
-  callTable(calls, answers) {
-    const millis = (/** @type {number} */ micros) => (micros / 1000).toFixed(0);
-    const rows = calls.map((call, position) => {
-      const isOver = answers[position];
-      const delays = (call.ends - call.at) / this.delay;
-      return html(
-        'tr',
-        { class: !isOver ? 'waiting' : call.isOk ? 'ok' : 'failed' },
-        html('td', { class: 'period' }, `${millis(call.at)}–${isOver ? millis(call.ends) : ''}`),
-        html('td', {}, `${this.recording.nodes[call.node]}: ${call.request}`),
-        html('td', {}, !isOver ? 'waiting…' : `${call.isOk ? '' : '✕ '}${call.answer}`),
-        html('td', {}, isOver && call.isOk ? delays.toFixed(0) : ''),
-      );
-    });
-    const head = ['Time, ms', 'Request', 'Answer', 'Delays'].map((name) => html('th', { scope: 'col' }, name));
+    const head = ['Client', 'Request', 'Answer', 'Delays'].map((name) => html('th', { scope: 'col' }, name));
     return html('table', { title: `One delay is ${this.delay / 1000} ms.` }, html('tr', {}, ...head), ...rows);
   }
 }

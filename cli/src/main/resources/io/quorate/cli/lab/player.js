@@ -1,13 +1,14 @@
 // Moves the virtual time: slowly while messages fly, and quickly while only heartbeats do.
 
-import { countUpTo, isHeartbeat, stepsOf } from './recording.js';
+import { countUpTo, isHeartbeat, isNote, stepsOf } from './recording.js';
 
-/** @import { Packet, Recording, Step } from './types.js' */
+/** @import { Detail, Packet, Recording, Step } from './types.js' */
 
 /** Durations on the screen at normal speed, in milliseconds. */
 const FLIGHT = 1400;
 const GLIDE = 250;
 const READING = 2500;
+const LONGEST_TRAVEL = 4500;
 
 /** Virtual microseconds per millisecond on the screen while nothing happens. */
 const IDLE_RATE = 700;
@@ -30,6 +31,8 @@ export class Player {
     this.to = 0;
     this.speed = 1;
     this.isPlaying = false;
+    /** @type {number | undefined} The time at which the present travel ends. */
+    this.destination = undefined;
     /** @type {Step[]} */
     this.steps = [];
     /** @type {Packet[]} */
@@ -40,12 +43,12 @@ export class Player {
 
   /**
    * @param {Recording[]} recordings that share the clock
-   * @param {boolean} withHeartbeats
+   * @param {Detail} detail
    */
-  load(recordings, withHeartbeats) {
-    this.steps = recordings.flatMap((each) => stepsOf(each, withHeartbeats)).sort((a, b) => a.at - b.at);
+  load(recordings, detail) {
+    this.steps = recordings.flatMap((each) => stepsOf(each, detail)).sort((a, b) => a.at - b.at);
     const packets = recordings.flatMap((each) => each.packets);
-    this.packets = packets.filter((packet) => withHeartbeats || !isHeartbeat(packet));
+    this.packets = packets.filter((packet) => detail.heartbeats || !isHeartbeat(packet));
     const flights = packets.map((packet) => packet.due - packet.at).sort((a, b) => a - b);
     this.typicalFlight = Math.max(1, flights[flights.length >> 1] ?? 1);
     this.from = Math.min(...recordings.map((each) => each.from));
@@ -66,6 +69,7 @@ export class Player {
   seek(time) {
     cancelAnimationFrame(this.frame);
     this.isPlaying = false;
+    this.destination = undefined;
     this.show(time);
   }
 
@@ -101,6 +105,51 @@ export class Player {
     tick();
   }
 
+  /** @param {number} time */
+  isBusy(time) {
+    return this.packets.some((packet) => packet.at <= time && time < packet.ends && !packet.isLost);
+  }
+
+  /**
+   * Virtual microseconds per millisecond on the screen.
+   * @param {number} time
+   */
+  rateAt(time) {
+    return this.isBusy(time) ? this.typicalFlight / FLIGHT : IDLE_RATE;
+  }
+
+  /**
+   * Plays up to a later time and stops there. A long way is played faster.
+   * @param {number} destination
+   */
+  travel(destination) {
+    this.pause();
+    const bends = this.packets.flatMap(({ at, ends }) => [at, ends]).filter((at) => at > this.time && at < destination);
+    const starts = [this.time, ...bends.sort((a, b) => a - b)];
+    const legs = starts.map((from, position) => {
+      const rate = this.rateAt(from);
+      return { from, rate, millis: ((starts[position + 1] ?? destination) - from) / rate };
+    });
+    const total = legs.reduce((sum, leg) => sum + leg.millis, 0);
+    const pace = this.speed * Math.max(1, total / LONGEST_TRAVEL);
+    const began = performance.now();
+    const tick = () => {
+      let millis = (performance.now() - began) * pace;
+      for (const leg of prefersStillness.matches ? [] : legs) {
+        if (millis < leg.millis) {
+          this.frame = requestAnimationFrame(tick);
+          this.show(leg.from + millis * leg.rate);
+          return;
+        }
+        millis -= leg.millis;
+      }
+      this.seek(destination);
+    };
+    this.isPlaying = true;
+    this.destination = destination;
+    tick();
+  }
+
   play() {
     this.pause();
     this.isPlaying = true;
@@ -110,7 +159,7 @@ export class Player {
       if (now > last) {
         // After a long gap, as in a hidden tab, playback continues where it was.
         const step = this.advance(Math.min(100, now - last) * this.speed);
-        last = step?.kind === 'NOTE' ? now + READING / this.speed : now;
+        last = step && isNote(step) ? now + READING / this.speed : now;
       }
       if (this.time < this.to) this.frame = requestAnimationFrame(tick);
       else this.onEnd();
@@ -125,10 +174,10 @@ export class Player {
    */
   advance(millis) {
     const { time } = this;
-    const isBusy = this.packets.some((packet) => packet.at <= time && time < packet.ends && !packet.isLost);
-    const goal = time + millis * (isBusy ? this.typicalFlight / FLIGHT : IDLE_RATE);
+    const isBusy = this.isBusy(time);
+    const goal = time + millis * this.rateAt(time);
     const passed = this.steps.slice(countUpTo(this.steps, time), countUpTo(this.steps, goal));
-    const stop = isBusy ? passed.find((step) => step.kind === 'NOTE') : passed[0];
+    const stop = isBusy ? passed.find(isNote) : passed[0];
     this.show(stop?.at ?? goal);
     return stop;
   }

@@ -1,9 +1,9 @@
 // Looks up what a recording holds for a moment.
 
-/** @import { Packet, Recording, State, Step } from './types.js' */
+/** @import { Call, Detail, Packet, Recording, State, Step } from './types.js' */
 
 /** @type {Record<string, string>} */
-const TITLES = { raft: 'Raft', paxos: 'Multi-Paxos', zab: 'Zab' };
+export const TITLES = { raft: 'Raft', paxos: 'Multi-Paxos', zab: 'Zab' };
 
 /** @param {string} protocol */
 export const titleOf = (protocol) => TITLES[protocol] ?? protocol;
@@ -49,11 +49,27 @@ export const upTo = (events, time) => events.slice(0, countUpTo(events, time));
 /**
  * The steps at which playback stops.
  * @param {Recording} recording
- * @param {boolean} withHeartbeats
+ * @param {Detail} detail
  * @returns {Step[]}
  */
-export const stepsOf = (recording, withHeartbeats) =>
-  recording.steps.filter((step) => withHeartbeats || step.kind !== 'HEARTBEAT');
+export const stepsOf = (recording, { heartbeats, upkeep }) =>
+  recording.steps.filter(({ kind }) => (heartbeats || kind !== 'HEARTBEAT') && (upkeep || kind !== 'UPKEEP'));
+
+/** @param {Step} step */
+export const isNote = ({ kind }) => kind === 'NOTE' || kind === 'LESSON';
+
+/**
+ * What a client knows of its request at a time.
+ * @param {Call} call
+ * @param {number} time
+ */
+export function outcomeOf(call, time) {
+  if (call.ends < 0 || call.ends > time) return { kind: 'waiting', text: 'waiting…' };
+  return call.isOk ? { kind: 'ok', text: call.answer } : { kind: 'failed', text: `✕ ${call.answer}` };
+}
+
+/** How long a quorum stays in the picture once it is reached, in microseconds. */
+const AFTERGLOW = 40_000;
 
 /** The cluster at one time. */
 export class Moment {
@@ -62,7 +78,12 @@ export class Moment {
    * @param {number} time
    */
   constructor(recording, time) {
+    this.recording = recording;
     this.time = time;
+    this.timers = upTo(recording.timers, time);
+    this.quorums = upTo(recording.quorums, time);
+    this.data = upTo(recording.data, time);
+    this.calls = upTo(recording.calls, time);
     this.states = upTo(recording.states, time);
     this.lives = upTo(recording.lives, time);
     this.links = upTo(recording.links, time);
@@ -90,6 +111,37 @@ export class Moment {
    */
   stateOf(node, group) {
     return this.states.findLast((state) => state.node === node && state.group === group);
+  }
+
+  /**
+   * The microseconds until the election timer of a node expires; 0 if it has none.
+   * @param {number} node
+   * @param {number} group
+   */
+  timerOf(node, group) {
+    const timer = this.timers.findLast((each) => each.node === node && each.group === group);
+    return this.isUp(node) && timer ? Math.max(0, timer.due - this.time) : 0;
+  }
+
+  /**
+   * The quorums that nodes are collecting, or have just reached.
+   * @param {number} group
+   */
+  quorumsOf(group) {
+    return this.recording.nodes.flatMap((_, node) => {
+      const quorum = this.quorums.findLast((each) => each.node === node && each.group === group);
+      if (!quorum?.subject || !this.isUp(node)) return [];
+      const isReached = quorum.members.length >= quorum.needed;
+      return isReached && this.time - quorum.at > AFTERGLOW ? [] : [{ ...quorum, isReached }];
+    });
+  }
+
+  /**
+   * @param {number} node
+   * @param {number} group
+   */
+  dataOf(node, group) {
+    return this.data.findLast((each) => each.node === node && each.group === group)?.pairs ?? [];
   }
 
   /** The messages so far, and the leaders after the first of each group. */

@@ -1,14 +1,20 @@
 // The data that the server sends. Recording.java and Show.java explain the fields. Times are in microseconds.
 
 /**
- * @typedef {'PROTOCOL' | 'HEARTBEAT' | 'CLIENT' | 'FAULT' | 'NOTE'} Kind
+ * @typedef {'PROTOCOL' | 'HEARTBEAT' | 'UPKEEP' | 'CLIENT' | 'FAULT' | 'NOTE' | 'LESSON'} Kind
  * @typedef {{at: number, kind: Kind, node: number, text: string}} Step
  * @typedef {{at: number, node: number, group: number, protocol: string, role: string, term: string,
  *   leader: number, decided: number, last: number, log: number[]}} State
- * @typedef {{index: number, term: string, text: string}} LogEntry
+ * @typedef {{index: number, term: string, text: string, isInternal: boolean, isRefused: boolean}} LogEntry
  * @typedef {{id: number, at: number, ends: number, due: number, isLost: boolean, from: number, to: number,
  *   messages: string[], heartbeats: number}} Packet
- * @typedef {{at: number, ends: number, node: number, request: string, answer: string, isOk: boolean}} Call
+ * @typedef {{at: number, ends: number, client: string, node: number, request: string, answer: string,
+ *   isOk: boolean}} Call
+ * @typedef {{at: number, node: number, group: number, due: number}} Timer
+ * @typedef {{at: number, node: number, group: number, subject: string, members: number[], needed: number}} Quorum
+ * @typedef {{at: number, node: number, group: number, pairs: string[]}} Data
+ * @typedef {{label: string, text: string, tone: string, since: number, until: number}} Field
+ * @typedef {{at: number, kind: string, title: string, fields: Field[]}} Board
  * @typedef {{number: number, name: string}} Group
  */
 
@@ -28,6 +34,10 @@
  * @property {Packet[]} packets
  * @property {{at: number, node: number, isUp: boolean}[]} lives
  * @property {{at: number, from: number, to: number, isCut: boolean}[]} links
+ * @property {Timer[]} timers
+ * @property {Quorum[]} quorums
+ * @property {Data[]} data
+ * @property {Board[]} boards
  * @property {Call[]} calls
  */
 
@@ -43,11 +53,17 @@
  * @property {string} title
  * @property {string} summary
  * @property {RunRequest} request
- * @property {{id: string, title: string}[]} scenes
+ * @property {{id: string, title: string, isInCourse: boolean}[]} scenes
  * @property {string} view
+ * @property {string[]} captions
  * @property {number} delay
  * @property {number} limit
  * @property {Recording[]} recordings
+ */
+
+/**
+ * What the user has asked to see.
+ * @typedef {{heartbeats: boolean, upkeep: boolean}} Detail
  */
 
 export {};

@@ -2,6 +2,7 @@ package io.quorate.system.pages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.system.Cluster;
@@ -23,6 +24,39 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LabIT {
   private static final String TIME = "Number(document.getElementById('time').dataset.time)";
+
+  /// Lists what is covered, cut off or outside of the window. The ellipsis in the card of a client
+  /// does not count, because the list of requests has the whole text.
+  private static final String OBSTRUCTED =
+      """
+      (() => {
+        scrollTo(0, 0);
+        const all = (selector) => [...document.querySelectorAll(selector)]
+            .map((element) => ({element, box: element.getBoundingClientRect()}))
+            .filter(({box}) => box.width > 0 && box.height > 0);
+        const name = ({element}) => (element.id || element.getAttribute('class')) + ': ' + element.textContent;
+        const parts = all('header > *, #title, #note, #moments, #transport > *, .caption > *, .node .body, .card,'
+            + ' .quorums span, .sentence, .board div, .logs table, .glossary, .calls, #actions, footer');
+        const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
+            && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+        const isOnNode = ({box}) => all('.node .body').some(({box: node}) => Math.hypot(
+            Math.max(0, Math.abs(box.x + box.width / 2 - node.x - node.width / 2) - box.width / 2),
+            Math.max(0, Math.abs(box.y + box.height / 2 - node.y - node.height / 2) - box.height / 2))
+            < node.width / 2 - 4);
+        return [
+          ...parts.flatMap((one, position) => parts.slice(position + 1)
+              .filter((other) => overlap(one.box, other.box))
+              .map((other) => name(one) + ' overlaps ' + name(other))),
+          ...all('.packet text').filter(isOnNode).map((each) => name(each) + ' covers a node'),
+          ...all('#guide, .panel').filter(({box}) => box.right > innerWidth || box.bottom > innerHeight)
+              .map((each) => name(each) + ' is outside of the window'),
+          ...all('#note, .sentence, .logs td, .board div, .holder')
+              .filter(({element}) => element.scrollHeight > element.clientHeight + 1
+                  || element.scrollWidth > element.clientWidth + 1)
+              .map((each) => name(each) + ' is cut off'),
+        ].join('\\n');
+      })()
+      """;
 
   private final Browser browser = Browser.start();
   private final Follow lab = new Follow(Cluster.quorate("lab", "--scene", "free"));
@@ -104,7 +138,7 @@ class LabIT {
   @Test
   void stepsForwardsAndBackThroughAWrite() {
     write("k", "v");
-    browser.awaitText(".sentence", "A client asks n1: put k=v.");
+    browser.awaitText(".sentence", "You ask n1: put k=v.");
     click("#step");
     browser.awaitText(".sentence", "replicates entry");
     browser.awaitText(".logs .open", "k=v");
@@ -178,6 +212,90 @@ class LabIT {
     assertThat(browser.text(".panel")).doesNotContain("late");
   }
 
+  /// Presses Next twice, which skips the way to the next note.
+  private void skipToNextNote() {
+    long before = time();
+    browser.eval(
+        """
+        { const next = document.getElementById('next');
+          next.click();
+          if (document.getElementById('play').textContent === 'Pause') next.click(); }
+        """);
+    assertThat(time()).isGreaterThan(before);
+  }
+
+  private void assertNothingIsObstructed() {
+    assertThat(browser.eval(OBSTRUCTED).getAsString()).as(browser.text("#guide")).isEmpty();
+  }
+
+  @Test
+  void courseLeadsFromQuestionsToLessonsWithNothingCoveredOnALaptop() throws IOException {
+    browser.resize(1366, 768);
+    set("scene", "replicas");
+    int scenes = browser.count("optgroup[label='The course'] option");
+    assertThat(scenes).isPositive();
+    for (int scene = 1; scene <= scenes; scene++) {
+      assertThat(browser.text("#title")).startsWith(scene + " of " + scenes);
+      assertThat(browser.text("#stage")).isEqualTo("Question");
+      assertNothingIsObstructed();
+      while (!browser.text("#stage").equals("Lesson")) {
+        skipToNextNote();
+        assertNothingIsObstructed();
+      }
+      browser.screenshot("lab-course-" + scene);
+      click("#next");
+    }
+    assertThat(browser.text("#title")).isEqualTo("Free play");
+  }
+
+  @Test
+  void nextPlaysUpToANoteAndAnActionEndsTheNotes() {
+    set("scene", "write");
+    set("speed", 10);
+    click("#next");
+    browser.awaitText("#note", "A writes at the leader.");
+    browser.awaitText("#play", "Play");
+    assertThat(browser.text("[data-client=A]")).contains("put x=1", "waiting…");
+    assertThat(browser.text(".quorums")).contains("1 of the 2 needed");
+    skipToNextNote();
+    skipToNextNote();
+    assertThat(browser.count(".band.reached")).isOne();
+    browser.press("p");
+    browser.awaitText("#note", "A still waits");
+    click(".diagram [data-node='0']");
+    browser.awaitText("#note", "You have changed the run");
+    click("#reset");
+    browser.awaitText("#stage", "Question");
+  }
+
+  @Test
+  void timersRunDownAndOwnEntriesAppearOnRequest() {
+    set("scene", "election");
+    var timer =
+        "parseFloat(document.querySelector(\"[data-node='1']"
+            + " .timer\").getAttribute('stroke-dasharray'))";
+    goTo(400);
+    double early = browser.eval(timer).getAsDouble();
+    goTo(900);
+    assertThat(browser.eval(timer).getAsDouble()).isCloseTo(early - 0.25, within(0.01));
+    goTo(4_000);
+    assertThat(browser.text(".logs")).contains("x=1").doesNotContain("become lessor");
+    click("#upkeep");
+    assertThat(browser.text(".logs")).contains("x=1", "become lessor: a new leader takes over");
+  }
+
+  @Test
+  void brokenRunStandsBesideTheRealOneAndTakesNoActions() {
+    set("scene", "no-fence");
+    goTo(60_000);
+    assertThat(browser.text(".board")).contains("Holder", "Token", "Lease");
+    assertThat(browser.text(".panel:first-child td.data")).contains("owner=B").doesNotContain("A2");
+    assertThat(browser.text(".panel:first-child .refused")).contains("owner=A2");
+    assertThat(browser.text(".panel:last-child td.data")).contains("owner=A2");
+    assertThat(browser.text(".panel:last-child .remark")).contains("has overwritten");
+    assertThat(browser.count(".diagram [role=button], #actions:not([hidden])")).isZero();
+  }
+
   @Test
   void everySceneShowsItsOutcomeOnWideAndNarrowScreens() throws IOException {
     for (var scene :
@@ -187,7 +305,7 @@ class LabIT {
             List.of("minority", "request timed out"),
             List.of("reads", "has not reached revision"),
             List.of("fence", "stopped by the fence"),
-            List.of("transaction", "not found"),
+            List.of("transaction", "“1”"),
             List.of("switch", "era 2 runs Multi-Paxos"),
             List.of("partial", "deadline exceeded"))) {
       set("scene", scene.getFirst());
