@@ -227,7 +227,9 @@ export class Diagram {
       const drawn = this.packets.get(packet.id) ?? this.createPacket(packet);
       this.packets.set(packet.id, drawn);
       const share = Math.min(1, (moment.time - packet.at) / Math.max(1, packet.due - packet.at));
-      const isLost = lostAt(packet) <= moment.time;
+      // The recording does not have the fate of a message that is due after its end.
+      const isDoomed = packet.due >= this.recording.end && share >= 0.5 && moment.isCut(packet.from, packet.to);
+      const isLost = isDoomed || lostAt(packet) <= moment.time;
       const point = this.geometry.along(this.place(packet.from), this.place(packet.to), isLost ? 0.5 : share, 10);
       fill(drawn.shape, { class: isLost ? 'packet lost' : 'packet', transform: moveTo(point) });
       const more = packet.messages.length > 1 ? ` +${packet.messages.length - 1}` : '';

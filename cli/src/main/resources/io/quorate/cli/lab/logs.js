@@ -23,8 +23,9 @@ const PURPOSES = {
  * @param {State | undefined} state
  * @param {LogEntry | undefined} entry
  * @param {number} index
+ * @param {boolean} withUpkeep
  */
-function cellOf(state, entry, index) {
+function cellOf(state, entry, index, withUpkeep) {
   const isDecided = index <= (state?.decided ?? 0);
   if (!entry) return html('td', { class: isDecided ? 'decided' : 'vacant' }, isDecided ? '✓' : '');
   const isRefused = isDecided && entry.isRefused;
@@ -35,7 +36,7 @@ function cellOf(state, entry, index) {
     'td',
     { class: entry.isInternal ? `${kind} internal` : kind, title: `${entry.text} (${meaning})` },
     html('small', {}, `${entry.term} ${sign}`),
-    entry.text,
+    entry.isInternal && !withUpkeep ? 'internal' : entry.text,
   );
 }
 
@@ -60,7 +61,7 @@ function tableOf(moment, group, { columns, withUpkeep, withData }) {
       'tr',
       { 'data-node': node },
       html('th', { scope: 'row' }, name, html('small', {}, remark)),
-      ...indexes.map((index) => cellOf(state, logs[node]?.find((entry) => entry.index === index), index)),
+      ...indexes.map((index) => cellOf(state, logs[node]?.find((entry) => entry.index === index), index, withUpkeep)),
       ...padding('vacant'),
       ...(withData ? [html('td', { class: 'data' }, moment.dataOf(node, group.number).join(' '))] : []),
     );
@@ -73,8 +74,10 @@ function tableOf(moment, group, { columns, withUpkeep, withData }) {
     ...padding(),
     ...(withData ? [html('th', { scope: 'col', class: 'data' }, 'Data')] : []),
   );
+  // The runs without data are seeds, whose values are long.
+  const attributes = { class: withData ? '' : 'terse', 'aria-label': `Logs of the group ${group.name}` };
   return {
-    table: html('table', { 'aria-label': `Logs of the group ${group.name}` }, head, ...rows.filter((_, node) => states[node])),
+    table: html('table', attributes, head, ...rows.filter((_, node) => states[node])),
     shown: logs.flat().filter((entry) => indexes.includes(entry.index)),
   };
 }
@@ -86,7 +89,7 @@ function tableOf(moment, group, { columns, withUpkeep, withData }) {
  */
 export function logTables(moment, options) {
   const tables = moment.recording.groups.map((group) => tableOf(moment, group, options));
-  const own = tables.flatMap(({ shown }) => shown).filter((entry) => entry.isInternal);
+  const own = tables.flatMap(({ shown }) => shown).filter((entry) => options.withUpkeep && entry.isInternal);
   const glossary = [...new Set(own.map((entry) => entry.text.replace(/ \+\d+$/, '')))]
     .map((text) => `${text}: ${PURPOSES[text] ?? 'an entry of the cluster itself'}.`);
   return [...tables.map(({ table }) => table), html('p', { class: 'glossary' }, glossary.join(' '))];

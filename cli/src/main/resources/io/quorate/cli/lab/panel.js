@@ -14,7 +14,7 @@ const EARLIER_STEPS = 4;
 /** How many log entries and requests fit into a panel of each size. */
 const ROOM = {
   large: { entries: 5, calls: 6 },
-  medium: { entries: 4, calls: 0 },
+  medium: { entries: 3, calls: 0 },
   small: { entries: 3, calls: 2 },
 };
 
@@ -131,7 +131,7 @@ export class Panel {
       quorums.map(({ subject, members, needed, isReached }) => {
         const names = members.map((node) => this.recording.nodes[node]).join(', ');
         const verdict = isReached ? 'a quorum ✓' : `${members.length} of the ${needed} needed`;
-        return html('span', { class: isReached ? 'reached' : '' }, `${subject}: ${names} – ${verdict}`);
+        return html('span', { class: isReached ? 'reached' : '' }, `${subject}: ${names} (${verdict})`);
       }),
     );
   }

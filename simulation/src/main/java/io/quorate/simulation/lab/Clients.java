@@ -8,6 +8,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.TxnResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.base.Bytes;
@@ -220,7 +221,9 @@ final class Clients {
           seenRevision = Math.max(seenRevision, range.getHeader().getRevision());
         }
       }
-      end(request.answer.apply(response), true);
+      end(
+          request.answer.apply(response),
+          !(response instanceof TxnResponse txn) || txn.getSucceeded());
       // Not within the turn of the node.
       cluster.at(cluster.now(), () -> then.accept(response));
     }

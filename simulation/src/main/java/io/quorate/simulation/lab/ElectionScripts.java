@@ -19,8 +19,9 @@ final class ElectionScripts {
         .until(() -> stage.sendsHeartbeat(N1))
         .midFlight()
         .note(
-            "The leader sends a heartbeat ten times a second. Each follower has an election timer,"
-                + " the ring around it. Every heartbeat winds the timer up again.")
+            "The leader sends a heartbeat ten times a second, drawn as a small ring. Each follower"
+                + " has an election timer, the purple arc around it. Every heartbeat restarts the"
+                + " timer.")
         .at(250)
         .then(() -> stage.powerOff(N1))
         .at(950)
@@ -114,7 +115,7 @@ final class ElectionScripts {
         .at(1_070)
         .note(() ->
             stage.sends(N2, "PreVote refused")
-                ? "n2 refuses, because the log of n3 is behind its own."
+                ? "n2 refuses, because the log of n3 is older than its own."
                 : "n2 agrees, without looking at the log of n3.")
         .at(1_100)
         .then(() -> {

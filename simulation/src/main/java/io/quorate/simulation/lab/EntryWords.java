@@ -79,7 +79,7 @@ final class EntryWords {
     return switch (command.action()) {
       case Request.Put put -> pair(put.key(), put.value());
       case Request.Txn txn -> of(txn);
-      case Action.Grant(var grant) -> "lease of %s s".formatted(grant.ttlSeconds());
+      case Action.Grant(var grant) -> "lease %s s".formatted(grant.ttlSeconds());
       case LeaseExpiry _ -> "lease expires";
       case TransactionCommands.Prepare prepare -> {
         prepared.add(List.of(prepare.id().session(), prepare.id().number()));

@@ -31,7 +31,7 @@ public final class Lab {
     return run(setup, protocol, true);
   }
 
-  /// Runs a scene as it is, and goes on where an invariant is violated. With a mutant, this shows
+  /// Runs a scene as it is, and continues where an invariant is violated. With a mutant, this shows
   /// what the violation does to the data.
   public static Recording runUnchecked(Scene scene) {
     return run(Setup.of(scene), scene.protocols().getFirst(), false);

@@ -29,7 +29,7 @@ final class LockScript {
   private static final String KEY = "owner";
   private static final String STOPPED = "stopped by the fence";
 
-  /// A client, and what it knows of its lock.
+  /// A client with its lease and its token.
   private static final class Contender {
     final String name;
     final int node;
@@ -88,7 +88,7 @@ final class LockScript {
                 + " the lock, and waits.")
         .until(() -> second.token > 0)
         .note(() ->
-            "The lease has expired, and the lock has passed to B with the higher token %s. Nobody can tell A, because it is frozen."
+            "The lease has expired, and the lock has passed to B with the higher token %s. A is frozen, and does not notice."
                 .formatted(second.token))
         .then(() -> write(second, "B"))
         .until(() -> clients.isServed("B"))

@@ -33,7 +33,7 @@ final class LogScripts {
         .after(7)
         .note(
             "Messages can also get lost. The network cuts n3 off, and A writes x=blue. n1 cannot"
-                + " tell whether n3 is dead, slow or cut off.")
+                + " know whether n3 is dead, slow or cut off.")
         .until(() -> clients.isServed("A") && stage.has(N2, "x=blue"))
         .note(
             "Waiting for all nodes would let one failure stop everything. So n1 waits only for a"
@@ -88,7 +88,7 @@ final class LogScripts {
             "One acknowledgement and n1’s own copy make a quorum. The entry is decided, or committed. n1 applies it, and answers A after %s message delays."
                 .formatted(clients.delaysOf("A")))
         .until(() -> stage.allHave("x=1"))
-        .note("The followers hear of the decision a little later, and apply the entry too.")
+        .note("The followers receive the decision a little later, and apply the entry too.")
         .at(450)
         .then(() -> stage.put("B", N2, "y", "2"))
         .until(() -> clients.isServed("B"))
@@ -111,8 +111,9 @@ final class LogScripts {
         .until(() -> stage.holds(N2, "x=minority"))
         .after(15)
         .note(
-            "A writes at n1, which still takes itself for the leader. Only n2 gets the entry. Two"
-                + " copies of five are no quorum, so the entry stays undecided and A waits.")
+            "A writes at n1, which still believes that it leads. Only n2 gets the entry. Two"
+                + " copies of five are no quorum, so the entry stays undecided. A waits, and n1 may"
+                + " propose the write again.")
         .until(() -> stage.leader() > N2)
         .note(() ->
             "The other three hear no leader any more. They are a quorum, and elect %s in %s."

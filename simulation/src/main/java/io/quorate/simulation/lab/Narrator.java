@@ -148,7 +148,7 @@ final class Narrator {
           .formatted(subject, names.of(requireNonNull(cause.peer())));
     }
     if (cause.reason() == ElectionEvent.Reason.HIGHER_TERM) {
-      return "%s knows of a newer leadership".formatted(names.of(requireNonNull(cause.peer())));
+      return "%s has seen a newer leadership".formatted(names.of(requireNonNull(cause.peer())));
     }
     return cause.describe(names::of).replace("this node", subject);
   }
@@ -157,7 +157,7 @@ final class Narrator {
     var candidate = names.of(refused.candidate());
     return switch (refused.cause().reason()) {
       case LOG_BEHIND ->
-          "the log of %s is behind that of %s".formatted(candidate, Names.of(replica.node));
+          "the log of %s is older than that of %s".formatted(candidate, Names.of(replica.node));
       case TERM_OVER ->
           "%s has missed %s".formatted(candidate, words.term(replica.status().leadership().term()));
       default -> reason(refused.cause());

@@ -49,7 +49,7 @@ final class PaxosScripts {
         .until(() -> stage.sends(N1, PREPARE))
         .midFlight()
         .note(() ->
-            "A wants x=red, so n1 acts as a proposer. It numbers its attempt: %s. In phase 1, it asks the nodes to promise that they will accept nothing with a lower ballot."
+            "A wants x=red, so n1 acts as a proposer. It numbers its attempt: %s. In phase 1, it asks all nodes, the acceptors, to promise that they will accept nothing with a lower ballot."
                 .formatted(stage.termOf(N1)))
         .until(() -> stage.sends(N2, PROMISE))
         .then(() -> delayProposal(stage, 100))
@@ -69,9 +69,9 @@ final class PaxosScripts {
         .then(() -> stage.split(List.of(N3)))
         .until(() -> stage.replica(N1).positionOf(RED) == stage.replica(N3).positionOf(BLUE))
         .note(
-            "n3 and n2 have accepted blue. A value that a quorum has accepted is chosen, for ever."
-                + " But only n3 knows that, and now it is cut off. n1 still has red in the same"
-                + " slot.")
+            "n3 and n2 have accepted blue. A value that a quorum has accepted is chosen, and that"
+                + " is final. But only n3 knows that, and now it is cut off. n1 still has red in"
+                + " the same slot.")
         .until(() -> stage.sends(N2, "Nack"))
         .midFlight()
         .note(
@@ -124,8 +124,8 @@ final class PaxosScripts {
         .at(125)
         .note(() ->
             stage.has(N1, RED)
-                ? "n1 has applied red, and n3 blue. Each takes its value for chosen, and a chosen"
-                    + " value is final."
+                ? "n1 has applied red, and n3 blue. Each believes that its value is chosen, and"
+                    + " therefore final."
                 : "n3 has applied blue. n1 has applied nothing: it is behind, but it is not wrong.")
         .at(128)
         .lesson(
@@ -139,23 +139,25 @@ final class PaxosScripts {
     stage
         .script
         .at(50)
-        .then(() -> stage.perform(new Action.Crash(N1)))
+        .then(() -> stage.powerOff(N1))
+        .at(1_050)
+        .then(() -> stage.cluster.expireTimer(N2))
         .until(() -> stage.sends(N2, PREPARE) || stage.sends(N3, PREPARE))
         .midFlight()
         .note(
-            "The leader n1 crashes, and another node begins phase 1. Its “Prepare” is not about one"
-                + " slot. It asks for a promise that covers all slots from here on.")
+            "The leader n1 has lost power, and another node begins phase 1. Its “Prepare” is not"
+                + " about one slot. It asks for a promise that covers all slots from here on.")
         .until(() -> stage.leader() >= 0)
         .note(() ->
             "A quorum has promised %s. So %s has finished phase 1 for all future slots. That is what it means to be the leader."
                 .formatted(stage.termOf(stage.leader()), stage.leaderName()))
-        .at(400)
+        .at(1_400)
         .then(() -> stage.put("A", stage.leaderOrFirst(), "x", "1"))
         .until(() -> clients.isServed("A"))
         .note(() ->
             "A write now needs only phase 2: “Accept” and “Accepted”. A has its answer after %s message delays, which is one round trip."
                 .formatted(clients.delaysOf("A")))
-        .at(600)
+        .at(1_600)
         .then(() -> stage.put("A", stage.leaderOrFirst(), "x", "2"))
         .after(3)
         .then(() -> stage.put("B", stage.leaderOrFirst(), "y", "3"))

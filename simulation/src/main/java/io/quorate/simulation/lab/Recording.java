@@ -146,6 +146,7 @@ public record Recording(
   /// A request of a client.
   ///
   /// @param ends when the client got its answer; -1 if it got none
+  /// @param isOk false for an error, and for a write whose condition has failed
   public record Call(
       long at, long ends, String client, int node, String request, String answer, boolean isOk) {}
 }

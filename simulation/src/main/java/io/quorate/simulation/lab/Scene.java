@@ -12,12 +12,12 @@ public enum Scene {
   REPLICAS("Why replicas disagree", 3, 1_500),
   PAXOS("Paxos: one value", 3, 1_600),
   PROMISE("Paxos: a broken promise", 3, 130),
-  MULTI_PAXOS("Multi-Paxos: a log of values", 3, 2_800),
+  MULTI_PAXOS("Multi-Paxos: a log of values", 3, 2_000),
   ELECTION("Raft: an election", 3, 4_500),
   WRITE("Raft: a write", 3, 1_000),
   MINORITY("Raft: a leader in the minority", 5, 10_000),
   VOTE("Raft: a careless vote", 3, 1_350),
-  ZAB("Zab: synchronize, then broadcast", 3, 1_500),
+  ZAB("Zab: synchronize, then broadcast", 3, 1_000),
   READS("Four read levels", 3, 9_000),
   FENCE("A paused lock holder", 3, 3_500),
   NO_FENCE("A lock without a fence", 3, 2_750),
@@ -78,7 +78,7 @@ public enum Scene {
               + " the others notice that, and who leads next?";
       case WRITE ->
           "A client that hears “stored” relies on it, even if a node fails a moment later. When may"
-              + " the leader say so?";
+              + " the leader give that answer?";
       case MINORITY ->
           "The network splits five nodes into two and three. The leader is on the smaller side."
               + " Can both sides accept writes, and end with different data?";

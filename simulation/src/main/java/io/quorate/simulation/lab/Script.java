@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The course of a scene: actions, waits and notes, one after the other.
+/// The actions, waits and notes of a scene, in their order.
 ///
 /// A note follows a wait for the state that it describes. So it appears at the right time with each
 /// protocol and seed, and never if the run goes another way.

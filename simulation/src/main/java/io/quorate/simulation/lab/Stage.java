@@ -93,7 +93,7 @@ final class Stage {
     return replica(node).words().term(replica(node).status().leadership().term());
   }
 
-  /// Whether a node runs and takes itself for the leader.
+  /// Whether a node runs and believes that it leads.
   boolean leads(int node) {
     return cluster.isUp(node) && replica(node).leads(recorder.names);
   }

@@ -69,15 +69,15 @@ final class TransactionScript {
         .at(900)
         .until(() -> clients.answerTo("B").equals(MISSING) && clients.answerTo("C").isEmpty())
         .note(
-            "stock cannot know whether T1 was decided, so it may neither commit nor abort by"
-                + " itself. Its key stays locked, and C’s read waits.")
+            "The group stock cannot know whether T1 was decided, so it may neither commit nor abort"
+                + " by itself. Its key stays locked, and C’s read waits.")
         .until(() -> isDecided(COORDINATOR, "abort T1"))
         .note(
-            "stock asks the coordinator, the group default. That group has a new leader, and its"
-                + " log has no decision for T1. So it records one: abort.")
+            "After a while, stock asks the coordinator, the group default. That group has a new"
+                + " leader, and its log has no decision for T1. So it records one: abort.")
         .until(() -> clients.answerTo("C").equals(MISSING))
         .note(
-            "stock aborts T1 too, and frees the key. Both readers find nothing: T1 has changed"
+            "Now stock aborts T1 too, and frees the key. Both readers find nothing: T1 has changed"
                 + " neither group.")
         .at(6_500)
         .then(() -> stage.perform(new Action.Heal()))
@@ -87,14 +87,14 @@ final class TransactionScript {
         .then(this::killDriver)
         .until(() -> isDecided(COORDINATOR, "decide T2") && !isDecided(STOCK_NUMBER, "commit T2"))
         .note(() ->
-            "The node is back, and T2 gets further. stock has prepared, and the coordinator has logged the decision to commit. %s dies before it can tell stock or A."
+            "The node is back, and T2 gets further: stock has prepared, and the coordinator has logged the decision to commit. %s dies before it can tell stock or A."
                 .formatted(Names.of(driver)))
         .at(8_600)
         .then(() -> read("b"))
         .until(() -> isDecided(STOCK_NUMBER, "commit T2"))
         .note(
-            "The decision has survived, because it is in a replicated log. stock gets it from the"
-                + " coordinator’s new leader, and commits.")
+            "The decision has survived, because it is in a replicated log. The group stock gets it"
+                + " from the coordinator’s new leader, and commits.")
         .until(() -> clients.answerTo("B").equals(WRITTEN) && clients.answerTo("C").equals(WRITTEN))
         .after(20)
         .lesson(

@@ -60,7 +60,7 @@ class ProtocolScenesTest {
     var run = Replay.of(Scene.VOTE, "raft");
     assertThat(run.at("expires first").state(N3).role()).isEqualTo("pre-candidate");
     assertThat(run.at("expires first").state(N2).role()).isEqualTo("follower");
-    assertThat(run.at("n2 refuses").story()).contains("the log of n3 is behind that of n2");
+    assertThat(run.at("n2 refuses").story()).contains("the log of n3 is older than that of n2");
     assertThat(run.at("n2 is elected instead").log(N3)).containsExactly("x=1");
     assertThat(run.answers()).containsExactly("stored at revision 2", "“1”");
   }

@@ -12,7 +12,7 @@ import io.quorate.simulation.lab.Recording.Step;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// What the page shows of a recording at a time. It knows nothing of the scene's script.
+/// What the page shows of a recording at a time. It does not use the scene's script.
 record Replay(Recording recording, long time) {
   /// The end of a scene.
   static Replay of(Scene scene, String protocol) {

@@ -137,7 +137,7 @@ class ScenesTest {
     assertThat(run.at("A freezes").board()).containsExactly("A, frozen", "2", "of 2 s", "B");
     assertThat(run.at("higher token 4").board()).containsExactly("B", "4", "of 60 s", "none");
     assertThat(run.at("higher token 4").log(N2)).endsWith("lease expires");
-    assertThat(run.answers()).endsWith("stored", "stopped by the fence");
+    assertThat(run.answers()).endsWith("stored", "fails");
     assertThat(run.entries(N1, Node.DEFAULT_GROUP))
         .filteredOn(LogEntry::isRefused)
         .map(LogEntry::text)
@@ -203,7 +203,7 @@ class ScenesTest {
       assertThat(run.at("has failed").answers()).endsWith("fails");
     }
     if (protocol.equals("raft")) {
-      assertThat(run.story()).contains("objects to n5 (the log of n5 is behind that of n2)");
+      assertThat(run.story()).contains("objects to n5 (the log of n5 is older than that of n2)");
     }
   }
 

@@ -249,6 +249,14 @@ class LabIT {
   }
 
   @Test
+  void checkOfTheLayoutFindsAFormAboveTheSentence() {
+    browser.resize(1366, 600);
+    browser.eval("document.getElementById('actions').style.cssText = 'position: fixed; bottom: 0'");
+    assertThat(browser.eval(OBSTRUCTED).getAsString())
+        .contains("overlaps actions", "outside of the window");
+  }
+
+  @Test
   void nextPlaysUpToANoteAndAnActionEndsTheNotes() {
     set("scene", "write");
     set("speed", 10);
