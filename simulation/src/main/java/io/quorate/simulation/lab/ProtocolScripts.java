@@ -7,7 +7,6 @@ import static io.quorate.simulation.lab.Names.N5;
 
 import io.quorate.node.Protocols;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// The scenes about the choice of a protocol. Comparisons act at fixed times, and address nodes by
 /// their role where the protocols may elect different ones.
@@ -17,7 +16,6 @@ final class ProtocolScripts {
   private ProtocolScripts() {}
 
   static void compare(Stage stage) {
-    var pause = new AtomicLong();
     var clients = stage.clients;
     stage
         .script
@@ -35,12 +33,13 @@ final class ProtocolScripts {
         .note(
             "The leader’s process crashes. Its connections break, so the others need not wait for"
                 + " their timers. Each protocol holds its own kind of election.")
-        .until(() -> stage.leader() >= 0)
-        .then(() -> pause.set(stage.recorder.now() / 1_000 - CRASH_MILLIS))
         .at(700)
+        .until(() -> stage.leader() >= 0)
         .note(() ->
             "%s became the leader %s ms after the crash."
-                .formatted(stage.leaderName(), pause.get()))
+                .formatted(
+                    stage.leaderName(),
+                    stage.recorder.electedAt(stage.leader()) / 1_000 - CRASH_MILLIS))
         .at(710)
         .then(() -> stage.put("A", stage.leaderOrFirst(), "x", "3"))
         .then(() -> stage.put("B", stage.follower(), "y", "4"))

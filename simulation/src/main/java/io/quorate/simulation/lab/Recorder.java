@@ -74,6 +74,16 @@ final class Recorder implements Onlooker {
     demand = clients::demand;
   }
 
+  /// When a node that leads now has last become a leader.
+  long electedAt(int node) {
+    return states.reversed().stream()
+        .filter(state -> state.node() == node)
+        .takeWhile(state -> state.leader() == node)
+        .mapToLong(State::at)
+        .min()
+        .orElseThrow();
+  }
+
   /// Marks the entries with this text as having changed nothing.
   void onRefused(String entry) {
     refused.add(entry);

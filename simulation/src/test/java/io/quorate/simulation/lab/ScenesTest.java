@@ -171,6 +171,11 @@ class ScenesTest {
     assertThat(run.delays()).containsExactly(2L, 4L, 2L, 4L);
     assertThat(run.at("own kind of election").leaders()).isEmpty();
     assertThat(run.leaders()).containsExactly(run.recording().calls().get(2).node());
+    long pause = 1;
+    while (new Replay(run.recording(), (301 + pause) * 1_000 - 1).leaders().isEmpty()) {
+      pause++;
+    }
+    assertThat(run.at("the leader %s ms after the crash".formatted(pause)).leaders()).hasSize(1);
   }
 
   @Test
