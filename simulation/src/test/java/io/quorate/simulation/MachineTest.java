@@ -33,7 +33,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Copies of a machine. A snapshot is due after about every eighth bundle.
-
 class MachineTest extends ClientScenario {
   private static final View VIEW = View.DEFAULT.inGroup("machine");
   private static final String LOG = "quorate/machine/log";

@@ -12,7 +12,6 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LineNumber;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.DirectMethodHandleDesc;
-// the
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds suspect lines in the code that a machine runs. It follows calls into the classes beside
-/// machine, but not into libraries. A finding explains a difference; alone it proves nothing.
+/// the machine, but not into libraries. A finding explains a difference; alone it proves nothing.
 final class CodeScan {
   private static final int MAX_SHOWN = 3;
   private static final List<String> ENTRIES =

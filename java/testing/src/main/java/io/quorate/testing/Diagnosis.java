@@ -142,7 +142,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   private Optional<String> snapshotDiffers(Observation observed) {
     try (var original = machineAfter(observed.loadedAt());
-        var loaded = machineAfter(0)) {
+        var loaded = new Reference<>(subject.type(), original.version())) {
       var before = values.fieldsOf(original.machine());
       var bytes = new ByteArrayOutputStream();
       original.machine().save(new DataOutputStream(bytes));
@@ -153,7 +153,11 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
       loaded.machine().load(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
       var changed = before.changeTo(values.fieldsOf(loaded.machine()));
       if (changed.isPresent()) {
-        return Optional.of("save and load do not keep %s.".formatted(changed.get()));
+        var when =
+            subject.firstVersion() == subject.type().version()
+                ? ""
+                : " in version " + original.version();
+        return Optional.of("save and load%s do not keep %s.".formatted(when, changed.get()));
       }
       return driftAfterLoad(original, loaded, observed).or(() -> Optional.of(incompleteSnapshot()));
     } catch (IOException e) {

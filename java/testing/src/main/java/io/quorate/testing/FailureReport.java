@@ -4,6 +4,7 @@ import io.quorate.client.Machine;
 import io.quorate.simulation.machines.MachineHistory;
 import io.quorate.simulation.machines.Observation;
 import io.quorate.simulation.machines.Reference;
+import io.quorate.simulation.machines.Subject;
 import io.quorate.simulation.runs.Report;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,7 +30,11 @@ final class FailureReport<M extends Machine<C, A>, C, A extends @Nullable Object
   AssertionError of(Report.Violation violation) {
     var thrown = violation.cause().getCause();
     var difference = firstDifference();
-    if (difference.isPresent()) {
+    if (violation.cause() instanceof Subject.CodecException changed) {
+      describeResults("sent command", changed.sent, "decoded command", changed.decoded);
+      line("likely cause", "The codec does not read all fields that it writes, in the same order.");
+      return error(null);
+    } else if (difference.isPresent()) {
       describe(difference.get());
       return error(thrown);
     } else if (violation.invariant().equals("Y6") && thrown != null) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
 import java.io.Serializable;
-// and
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a [Machine] on a simulated cluster, in virtual time. Nodes and programs crash, pause and
 /// lose messages, while three copies apply random commands and load snapshots. All their answers
-/// reads must equal those of one machine that applies the same commands without a snapshot.
+/// and reads must equal those of one machine that applies the same commands without a snapshot.
 ///
 /// ```java
 /// @Test
@@ -40,11 +39,17 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
   private final MachineType<M, C, A> type;
   private final @Nullable Function<RandomGenerator, C> commands;
   private final List<Read<M>> reads;
+  private final @Nullable Upgrade<C> upgrade;
+
+  /// The version with which the machine begins, and the commands that it gets until the upgrade.
+  record Upgrade<C>(int from, Function<RandomGenerator, C> commands) {}
 
   private MachineSimulation(
       MachineType<M, C, A> type,
       @Nullable Function<RandomGenerator, C> commands,
-      List<Read<M>> reads) {
+      List<Read<M>> reads,
+      @Nullable Upgrade<C> upgrade) {
+    this.upgrade = upgrade;
     this.type = requireNonNull(type);
     this.commands = commands;
     this.reads = List.copyOf(reads);
@@ -52,13 +57,13 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
 
   public static <M extends Machine<C, A>, C, A extends @Nullable Object>
       MachineSimulation<M, C, A> of(MachineType<M, C, A> type) {
-    return new MachineSimulation<>(type, null, List.of());
+    return new MachineSimulation<>(type, null, List.of(), null);
   }
 
   /// Sets the source of commands. It should draw from few accounts, names or keys, so that commands
   /// meet. It must use no other randomness, or a seed cannot be replayed.
   public MachineSimulation<M, C, A> commands(Function<RandomGenerator, C> source) {
-    return new MachineSimulation<>(type, requireNonNull(source), reads);
+    return new MachineSimulation<>(type, requireNonNull(source), reads, upgrade);
   }
 
   /// Adds a read. A fault is found only if it shows in an answer or a read, so let the reads cover
@@ -66,7 +71,22 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
   public MachineSimulation<M, C, A> reads(Read<M> read) {
     var all = new ArrayList<>(reads);
     all.add(read);
-    return new MachineSimulation<>(type, commands, all);
+    return new MachineSimulation<>(type, commands, all, upgrade);
+  }
+
+  /// Begins with an earlier [version][MachineType#version(int)] of the machine, and upgrades it
+  /// during the faults. Otherwise the machine has its highest version from the start.
+  ///
+  /// @param oldCommands the source of commands while the machine has the earlier version
+  public MachineSimulation<M, C, A> upgradingFrom(
+      int version, Function<RandomGenerator, C> oldCommands) {
+    if (version < 1 || version >= type.version()) {
+      throw new IllegalArgumentException(
+          "the type has version %s, so it cannot upgrade from version %s"
+              .formatted(type.version(), version));
+    }
+    return new MachineSimulation<>(
+        type, commands, reads, new Upgrade<>(version, requireNonNull(oldCommands)));
   }
 
   /// Runs the seeds from 1 to `count`, and prints a line for each. Each seed draws its protocol.
@@ -87,7 +107,8 @@ public final class MachineSimulation<M extends Machine<C, A>, C, A extends @Null
                   + " it here with @EnabledForJreRange(minVersion = %1$s)")
               .formatted(JAVA, Runtime.version().feature()));
     }
-    new Trial<>(type, commands, reads, System.out).run(first, count);
+    var start = upgrade == null ? new Upgrade<>(type.version(), commands) : upgrade;
+    new Trial<>(type, start, commands, reads, System.out).run(first, count);
   }
 
   /// Runs one seed, such as that of a failure. A deterministic machine gets the same commands and

@@ -45,14 +45,18 @@ final class SecondJvm {
   /// @param read as in [Observation]
   record Difference(long position, int read, String here, String there) {}
 
-  private record Command(String base64, long millis) implements Serializable {}
+  private record Command(String base64, long millis, int version) implements Serializable {}
 
   private record Result(long position, int read, String text) implements Serializable {}
 
   /// @param holder the class whose static field has the machine's type
   /// @param reads null for one that cannot be sent
   private record Job(
-      Class<?> holder, String field, List<Command> log, List<@Nullable Read<?>> reads)
+      Class<?> holder,
+      String field,
+      int firstVersion,
+      List<Command> log,
+      List<@Nullable Read<?>> reads)
       implements Serializable {}
 
   private SecondJvm() {}
@@ -71,11 +75,17 @@ final class SecondJvm {
     var log = new ArrayList<Command>();
     for (var entry : history.log()) {
       var bytes = Base64.getEncoder().encodeToString(entry.command().toArray());
-      log.add(new Command(bytes, entry.context().time().toEpochMilli()));
+      log.add(new Command(bytes, entry.context().time().toEpochMilli(), entry.context().version()));
     }
     var sent = new ArrayList<@Nullable Read<?>>();
     reads.forEach(read -> sent.add(isSerializable(read) ? read : null));
-    var job = new Job(field.get().getDeclaringClass(), field.get().getName(), log, sent);
+    var job =
+        new Job(
+            field.get().getDeclaringClass(),
+            field.get().getName(),
+            history.subject().firstVersion(),
+            log,
+            sent);
     try {
       return firstDifference(run(history.subject().type(), job), runInChild(job));
     } catch (IOException | ClassNotFoundException e) {
@@ -167,12 +177,12 @@ final class SecondJvm {
   private static <M extends Machine<C, A>, C, A extends @Nullable Object> List<Result> run(
       MachineType<M, C, A> type, Job job) {
     var results = new ArrayList<Result>();
-    try (var reference = new Reference<>(type, type.version())) {
+    try (var reference = new Reference<>(type, job.firstVersion)) {
       var values = new Values(reference.machine().getClass());
       for (int position = 1; position <= job.log.size(); position++) {
         var command = job.log.get(position - 1);
         var context =
-            new Machine.Context(position, Instant.ofEpochMilli(command.millis), type.version());
+            new Machine.Context(position, Instant.ofEpochMilli(command.millis), command.version);
         var entry = new LogEntry(Bytes.of(Base64.getDecoder().decode(command.base64)), context);
         var answer = Subject.resultOf(() -> reference.apply(entry), values::describe);
         results.add(new Result(position, Observation.ANSWER, answer));

@@ -8,6 +8,7 @@ import io.quorate.simulation.machines.Subject;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Simulation;
 import io.quorate.testing.MachineSimulation.Read;
+import io.quorate.testing.MachineSimulation.Upgrade;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,26 +27,26 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   Trial(
       MachineType<M, C, A> type,
+      Upgrade<C> start,
       Function<RandomGenerator, C> commands,
       List<Read<M>> reads,
       PrintStream out) {
     var sample = type.create();
     Reference.close(sample);
-    this.machineClass = sample.getClass();
-    this.subject = subject(type, commands, reads, machineClass);
-    this.reads = reads;
-    this.out = out;
-  }
-
-  private static <M extends Machine<C, A>, C, A extends @Nullable Object> Subject<M, C, A> subject(
-      MachineType<M, C, A> type,
-      Function<RandomGenerator, C> commands,
-      List<Read<M>> reads,
-      Class<?> machineClass) {
     var functions = new ArrayList<Function<? super M, ? extends @Nullable Object>>();
     reads.forEach(read -> functions.add(read::from));
-    var values = new Values(machineClass);
-    return new Subject<>(type, type.version(), commands, functions, values::describe, CHUNK_BYTES);
+    this.machineClass = sample.getClass();
+    this.subject =
+        new Subject<>(
+            type,
+            start.from(),
+            (random, version) ->
+                (version < type.version() ? start.commands() : commands).apply(random),
+            functions,
+            new Values(machineClass)::describe,
+            CHUNK_BYTES);
+    this.reads = reads;
+    this.out = out;
   }
 
   void run(long first, int count) {

@@ -2,12 +2,13 @@ package io.quorate.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Context;
 import io.quorate.client.Codec;
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
+import io.quorate.testing.MachineSimulation.Upgrade;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each planted bug is found by the first seed, and explained.
-
 class MachineSimulationTest {
 
   /// A right machine. Its subclasses each have one bug.
@@ -81,7 +81,11 @@ class MachineSimulationTest {
   void aRightMachinePasses() {
     var lines = new ByteArrayOutputStream();
     new Trial<>(
-            Sum.TYPE, random -> 1L, List.of(sum -> sum.total), new PrintStream(lines, true, UTF_8))
+            Sum.TYPE,
+            new Upgrade<>(1, random -> 1L),
+            random -> 1L,
+            List.of(sum -> sum.total),
+            new PrintStream(lines, true, UTF_8))
         .run(1, 2);
 
     assertThat(lines.toString(UTF_8).lines())
@@ -103,6 +107,77 @@ class MachineSimulationTest {
     failureOf(UnsavedField::new)
         .hasMessageContainingAll(
             "has loaded the snapshot", "do not keep the field UnsavedField.fees", "becomes 0");
+  }
+
+  @Test
+  void aCodecThatChangesCommands() {
+    var lossy =
+        Codec.<Long>ofFields(
+            (out, step) -> out.writeByte((int) (step % 50)), in -> (long) in.readByte());
+
+    failureOf(simulation(MachineType.of("sum", Sum::new, lossy)))
+        .hasMessageContainingAll("sent command", "decoded command", "The codec");
+  }
+
+  /// Version 2 takes negative steps too, and saves their number.
+  static class WithRefunds extends Sum {
+    int version;
+    long refunds;
+
+    @Override
+    public void onVersion(int now) {
+      version = now;
+    }
+
+    @Override
+    public Long apply(Long step, Context context) {
+      if (step < 0 && version < 2) {
+        throw new IllegalStateException("version 1 has no refunds");
+      }
+      refunds += step < 0 ? 1 : 0;
+      return super.apply(step, context) + refunds;
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      super.save(out);
+      if (version >= 2) {
+        out.writeLong(refunds);
+      }
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      super.load(in);
+      refunds = version >= 2 ? in.readLong() : 0;
+    }
+  }
+
+  static final class BlindToOldSnapshots extends WithRefunds {
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      total = in.readLong();
+      count = in.readLong();
+      refunds = in.readLong();
+    }
+  }
+
+  private static MachineSimulation<Sum, Long, Long> upgrade(Supplier<Sum> factory) {
+    return simulation(type(factory).version(2))
+        .commands(random -> random.nextLong(-100, 100))
+        .upgradingFrom(1, random -> random.nextLong(100));
+  }
+
+  @Test
+  void anUpgradeGetsTheCommandsOfEachVersion() {
+    assertThatCode(() -> upgrade(WithRefunds::new).runSeeds(1)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> simulation(Sum.TYPE).upgradingFrom(1, random -> 1L))
+        .hasMessage("the type has version 1, so it cannot upgrade from version 1");
+  }
+
+  @Test
+  void newCodeThatCannotLoadAnOldSnapshot() {
+    failureOf(upgrade(BlindToOldSnapshots::new)).hasMessageContaining("load does not read exactly");
   }
 
   static final class WithClock extends Sum {

@@ -9,7 +9,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /// The machine of `quorate sim`. Its answers depend on all earlier commands and their contexts, and
 /// its snapshots have several chunks.
@@ -21,7 +20,7 @@ public final class Digest implements Machine<Long, Long> {
       new Subject<>(
           TYPE.version(2),
           1,
-          RandomGenerator::nextLong,
+          (random, _) -> random.nextLong(),
           List.of(Digest::value),
           String::valueOf,
           64);

@@ -8,7 +8,6 @@ import java.util.Comparator;
 /// @param version the machine's version then
 /// @param read the number of the read, or [#ANSWER]
 /// @param loadedAt the position of the snapshot that the copy had loaded; 0 for none
-
 public record Observation(long position, int version, int read, String result, long loadedAt) {
   public static final int ANSWER = -1;
 

@@ -26,6 +26,10 @@ public final class Reference<M extends Machine<C, A>, C, A extends @Nullable Obj
     return machine;
   }
 
+  public int version() {
+    return version;
+  }
+
   private void riseTo(int now) {
     if (now > version) {
       version = now;

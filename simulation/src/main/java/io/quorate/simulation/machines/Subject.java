@@ -3,24 +3,47 @@ package io.quorate.simulation.machines;
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-// texts
 import org.jspecify.annotations.Nullable;
 
 /// A machine under test, and how programs use it.
 ///
 /// @param firstVersion the version of the code that the first programs run
-/// @param describe turns an answer or the result of a read into a text. Equal values get equal
+/// @param commands draws a command for the version that the machine has
+/// @param describe turns an answer or the result of a read into a text, the same for equal values
 /// @param chunkBytes the size of a snapshot's chunks
 public record Subject<M extends Machine<C, A>, C, A extends @Nullable Object>(
     MachineType<M, C, A> type,
     int firstVersion,
-    Function<RandomGenerator, C> commands,
+    BiFunction<RandomGenerator, Integer, C> commands,
     List<Function<? super M, ? extends @Nullable Object>> reads,
     Function<@Nullable Object, String> describe,
     int chunkBytes) {
+
+  /// All copies decode alike, so no comparison of copies would notice a codec that changes
+  /// commands.
+  public void checkCodec(C command, byte[] encoded) {
+    var sent = describe.apply(command);
+    var decoded = describe.apply(type.commands().decode(encoded.clone()));
+    if (!sent.equals(decoded)) {
+      throw new CodecException(sent, decoded);
+    }
+  }
+
+  /// A codec has decoded another command than it was given.
+  public static final class CodecException extends RuntimeException {
+    public final String sent;
+    public final String decoded;
+
+    CodecException(String sent, String decoded) {
+      super("the codec turns %s into %s".formatted(sent, decoded));
+      this.sent = sent;
+      this.decoded = decoded;
+    }
+  }
 
   /// The result of a read as a text.
   public String read(int number, M machine) {

@@ -165,7 +165,9 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
 
   void submit() {
     var subject = history.subject();
-    var encoded = Copy.encode(subject.type(), subject.commands().apply(draw.generator()));
+    var command = subject.commands().apply(draw.generator(), copy.version());
+    var encoded = Copy.encode(subject.type(), command);
+    subject.checkCodec(command, encoded);
     long id = history.nextCommand();
     long before = history.log().size();
     LongConsumer onAnswer =

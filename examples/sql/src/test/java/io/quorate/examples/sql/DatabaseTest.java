@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorate.client.Machine;
+import io.quorate.testing.MachineSimulation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +41,23 @@ class DatabaseTest {
 
   private Answer apply(String sql) {
     return database.apply(sql, CONTEXT);
+  }
+
+  @Test
+  @Tag("slow")
+  void survivesFaults() {
+    var changes =
+        List.of(
+            "CREATE TABLE IF NOT EXISTS stock (id INT PRIMARY KEY, amount INT)",
+            "INSERT INTO stock VALUES (?, 1)",
+            "UPDATE stock SET amount = amount + 1 WHERE id < ?",
+            "DELETE FROM stock WHERE id = ?");
+
+    MachineSimulation.of(Database.TYPE)
+        .commands(random ->
+            changes.get(random.nextInt(changes.size())).replace("?", "" + random.nextInt(20)))
+        .reads(copy -> copy.query("SELECT * FROM stock ORDER BY id"))
+        .runSeeds(1);
   }
 
   @ParameterizedTest
