@@ -4,7 +4,6 @@ import java.util.Map;
 
 /// A node in this process, which the client calls without gRPC. The artifact `quorate-embedded`
 /// implements it; applications need not. Messages are encoded as for gRPC.
-
 public interface InProcessPort {
   /// Whether the node takes new calls. A closed port stays closed.
   boolean isOpen();

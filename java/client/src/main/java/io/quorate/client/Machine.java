@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <C> the commands
 /// @param <A> their answers
-
 public interface Machine<C, A extends @Nullable Object> {
   /// Changes the state. An exception stops the copy, so refuse a command by an ordinary answer.
   ///

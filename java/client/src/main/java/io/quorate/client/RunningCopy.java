@@ -2,8 +2,10 @@ package io.quorate.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.grpc.Status;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Done;
+import io.quorate.client.core.Promise;
 import io.quorate.client.core.View;
 import io.quorate.client.core.machine.Copy;
 import io.quorate.client.core.machine.Pending;
@@ -46,8 +48,19 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
                 copy.ended().handle(this::onClosed, this::onStopped);
                 shell.add(this);
                 return copy;
-              });
+              })
+              .recover(why -> Promise.failed(notStarted(why)));
         });
+  }
+
+  /// A start makes many calls, so a bare timeout would not say what has failed.
+  private CallError notStarted(CallError why) {
+    return why.is(Status.Code.DEADLINE_EXCEEDED)
+        ? CallError.refused(
+            why.status(),
+            "the copy in group %s has not started: %s. Replicate again, or give the client a longer timeout"
+                .formatted(group, why.explained().getDescription()))
+        : why;
   }
 
   private void warn(String what, CallError why) {

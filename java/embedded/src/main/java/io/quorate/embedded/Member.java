@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.Optional;
 
 /// One node of a real cluster, in this JVM or in another one.
-
 interface Member {
   /// The first URL that the node advertises to clients.
   String address();

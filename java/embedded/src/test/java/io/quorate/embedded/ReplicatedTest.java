@@ -16,6 +16,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -178,6 +181,20 @@ class ReplicatedTest {
       assertThatThrownBy(() -> counter.apply(600_000L)).hasMessageContaining("limit is 524288");
       assertThat(counter.apply(8L)).isZero();
       assertThat(counter.position()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aStartThatTimesOutSaysSo() throws IOException {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var client =
+            QuorateClient.builder()
+                .endpoints("127.0.0.1:" + silent.getLocalPort())
+                .timeout(Duration.ofMillis(200))
+                .build()) {
+      assertThatThrownBy(() -> client.replicate("late", Pile.TYPE))
+          .isInstanceOf(QuorateException.Refused.class)
+          .hasMessageContainingAll("the copy in group late has not started", "Replicate again");
     }
   }
 

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /// The port for the thread of a copy, and for its temporary files.
-
 public interface CopyThread {
   /// Runs work on the thread, after all earlier work. The loop calls it.
   void execute(Runnable work);

@@ -6,7 +6,6 @@ import java.util.Map;
 
 /// The value of the head, or of a copy's key. It is a text, so that operators can read it. Each
 /// line has a name, a space and a value.
-
 final class Fields {
   private final Map<String, String> values = new LinkedHashMap<>();
 

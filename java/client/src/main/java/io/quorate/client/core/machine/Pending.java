@@ -3,7 +3,6 @@ package io.quorate.client.core.machine;
 import io.quorate.client.core.CallError;
 
 /// A command or a read whose caller waits. Only the loop uses it.
-
 public final class Pending {
   private final Reply<?> reply;
   private final long deadline;

@@ -10,7 +10,6 @@ import io.quorate.api.mvcc.KeyValue;
 /// @param millis the latest time of a bundle
 /// @param version the machine's version
 /// @param logBytes the size of all bundles so far
-
 record Place(long revision, long bundles, long position, long millis, int version, long logBytes) {
   /// What a bundle costs the store, beside its value.
   private static final int OVERHEAD_BYTES = 100;

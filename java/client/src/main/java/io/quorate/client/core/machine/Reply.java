@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Receives the outcome of a command or a read. The loop and the copy's thread may both report one,
 /// and the first counts.
-
 public interface Reply<T extends @Nullable Object> {
   void complete(T result);
 
