@@ -36,6 +36,7 @@
     <module>cli</module>
     <module>packaging</module>
     <module>bench</module>
+    <module>bench/machines</module>
     <module>examples/bank</module>
     <module>examples/cache</module>
     <module>examples/counter</module>

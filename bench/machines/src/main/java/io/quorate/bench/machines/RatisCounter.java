@@ -1,0 +1,105 @@
+package io.quorate.bench.machines;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.TimeDuration;
+/// A counter on Ratis. Commands go to the server within the process. It takes no snapshots.
+final class RatisCounter implements Counter {
+  private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
+  private static final Message ONE = Message.valueOf(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, 1)));
+
+  private final AtomicLong value = new AtomicLong();
+  private final AtomicLong calls = new AtomicLong();
+  private final ClientId client = ClientId.randomId();
+  private final RaftServer server;
+  private final RaftServer.Division division;
+
+  private final class Sum extends BaseStateMachine {
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+      var entry = transaction.getLogEntry();
+      value.addAndGet(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer().getLong());
+      updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+      return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+  }
+
+  RatisCounter(Place place) throws IOException {
+    var peers =
+        place.all().map(each -> RaftPeer.newBuilder().setId(each.name()).setAddress(each.peerAddress()).build()).toList();
+    server =
+        RaftServer.newBuilder()
+            .setServerId(RaftPeerId.valueOf(place.name()))
+            .setGroup(RaftGroup.valueOf(GROUP, peers))
+            .setProperties(settings(place))
+            .setStateMachine(new Sum())
+            .build();
+    server.start();
+    division = server.getDivision(GROUP);
+  }
+
+  private static RaftProperties settings(Place place) {
+    var settings = new RaftProperties();
+    RaftServerConfigKeys.setStorageDir(settings, List.of(place.data().toFile()));
+    GrpcConfigKeys.Server.setHost(settings, Place.HOST);
+    GrpcConfigKeys.Server.setPort(settings, place.peerPort());
+    // These two are faster than the defaults, and as durable.
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
+    RaftServerConfigKeys.Log.setLogMetadataEnabled(settings, false);
+    // The others wait this long too. With the default of 150 ms, a busy leader loses its role.
+    RaftServerConfigKeys.Rpc.setTimeoutMin(settings, TimeDuration.ONE_SECOND);
+    RaftServerConfigKeys.Rpc.setTimeoutMax(settings, TimeDuration.ONE_SECOND.multiply(2));
+    // By default it keeps each answer for a minute, which fills the heap.
+    RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_SECOND.multiply(5));
+    return settings;
+  }
+
+  @Override
+  public boolean leads() {
+    return division.getInfo().isLeaderReady();
+  }
+
+  @Override
+  public CompletableFuture<?> increment() {
+    var request =
+        RaftClientRequest.newBuilder()
+            .setClientId(client)
+            .setServerId(server.getId())
+            .setGroupId(GROUP)
+            .setCallId(calls.incrementAndGet())
+            .setType(RaftClientRequest.writeRequestType())
+            .setMessage(ONE)
+            .build();
+    try {
+      return server.submitClientRequestAsync(request)
+          .thenCompose(reply ->
+              reply.isSuccess() ? CompletableFuture.completedFuture(reply) : CompletableFuture.failedFuture(reply.getException()));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public long value() {
+    return value.get();
+  }
+}
