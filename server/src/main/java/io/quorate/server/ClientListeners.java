@@ -67,11 +67,18 @@ final class ClientListeners {
   /// @param metrics writes all metrics in the Prometheus format
   /// @param turnsAway whether etcd's clients should use other nodes at present; asked on any loop
   /// @throws IOException if an address is not available; the message names it
-  void open(RpcMethods rpcs, Health health, Supplier<String> metrics, BooleanSupplier turnsAway)
+  void open(
+      RpcMethods rpcs,
+      Health health,
+      Supplier<String> metrics,
+      Supplier<String> groupMetrics,
+      BooleanSupplier turnsAway)
       throws IOException {
-    var toWatch = HttpPages.toWatch(health, probes, metrics).with(browserRules(List.of()));
+    var toWatch =
+        HttpPages.toWatch(health, probes, () -> metrics.get() + groupMetrics.get())
+            .with(browserRules(List.of()));
     var all =
-        toWatch
+        HttpPages.toWatch(health, probes, metrics)
             .withVersion(health, Version.QUORATE, Version.ETCD_API)
             .with(browserRules(config.gateway().hostWhitelist()));
     // Netty may use as much direct memory as the maximum heap size.

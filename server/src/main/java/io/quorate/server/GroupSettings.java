@@ -5,8 +5,7 @@ import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.ServedGroups;
-import io.quorate.services.upkeep.AutoCompactor;
-import org.jspecify.annotations.Nullable;
+import io.quorate.store.command.Retention;
 
 /// Translates the flags of a server into the settings of its groups.
 final class GroupSettings {
@@ -28,11 +27,11 @@ final class GroupSettings {
         config.storage().corruptCheckTime().toNanos());
   }
 
-  private static AutoCompactor.@Nullable Retention retention(AutoCompaction compaction) {
+  private static Retention retention(AutoCompaction compaction) {
     return switch (compaction) {
-      case AutoCompaction.Off _ -> null;
-      case AutoCompaction.Periodic(var time) -> new AutoCompactor.Retention.Time(time.toNanos());
-      case AutoCompaction.Revisions(long count) -> new AutoCompactor.Retention.Revisions(count);
+      case AutoCompaction.Off _ -> Retention.EVERYTHING;
+      case AutoCompaction.Periodic(var time) -> new Retention.Time(time.toNanos());
+      case AutoCompaction.Revisions(long count) -> new Retention.Revisions(count);
     };
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.metrics.GroupMetrics;
 import io.quorate.server.metrics.ServerMetrics;
 import io.quorate.services.groups.ServedGroups;
 import io.quorate.store.engine.EngineException;
@@ -164,6 +165,7 @@ final class Life {
         StatusWarnings.addTo(started.rpcs(), warnings),
         new NodeHealth(parts.node, started),
         metrics()::text,
+        new GroupMetrics(started.groups())::text,
         () -> !isServing);
     if (started.isInService()) {
       parts.loop.submit(this::awaitService);

@@ -25,6 +25,8 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.api.auth.Permission;
+import io.quorate.api.quorate.ConfigureGroupRequest;
+import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.base.Bytes;
@@ -224,6 +226,19 @@ abstract class AuthFixture extends GroupFixture {
     grant(name, DEFAULT, Permission.Type.READWRITE, name + "/", name + "0");
     grant(name, OTHER, Permission.Type.READWRITE, name + "/", name + "0");
     return client;
+  }
+
+  /// Adds a user whose home is a group that exists, and logs in.
+  Client settle(String name, String group) {
+    addUser(name);
+    assertThat(configure(group, GroupSettings.newBuilder().setOwner(name))).isEqualTo(ALLOWED);
+    return logIn(name);
+  }
+
+  String configure(String group, GroupSettings.Builder settings) {
+    return root.tries(
+        "quorate.v1.Groups/Configure",
+        ConfigureGroupRequest.newBuilder().setName(group).setSettings(settings));
   }
 
   Client logIn(String name) {

@@ -9,10 +9,9 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.upkeep.AutoCompactor;
-import io.quorate.services.upkeep.AutoCompactor.Retention;
-import io.quorate.services.upkeep.GroupTasks;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
+import io.quorate.store.command.Retention;
 import org.junit.jupiter.api.Test;
 
 /// etcd-F13.
@@ -34,8 +33,7 @@ class AutoCompactionTest {
     for (var host : world.hosts()) {
       host.onLoop(() -> {
         var node = Scenario.nodeOf(host);
-        new AutoCompactor(node.group(), scenario.store(host), retention)
-            .addTo(new GroupTasks(node, node.group()));
+        new AutoCompactor(node, node.group(), scenario.store(host)).retain(retention);
       });
     }
     world.run(SECOND / 2);

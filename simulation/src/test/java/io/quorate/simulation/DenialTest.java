@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.api.LeaseLeasesRequest;
+import io.quorate.api.LeaseLeasesResponse;
 import io.quorate.api.PutResponse;
 import io.quorate.api.auth.Permission;
 import io.quorate.api.quorate.CreateGroupRequest;
@@ -15,6 +17,8 @@ import io.quorate.services.rpc.Credentials;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.World;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -151,6 +155,51 @@ class DenialTest extends AuthFixture {
         .as("the owner")
         .isEqualTo(isForTheGroup || FOR_THE_OWNER.contains(name));
     assertThat(isAllowed(root.metadata.credentials(), method, request)).as("root").isTrue();
+  }
+
+  /// An owner names the group of another owner. The request has that one's lease and session.
+  @ParameterizedTest
+  @MethodSource("methods")
+  void anOwnerReachesNoOtherGroup(MethodDescriptor method) {
+    enable();
+    var victim = settle("victim", OTHER);
+    create(root, "third");
+    var intruder = settle("intruder", "third");
+    long lease = victim.lease();
+    var session = victim.session(lease);
+    victim.does("etcdserverpb.KV/Put", put(ExtremeRequest.KEY).setLease(lease));
+    var request =
+        new ExtremeRequest(
+            method.getInputType(), new ExtremeRequest.Context(OTHER, lease, session, 2));
+    var name = method.getService().getName() + "/" + method.getName();
+    var fullName = method.getService().getFullName() + "/" + method.getName();
+    var metadata = request.metadata().orElseThrow().with(intruder.metadata.credentials());
+    var before = digests();
+
+    assertThat(isAllowed(intruder.metadata.credentials(), method, request))
+        .isEqualTo(OPEN.contains(name) || FOR_ANY_USER.contains(name));
+    for (var group : Arrays.asList(OTHER, DEFAULT, null)) {
+      var call = new Client(0, metadata.in(group)).open(fullName, request.encode());
+      assertThat(call.responses)
+          .noneMatch(each ->
+              each.toUtf8().contains(OTHER)
+                  || each.toUtf8().contains("victim")
+                  || each.toUtf8().contains(DEFAULT));
+    }
+    assertThat(digests()).isEqualTo(before);
+  }
+
+  /// The state of `other`, and the keys and leases of `default`.
+  private List<Object> digests() {
+    var ofDefault = scenario.store(world.host(0));
+    return List.of(
+        scenario.store(world.host(0), 2).digest(),
+        ofDefault.revision(),
+        root.get(
+                "etcdserverpb.Lease/LeaseLeases",
+                LeaseLeasesRequest.newBuilder(),
+                LeaseLeasesResponse.parser())
+            .getLeasesList());
   }
 
   private void create(Client by, String group) {

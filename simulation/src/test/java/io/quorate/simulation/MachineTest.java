@@ -21,13 +21,13 @@ import io.quorate.client.core.machine.Copy;
 import io.quorate.client.core.machine.Reply;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.services.upkeep.AutoCompactor;
-import io.quorate.services.upkeep.GroupTasks;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.machines.Digest;
 import io.quorate.simulation.workloads.SimulatedClient;
 import io.quorate.simulation.workloads.SimulatedThread;
 import io.quorate.simulation.world.Draw;
 import io.quorate.store.KvStore;
+import io.quorate.store.command.Retention;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -136,10 +136,9 @@ class MachineTest extends ClientScenario {
     for (var host : scenario.world.hosts()) {
       var node = Scenario.nodeOf(host);
       var group = node.groups().getLast();
-      var retention = new AutoCompactor.Retention.Time(SECOND);
+      var retention = new Retention.Time(SECOND);
       host.onLoop(() ->
-          new AutoCompactor(group, scenario.store(host, group.number()), retention)
-              .addTo(new GroupTasks(node, group)));
+          new AutoCompactor(node, group, scenario.store(host, group.number())).retain(retention));
     }
     run(5 * SECOND);
 

@@ -1,36 +1,28 @@
 package io.quorate.cli.admin;
 
-import com.google.gson.JsonObject;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.options.ProtocolNames;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
-import io.quorate.cli.output.Table;
-import io.quorate.cli.output.Text;
-import io.quorate.client.Alarm;
-import io.quorate.client.GroupStatus;
-import io.quorate.client.Member;
-import io.quorate.client.QuorateClient;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.command.GroupEntry;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "group",
     description = {
-      "Creates, lists or deletes groups.",
+      "Creates, lists, changes or deletes groups.",
       "Each group has data of its own, replicated by a protocol of its own. Other commands use it"
           + " with --group NAME."
     },
     subcommands = {
       GroupCommand.Create.class,
-      GroupCommand.ListAll.class,
+      GroupListCommand.class,
+      GroupCommand.Configure.class,
       GroupCommand.Describe.class,
       GroupCommand.Delete.class
     })
@@ -62,12 +54,19 @@ public final class GroupCommand extends CommandGroup {
         description = "One of ${COMPLETION-CANDIDATES} (default: that of the group default).")
     String protocol = "";
 
+    @Mixin GroupSettingOptions settings = new GroupSettingOptions();
+
     @Override
     public Integer call() {
       requireName(name);
       var chosen = protocol.isBlank() ? "" : ProtocolNames.parse(protocol);
+      var options = settings.parse();
       try (var client = cluster.connectToAllGroups()) {
-        client.groups().create(name, chosen);
+        if (settings.isEmpty()) {
+          client.groups().create(name, chosen);
+        } else {
+          client.groups().create(name, chosen, options);
+        }
         print(output, name, "created");
         return 0;
       }
@@ -75,56 +74,28 @@ public final class GroupCommand extends CommandGroup {
   }
 
   @Command(
-      name = "list",
-      description = "Lists all groups with their protocols and leaders.",
-      exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
-  static final class ListAll extends ClusterCommand {
+      name = "set",
+      description = "Changes the owner, the quota or the automatic compaction of a group.",
+      exitCodeList = {"0:changed", "1:failed, or there is no such group", "2:wrong usage"})
+  static final class Configure extends ClusterCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
+    String name = "";
+
+    @Mixin GroupSettingOptions settings = new GroupSettingOptions();
 
     @Override
     public Integer call() {
+      requireName(name);
+      if (settings.isEmpty()) {
+        throw new UsageException(
+            "nothing to change: give --owner, --quota or --auto-compaction-retention");
+      }
+      var options = settings.parse();
       try (var client = cluster.connectToAllGroups()) {
-        var groups = client.groups().list();
-        if (output.isJson()) {
-          output.json(Json.object("groups", Json.array(groups, ListAll::json)));
-        } else {
-          var names = names(client);
-          var table = new Table("GROUP", "PROTOCOL", "LEADER", "REVISION", "SIZE", "ALARM");
-          for (var group : groups) {
-            table.row(
-                group.name(),
-                group.protocol(),
-                names.getOrDefault(group.leaderNodeId(), "(none)"),
-                group.revision(),
-                Table.bytes(group.sizeOnDisk()),
-                alarms(group));
-          }
-          output.table(table);
-        }
+        client.groups().configure(name, options);
+        print(output, name, "changed");
         return 0;
       }
-    }
-
-    private static String alarms(GroupStatus group) {
-      return group.alarms().stream().map(Alarm::type).distinct().collect(Collectors.joining(" "));
-    }
-
-    private static Map<Long, String> names(QuorateClient client) {
-      var names = new TreeMap<Long, String>();
-      for (Member member : client.maintenance().members()) {
-        names.put(member.nodeId(), member.name());
-      }
-      return names;
-    }
-
-    private static JsonObject json(GroupStatus group) {
-      var object = new JsonObject();
-      object.addProperty("group", group.name());
-      object.addProperty("protocol", group.protocol());
-      object.addProperty("leader", Text.id(group.leaderNodeId()));
-      object.addProperty("revision", group.revision());
-      object.addProperty("sizeOnDisk", group.sizeOnDisk());
-      object.add("alarms", Json.array(GroupAlarm.of(group).toList(), GroupAlarm::json));
-      return object;
     }
   }
 

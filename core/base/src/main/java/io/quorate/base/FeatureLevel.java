@@ -25,7 +25,10 @@ public enum FeatureLevel {
   VALUE_FILES(8, "0.4.0"),
 
   /// No compaction discards the log of a user's state machine.
-  MACHINES(9, "0.4.0");
+  MACHINES(9, "0.4.0"),
+
+  /// A user may have a group as a home, and a group may have limits of its own.
+  HOMES(10, "0.4.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

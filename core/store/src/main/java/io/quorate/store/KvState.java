@@ -21,6 +21,8 @@ import io.quorate.store.cache.VersionCacheLoader;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.command.Notice;
@@ -361,7 +363,8 @@ final class KvState {
       case Action.CreateDirectory(var nodes) -> doneUnless(cluster.create(nodes));
       case Action.Publish(var publication) -> doneUnless(cluster.publish(publication));
       case Action.RaiseLevel(long level) -> raiseLevel(level);
-      case Action.CreateGroup(var group) -> doneUnless(cluster.createGroup(group));
+      case Action.CreateGroup(var group, var setup) -> doneUnless(createGroup(group, setup));
+      case Action.SetUpGroup(var name, var setup) -> doneUnless(setUpGroup(name, setup));
       case Action.DeleteGroup(var deletion) -> deleteGroup(deletion);
       case Action.ChangePlan(var change) -> doneUnless(cluster.change(change, featureLevel));
       case TransactionCommands.Prepare asked ->
@@ -548,6 +551,33 @@ final class KvState {
       guard.endSessionsWithoutOwner();
     }
     return doneUnless(failure);
+  }
+
+  /// The group and its setup take effect together.
+  private @Nullable Failure createGroup(GroupEntry group, GroupSetup setup) {
+    var owner = setup.owner();
+    var failure = cluster.refusalToCreate(group);
+    if (failure == null && owner != null) {
+      failure = policy.refusalToOwn(owner, cluster.groups().lastNumber() + 1);
+    }
+    if (failure != null) {
+      return failure;
+    }
+    cluster.createGroup(group);
+    return setUpGroup(group.name(), setup);
+  }
+
+  private @Nullable Failure setUpGroup(String name, GroupSetup setup) {
+    var number = cluster.groups().numberOf(name);
+    if (number.isEmpty()) {
+      return Failure.GROUP_NOT_FOUND;
+    }
+    var owner = setup.owner();
+    var failure = owner == null ? null : policy.setOwner(owner, number.getAsInt());
+    if (failure == null) {
+      cluster.limit(number.getAsInt(), setup);
+    }
+    return failure;
   }
 
   private Outcome deleteGroup(GroupDeletion deletion) {

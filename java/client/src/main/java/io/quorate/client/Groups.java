@@ -1,9 +1,13 @@
 package io.quorate.client;
 
+import io.grpc.Status;
+import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
+import io.quorate.client.core.CallError;
+import java.time.Duration;
 import java.util.List;
 
 /// Creates, changes, deletes and lists the groups of a cluster. Each group has data of its own,
@@ -27,6 +31,33 @@ public final class Groups {
   public void create(String name, String protocol) {
     var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol).build();
     calls.write(GroupsGrpc.getCreateMethod(), request);
+  }
+
+  /// Creates a group with an owner or limits. Refused with `FAILED_PRECONDITION` if the user cannot
+  /// be an owner.
+  ///
+  /// @param protocol empty for that of the group `default`
+  public void create(String name, String protocol, GroupOptions options) {
+    var request =
+        CreateGroupRequest.newBuilder()
+            .setName(name)
+            .setProtocol(protocol)
+            .setSettings(options.settings);
+    if (!calls.write(GroupsGrpc.getCreateMethod(), request.build()).getHasSettings()) {
+      throw QuorateException.of(
+          CallError.refused(
+                  Status.UNIMPLEMENTED,
+                  "the group %s was created without its owner and limits, because the node is older than version 0.4.0: upgrade all nodes, and then configure the group"
+                      .formatted(name))
+              .with(CallError.Effect.APPLIED));
+    }
+  }
+
+  /// Changes the owner or the limits of a group. A former owner has lost its rights at all nodes
+  /// when the call returns. The call can be repeated.
+  public void configure(String name, GroupOptions options) {
+    var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
+    calls.write(GroupsGrpc.getConfigureMethod(), request.build());
   }
 
   /// Deletes a group with all its data. Refused with `NOT_FOUND` if there is none.
@@ -73,17 +104,32 @@ public final class Groups {
     return list(ListGroupsRequest.newBuilder().setSerializable(true).build());
   }
 
+  /// Returns all groups with their owners, limits and load. An owner gets only its home.
+  public List<GroupUsage> listUsage() {
+    return usage(ListGroupsRequest.getDefaultInstance());
+  }
+
   private List<GroupStatus> list(ListGroupsRequest request) {
+    return usage(request).stream().map(GroupUsage::status).toList();
+  }
+
+  private List<GroupUsage> usage(ListGroupsRequest request) {
     return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
         .map(each ->
-            new GroupStatus(
-                each.getName(),
-                each.getProtocol(),
-                each.getLeaderNodeId(),
-                each.getRevision(),
-                each.getSizeOnDisk(),
-                each.getApplied(),
-                each.getAlarmsList().stream().map(Alarm::of).toList()))
+            new GroupUsage(
+                new GroupStatus(
+                    each.getName(),
+                    each.getProtocol(),
+                    each.getLeaderNodeId(),
+                    each.getRevision(),
+                    each.getSizeOnDisk(),
+                    each.getApplied(),
+                    each.getAlarmsList().stream().map(Alarm::of).toList()),
+                each.getSettings().getOwner(),
+                each.getSettings().getQuotaBytes(),
+                Duration.ofMillis(each.getSettings().getRetentionMillis()),
+                each.getSettings().getRetentionRevisions(),
+                each.getCallsPerSecond()))
         .toList();
   }
 }

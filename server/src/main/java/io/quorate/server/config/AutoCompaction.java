@@ -23,7 +23,7 @@ public sealed interface AutoCompaction {
     PERIODIC,
     REVISION;
 
-    static Mode parse(String text) {
+    public static Mode parse(String text) {
       return switch (text.strip().toLowerCase(Locale.ROOT)) {
         case "periodic" -> PERIODIC;
         case "revision" -> REVISION;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Parses the numbers, sizes and durations of flags, and checks their ranges.
-final class Quantities {
+public final class Quantities {
   static final String NANOSECONDS = "ns";
 
   /// Large numbers as printed by Go and Helm: 1.048576e+06.
@@ -57,7 +57,7 @@ final class Quantities {
 
   /// A number of bytes, also written like `8GiB`. `8GB` is refused because programs disagree about
   /// its meaning.
-  static long bytes(String flag, String text, long least, long most) {
+  public static long bytes(String flag, String text, long least, long most) {
     var size = BINARY_SIZE.matcher(text.strip());
     if (!size.matches()) {
       return number(flag, text, least, most, SIZE.matcher(text.strip()).matches() ? SIZES : "");

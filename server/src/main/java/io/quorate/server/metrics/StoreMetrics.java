@@ -41,8 +41,12 @@ final class StoreMetrics {
         .gauge(
             "etcd_server_quota_backend_bytes",
             "Storage size in bytes from which writes are refused.",
-            // Dashboards divide by this value.
-            () -> quota < 0 ? Double.POSITIVE_INFINITY : quota)
+            () ->
+                GroupMetrics.quota(
+                    sources
+                        .groups()
+                        .map(groups -> groups.ofDefault().services().quota().limitBytes())
+                        .orElse(quota)))
         .gauge(
             "etcd_mvcc_db_total_size_in_bytes",
             "Storage size on disk in bytes.",
@@ -215,7 +219,7 @@ final class StoreMetrics {
             });
   }
 
-  /// Totals, because a series for each group could become a thousand.
+  /// Totals. [GroupMetrics] has the series of single groups.
   private void groups() {
     metrics
         .gauge("quorate_groups", "Number of groups.", () -> ofGroups(GroupKeeper::count))

@@ -1,5 +1,6 @@
 package io.quorate.server.restore;
 
+import io.quorate.node.Node;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.OwnerOnly;
 import io.quorate.server.disk.Trees;
@@ -165,6 +166,8 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
     var known = found.firstEntry().getValue().summary().groups();
     // A group may have been deleted after the snapshot of default was taken.
     var saved = known.groups().stream().filter(group -> found.containsKey(group.name())).toList();
-    return saved.isEmpty() ? GroupDirectory.EMPTY : new GroupDirectory(known.lastNumber(), saved);
+    return saved.isEmpty()
+        ? GroupDirectory.EMPTY.withLimits(Node.DEFAULT_GROUP, known.limitsOf(Node.DEFAULT_GROUP))
+        : known.withEntries(saved);
   }
 }

@@ -59,7 +59,7 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
         var era = firstEra(entry.firstEra()).withOrigin(its.origin());
         entries.add(new GroupEntry(entry.number(), entry.name(), era));
       }
-      var directory = new GroupDirectory(groups.lastNumber(), entries);
+      var directory = groups.withEntries(entries);
       var reader = new SnapshotReader(engines, FIRST);
       var trailer = source.readInto(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, reader);
       restored.put(GroupEntry.DEFAULT, reader.finish(trailer, bump, markCompacted, directory));

@@ -70,6 +70,17 @@ public final class AuthCalls {
   /// @param then takes the answer, or a timeout. A late answer follows that
   void attempt(
       String method, Rpc.Metadata metadata, MessageLite.Builder request, Consumer<Answer> then) {
+    var up = cluster.world.hosts().stream().filter(SimulatedHost::isUp).toList();
+    attemptAt(
+        draw.pick(up.isEmpty() ? cluster.world.hosts() : up), method, metadata, request, then);
+  }
+
+  void attemptAt(
+      SimulatedHost host,
+      String method,
+      Rpc.Metadata metadata,
+      MessageLite.Builder request,
+      Consumer<Answer> then) {
     var reply =
         new Rpc.Reply() {
           boolean isAnswered;
@@ -89,13 +100,7 @@ public final class AuthCalls {
             cluster.world.timeline().in(0, () -> then.accept(answer));
           }
         };
-    var up = cluster.world.hosts().stream().filter(SimulatedHost::isUp).toList();
-    cluster.caller.call(
-        draw.pick(up.isEmpty() ? cluster.world.hosts() : up),
-        method,
-        metadata,
-        request.build(),
-        reply);
+    cluster.caller.call(host, method, metadata, request.build(), reply);
     cluster
         .world
         .timeline()
@@ -121,6 +126,30 @@ public final class AuthCalls {
             then.accept(answer);
           }
         });
+  }
+
+  /// Makes one attempt with the certificate of root.
+  void onceAsRoot(String method, MessageLite.Builder request, Consumer<Answer> then) {
+    once(method, Rpc.Metadata.NONE.with(new Credentials(null, "root", "")), request, then);
+  }
+
+  /// Opens a stream, and sends its first request.
+  void stream(
+      SimulatedHost host,
+      String method,
+      Rpc.Metadata metadata,
+      MessageLite.Builder first,
+      Consumer<Answer> onResponse) {
+    Consumer<Bytes> later =
+        response ->
+            cluster.world.timeline().in(0, () -> onResponse.accept(new Answer(0, "", response)));
+    cluster.caller.open(
+        host,
+        method,
+        metadata,
+        first.build(),
+        () -> new ServedCall(method, metadata, later, _ -> {}),
+        _ -> {});
   }
 
   /// Repeats a login until it has an outcome.

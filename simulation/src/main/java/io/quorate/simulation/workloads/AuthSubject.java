@@ -16,7 +16,6 @@ import io.quorate.api.WatchResponse;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
-import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.Draw;
@@ -226,20 +225,7 @@ final class AuthSubject {
       String group,
       MessageLite.Builder first,
       Consumer<AuthCalls.Answer> onResponse) {
-    var metadata = AuthCalls.metadata(token, group, null);
-    Consumer<Bytes> later =
-        response ->
-            cluster
-                .world
-                .timeline()
-                .in(0, () -> onResponse.accept(new AuthCalls.Answer(0, "", response)));
-    cluster.caller.open(
-        host,
-        method,
-        metadata,
-        first.build(),
-        () -> new ServedCall(method, metadata, later, _ -> {}),
-        _ -> {});
+    calls.stream(host, method, AuthCalls.metadata(token, group, null), first, onResponse);
   }
 
   /// Checks that none of its writes has taken effect after the loss of its right.

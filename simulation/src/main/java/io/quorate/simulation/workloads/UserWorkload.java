@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Root turns authentication on, and then gives users rights in three groups and takes them away.
-/// Each user is an [AuthSubject].
+/// Each user is an [AuthSubject]. Beside them, [Owners] get groups of their own.
 public final class UserWorkload implements Workload {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -57,6 +57,7 @@ public final class UserWorkload implements Workload {
   private final Draw draw;
   private final SimulatedCluster cluster;
   private final AuthCalls calls;
+  private final Owners owners;
   private final List<AuthSubject> subjects = new ArrayList<>();
   private final Queue<String> ready = new ArrayDeque<>();
   private long until;
@@ -69,6 +70,7 @@ public final class UserWorkload implements Workload {
     this.draw = draw;
     this.lanes = lanes;
     calls = new AuthCalls(cluster, draw.split());
+    owners = new Owners(cluster, calls, draw.split());
   }
 
   @Override
@@ -100,6 +102,7 @@ public final class UserWorkload implements Workload {
         null,
         List.of(enable),
         () -> {
+          owners.begin(until);
           for (int i = lanes; i > 0; i--) {
             nextUser();
           }
@@ -109,12 +112,13 @@ public final class UserWorkload implements Workload {
   @Override
   public void finish() {
     check(
-        cluster.world.runUntil(() -> lanes == 0, SECOND, REPAIR),
+        cluster.world.runUntil(() -> lanes == 0 && !owners.isBusy(), SECOND, REPAIR),
         "U4",
         "a change of users is not answered on a healthy cluster");
     cluster.world.run(LATE_WRITES);
     var content = cluster.content(SimulatedCluster.GROUPS);
     subjects.forEach(subject -> subject.verify(content));
+    owners.verify(content);
   }
 
   private void nextUser() {

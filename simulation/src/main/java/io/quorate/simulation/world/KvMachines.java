@@ -11,8 +11,8 @@ import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.ServedGroups;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.store.KvStore;
+import io.quorate.store.command.Retention;
 import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.engine.HeapEngines;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// The real key-value stores and services of each host. The storage survives restarts.
 public final class KvMachines {
@@ -52,7 +51,7 @@ public final class KvMachines {
   /// The services of each running node.
   private final Map<Long, RpcMethods> services = new TreeMap<>();
 
-  private AutoCompactor.@Nullable Retention retention;
+  private Retention retention = Retention.EVERYTHING;
   private boolean servesOnDemand;
   private boolean autoJoin;
 
@@ -82,7 +81,7 @@ public final class KvMachines {
 
   /// Sets `--auto-compaction-retention` for nodes that start from now on.
   public void compactAfter(long nanos) {
-    retention = new AutoCompactor.Retention.Time(nanos);
+    retention = new Retention.Time(nanos);
   }
 
   /// Sets a storage quota from the next restarts on.

@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -21,6 +22,7 @@ import io.quorate.api.LeaseTimeToLiveResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.system.Node;
+import io.quorate.system.WatchCall;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,6 +56,32 @@ final class Contestant implements AutoCloseable {
 
   JsonClient json() {
     return json;
+  }
+
+  /// Logs in, and makes the calls of [#NOBODY] as this user from now on.
+  void actAs(String user, String password) throws Exception {
+    ask(
+        AuthenticateRequest.newBuilder().setName(user).setPassword(password).build(),
+        NOBODY,
+        false);
+    tokens.put(NOBODY, requireNonNull(tokens.get(user)));
+  }
+
+  /// The token of the calls that name no caller; null if there is none.
+  @Nullable String token() {
+    return tokens.get(NOBODY);
+  }
+
+  WatchCall watch() {
+    return WatchCall.open(node, headersWith(token()));
+  }
+
+  private static Metadata headersWith(@Nullable String token) {
+    var headers = new Metadata();
+    if (token != null) {
+      headers.put(TOKEN, token);
+    }
+    return headers;
   }
 
   /// Whether a user has logged in, and its token has not been refused since.
@@ -103,14 +131,10 @@ final class Contestant implements AutoCloseable {
 
   private <Q> Message overGrpc(
       MethodDescriptor<Q, ?> method, Message request, @Nullable String token) {
-    var headers = new Metadata();
-    if (token != null) {
-      headers.put(TOKEN, token);
-    }
     return (Message)
         ClientCalls.blockingUnaryCall(
             ClientInterceptors.intercept(
-                node.channel(), MetadataUtils.newAttachHeadersInterceptor(headers)),
+                node.channel(), MetadataUtils.newAttachHeadersInterceptor(headersWith(token))),
             method,
             CallOptions.DEFAULT.withDeadlineAfter(SECONDS, TimeUnit.SECONDS),
             method.parseRequest(request.toByteString().newInput()));

@@ -16,11 +16,14 @@ import io.quorate.api.mvcc.Event;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Homes;
 import io.quorate.system.Suite;
 import io.quorate.system.WatchCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -78,16 +81,55 @@ class DifferentialIT {
             Cluster.of(1, "differential-" + protocol, Suite.flagsOf(protocol)).startAll();
         var theirs = new Contestant(etcd.endpoint());
         var ours = new Contestant(cluster.endpoint(1))) {
-      for (int number = 1; number <= REQUESTS; number++) {
-        ask(number, theirs, ours);
-        if (watches.size() < WATCHES && random.nextInt(REQUESTS / WATCHES / 2 + 1) == 0) {
-          watch(theirs, ours);
-        }
+      compare(theirs, ours, () -> "");
+    }
+  }
+
+  /// The neighbour sends requests of the same kind, with the same keys and leases.
+  @Test
+  void anOwnerSeesAnEtcdOfItsOwn() throws Exception {
+    try (var etcd = new Etcd("differential-etcd-home");
+        var cluster =
+            Cluster.of(1, "differential-home", "--bcrypt-cost=4", Suite.CLIENT_LOOPS).startAll();
+        var theirs = new Contestant(etcd.endpoint());
+        var ours = new Contestant(cluster.endpoint(1));
+        var neighbour = new Contestant(cluster.endpoint(1))) {
+      Homes.create(cluster, "ann", "bob");
+      ours.actAs("ann", Homes.PASSWORD);
+      neighbour.actAs("bob", Homes.PASSWORD);
+      var noise = new DrawnCalls(new Random(~seed), asToday);
+
+      compare(
+          theirs,
+          ours,
+          () -> {
+            var request = noise.next();
+            var answer = neighbour.ask(request, Contestant.NOBODY, false);
+            noise.onAnswer(request, answer);
+            return answer;
+          });
+
+      try (var root = Homes.connect(cluster, "root")) {
+        assertThat(root.groups().list())
+            .extracting(group -> group.revision() > 1)
+            .containsExactly(false, true, true);
       }
-      compareEvents(theirs, ours);
-      if (asToday) {
-        assertThat(historyAsJson(ours)).isNotEmpty().isEqualTo(historyAsJson(theirs));
+    }
+  }
+
+  /// @param between runs after each request
+  private void compare(Contestant theirs, Contestant ours, Callable<String> between)
+      throws Exception {
+    for (int number = 1; number <= REQUESTS; number++) {
+      ask(number, theirs, ours);
+      between.call();
+      if (watches.size() < WATCHES && random.nextInt(REQUESTS / WATCHES / 2 + 1) == 0) {
+        watch(theirs, ours);
       }
+    }
+    compareEvents(theirs, ours);
+    if (asToday) {
+      assertThat(historyAsJson(ours)).isNotEmpty().isEqualTo(historyAsJson(theirs));
     }
   }
 
@@ -120,8 +162,7 @@ class DifferentialIT {
 
   private void watch(Contestant theirs, Contestant ours) throws Exception {
     var request = calls.watch();
-    var pair =
-        new Pair(request.build(), WatchCall.open(theirs.node()), WatchCall.open(ours.node()));
+    var pair = new Pair(request.build(), theirs.watch(), ours.watch());
     for (var call : List.of(pair.theirs, pair.ours)) {
       assertThat(call.create(request)).matches(created -> created.getCreated());
     }
@@ -168,7 +209,7 @@ class DifferentialIT {
             .setRangeEnd(all)
             .setStartRevision(calls.oldest());
     var request = WatchRequest.newBuilder().setCreateRequest(create).build();
-    var answer = server.json().call(WatchGrpc.getWatchMethod(), request, null, 2);
+    var answer = server.json().call(WatchGrpc.getWatchMethod(), request, server.token(), 2);
     return answer.messages().stream()
         .flatMap(response -> ((WatchResponse) response).getEventsList().stream())
         .toList();

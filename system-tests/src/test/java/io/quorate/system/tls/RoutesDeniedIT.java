@@ -90,7 +90,7 @@ class RoutesDeniedIT {
       try (var uncertified = new Connection(endpoint, pki, null);
           var foreign = new Connection(endpoint, pki, Pki.create("denied-foreign"));
           var certified = new Connection(endpoint, pki, pki)) {
-        for (var user : List.of("root", "roleless", "elsewhere", "neighbour")) {
+        for (var user : List.of("root", "roleless", "elsewhere", "neighbour", "owner")) {
           tokens.add(certified.logIn(user));
         }
         for (var method :
@@ -110,6 +110,8 @@ class RoutesDeniedIT {
               certified.outcomes(method, tokens.get(1)), name, isForAnyUser, "permission denied");
           expect(
               certified.outcomes(method, tokens.get(2)), name, isForAnyUser, "permission denied");
+          expect(
+              certified.outcomes(method, tokens.get(4)), name, isForAnyUser, "permission denied");
           expect(
               certified.outcomes(method, tokens.get(3)),
               name,
@@ -155,7 +157,7 @@ class RoutesDeniedIT {
   }
 
   private static void addUsers(Cluster cluster, Pki pki) throws Exception {
-    for (var user : List.of("root", "roleless", "elsewhere", "neighbour")) {
+    for (var user : List.of("root", "roleless", "elsewhere", "neighbour", "owner")) {
       pki.etcdctl(cluster, 1, "user", "add", user + ":" + PASSWORD);
     }
     for (var user : List.of("root", "elsewhere", "neighbour")) {
@@ -176,6 +178,7 @@ class RoutesDeniedIT {
         "--group",
         GROUP);
     pki.etcdctl(cluster, 1, "auth", "enable");
+    quorate(cluster, pki, "group", "create", "home", "--owner=owner", "--user=root:" + PASSWORD);
   }
 
   private static void quorate(Cluster cluster, Pki pki, String... arguments) throws Exception {

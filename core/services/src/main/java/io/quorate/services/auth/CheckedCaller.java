@@ -8,14 +8,18 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Scope;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.Rights;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Failure;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,12 @@ final class CheckedCaller implements Caller {
 
   /// The user of the token when it was first accepted. Its expiry ends no call.
   private @Nullable User loggedIn;
+
+  /// The home of the user, as of the last check that has found the user.
+  private int home = User.NO_HOME;
+
+  /// Whether the call has gone to its group. From then on, another home ends it.
+  private boolean isRouted;
 
   /// For the audit log; empty if no user is known.
   private String name = "";
@@ -59,6 +69,42 @@ final class CheckedCaller implements Caller {
   @Override
   public Authority authority(int group, Command command) {
     return permit.authority(group, command);
+  }
+
+  @Override
+  public int home() {
+    return home;
+  }
+
+  void onRouted() {
+    isRouted = true;
+  }
+
+  /// Whether the caller may have a home of which this node has not heard. Such a call must not go
+  /// to `default` before the node has caught up.
+  boolean mayHaveUnknownHome(Rpc.Metadata metadata) {
+    boolean hasCredentials = credentials.token() != null || credentials.commonName() != null;
+    if (!floors.policy().isEnabled()
+        || isRouted
+        || home != User.NO_HOME
+        || !hasCredentials
+        || !method.scope().isRouted()
+        || !metadata.groupName().equals(GroupEntry.DEFAULT)) {
+      return false;
+    }
+    // A monitor needs no role, and must get the status of a node that has no quorum.
+    if (method.scope() == Scope.DIAGNOSTIC && !floors.knowsLeader()) {
+      return false;
+    }
+    var user = permit.user() == null ? currentUser() : permit.user();
+    return user == null || user.roles().isEmpty();
+  }
+
+  /// The claimed user as the policy has it now; null if its login has ended.
+  private @Nullable User currentUser() {
+    var claimed = claimedUser();
+    var present = claimed == null ? null : floors.policy().user(claimed.name());
+    return claimed != null && present != null && present.continues(claimed) ? present : null;
   }
 
   String name() {
@@ -182,6 +228,12 @@ final class CheckedCaller implements Caller {
       return null;
     }
     var demand = asked.get();
+    if (demand.suffices() == null
+        && demand.invalid() == null
+        && method.scope().isRouted()
+        && isOwner()) {
+      demand = Demand.ANY_USER; // a stream in `default` needs no user, but one in a home does
+    }
     var suffices = demand.suffices();
     if (suffices == null) {
       permit = new Permit(policy.version(), null, Rights.NONE);
@@ -195,12 +247,26 @@ final class CheckedCaller implements Caller {
       return unknown;
     }
     var user = requireNonNull(policy.user(name));
+    if (user.home() == User.LOST_HOME && (method.scope().isRouted() || !demand.uses().isEmpty())) {
+      return Failure.HOME_LOST;
+    } else if (isRouted && user.home() != home) {
+      return Failure.HOME_CHANGED;
+    }
+    home = user.home();
     var rights = policy.rightsOf(user);
     if (!rights.isRoot() && !(suffices.test(user) && mayUse(rights, demand))) {
       return Failure.PERMISSION_DENIED;
     }
     permit = new Permit(policy.version(), user, rights);
     return null;
+  }
+
+  private boolean isOwner() {
+    if (home != User.NO_HOME) {
+      return true;
+    }
+    var user = currentUser();
+    return user != null && user.isOwner();
   }
 
   /// Sets the name. The errors are those of etcd-A7.
@@ -239,7 +305,8 @@ final class CheckedCaller implements Caller {
   /// A group that does not exist looks like one without permissions.
   private boolean mayUse(Rights rights, Demand demand) {
     for (var use : demand.uses()) {
-      var number = floors.numberOf(use.group());
+      boolean isHome = home != User.NO_HOME && use.group().equals(GroupEntry.DEFAULT);
+      var number = isHome ? OptionalInt.of(home) : floors.numberOf(use.group());
       if (number.isEmpty() || !use.isAllowed(rights, number.getAsInt())) {
         return false;
       }

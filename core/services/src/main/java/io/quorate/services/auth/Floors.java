@@ -130,7 +130,7 @@ public final class Floors {
   }
 
   /// Continues when all groups have a floor of at least this node's present version.
-  void whenRaised(Runnable then, Consumer<RpcError> failed) {
+  public void whenRaised(Runnable then, Consumer<RpcError> failed) {
     groups.whenCurrent(() -> {
       if (!groups.isComplete()) {
         failed.accept(unfinished("this node lacks a replica of some groups"));
@@ -183,7 +183,11 @@ public final class Floors {
     if (served != null) {
       return OptionalInt.of(served.number());
     }
-    var entry = ofDefault.store().groups().named(name);
-    return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
+    return ofDefault.store().groups().numberOf(name);
+  }
+
+  /// Whether this node knows a leader of `default`.
+  boolean knowsLeader() {
+    return ofDefault.group().leadership().leader() != null;
   }
 }

@@ -107,7 +107,9 @@ public final class Gate {
       ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, CheckedCaller caller, int code) {
     if (audit != null) {
       var target = method.targetOf(request, floors.policy());
-      for (var group : method.groupsOf(metadata, request, served.store().groups())) {
+      var groups = served.store().groups();
+      for (var named : method.groupsOf(metadata, request, groups)) {
+        var group = groups.resolve(named, caller.home());
         audit.accept(
             new AuthPorts.AuditRecord(
                 node.wallMillis(),

@@ -60,9 +60,9 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
 
   private void check() {
     var denial = caller.denial(this::demand);
-    if (denial == null) {
+    if (denial == null && !caller.mayHaveUnknownHome(metadata)) {
       run();
-    } else if (demand().invalid() != null) {
+    } else if (denial != null && demand().invalid() != null) {
       refuse(RpcError.of(denial));
     } else {
       retry(this::run);
@@ -70,6 +70,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   }
 
   private void run() {
+    caller.onRouted();
     rpc.call(metadata.by(caller), request, this);
   }
 

@@ -69,8 +69,21 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   }
 
   StreamRpc.Requests begin() {
-    check(this::standing, this::open, this::deny);
+    check(this::standing, this::openAtHome, this::deny);
     return this;
+  }
+
+  private void openAtHome() {
+    if (caller.mayHaveUnknownHome(metadata)) {
+      isChecking = true;
+      caller.checkNewest(
+          this::standing,
+          () -> onChecked(this::open),
+          denial -> onChecked(() -> deny(denial)),
+          this::abort);
+    } else {
+      open();
+    }
   }
 
   private void check(Supplier<Demand> demand, Runnable allowed, Consumer<Failure> denied) {
@@ -97,6 +110,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   }
 
   private void open() {
+    caller.onRouted();
     allowedIn = caller.permit().version();
     gate.add(this);
     service = rpc.open(metadata.by(caller), new Responses());
@@ -141,7 +155,11 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   }
 
   private void refuse(Failure denial) {
-    if (denial == Failure.MALFORMED_REQUEST || !(service instanceof StreamRpc.Watchers watchers)) {
+    boolean endsAll =
+        denial == Failure.MALFORMED_REQUEST
+            || denial == Failure.HOME_LOST
+            || denial == Failure.HOME_CHANGED;
+    if (endsAll || !(service instanceof StreamRpc.Watchers watchers)) {
       deny(denial);
     } else {
       intake.release();

@@ -8,9 +8,11 @@ import io.quorate.api.quorate.ReservedPart;
 import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
+import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Request;
@@ -37,6 +39,18 @@ final class TransactionAccess {
     return metadata.sequence() == null ? demand.checked() : demand;
   }
 
+  /// The same request, in which the home of an owner has its own name.
+  static CommitRequest resolved(CommitRequest request, Caller caller, GroupDirectory groups) {
+    if (caller.home() == User.NO_HOME) {
+      return request;
+    }
+    var resolved = request.toBuilder();
+    resolved
+        .getPartsBuilderList()
+        .forEach(part -> part.setGroup(groups.resolve(part.getGroup(), caller.home())));
+    return resolved.build();
+  }
+
   /// The service skips the ranges that the caller may not write.
   static Demand toReserve(ReserveRequest request) {
     var parts = request.getPartsList();
@@ -54,13 +68,8 @@ final class TransactionAccess {
   /// The coordinator, if it exists.
   static List<String> groupsOf(ResolveTransactionRequest request, GroupDirectory groups) {
     try {
-      int number = TransactionId.parse(request.getId()).coordinator();
-      for (var group : groups.groups()) {
-        if (group.number() == number) {
-          return List.of(group.name());
-        }
-      }
-      return groups.exists(number) ? List.of(GroupEntry.DEFAULT) : List.of();
+      var name = groups.nameOf(TransactionId.parse(request.getId()).coordinator());
+      return name == null ? List.of() : List.of(name);
     } catch (IllegalArgumentException e) {
       return List.of();
     }

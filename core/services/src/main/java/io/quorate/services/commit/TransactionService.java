@@ -7,7 +7,6 @@ import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.ReserveResponse;
-import io.quorate.api.quorate.ReservedPart;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -87,7 +86,8 @@ public final class TransactionService {
 
   // Commit
 
-  private void commit(Rpc.Metadata metadata, CommitRequest request, Bytes bytes, Rpc.Reply reply) {
+  private void commit(Rpc.Metadata metadata, CommitRequest sent, Bytes bytes, Rpc.Reply reply) {
+    var request = TransactionAccess.resolved(sent, metadata.caller(), served.store().groups());
     var tooLarge = Validation.checkSize(bytes.length(), settings.maxRequestBytes());
     if (tooLarge != null) {
       reply.fail(tooLarge);
@@ -376,7 +376,7 @@ public final class TransactionService {
     }
     collect(
         request.getPartsList(),
-        ReservedPart::getGroup,
+        part -> served.store().groups().resolve(part.getGroup(), metadata.caller().home()),
         (part, group) ->
             new Reservation(
                 group,

@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.Alarm;
@@ -21,9 +22,11 @@ final class AlarmService {
                   ChangeAlarm::read,
                   Scope.GROUP,
                   call ->
-                      call.request().action() == ChangeAlarm.Action.GET
-                          ? call.keys().demand()
-                          : Demand.ROOT)
+                      switch (call.request().action()) {
+                        case GET -> call.keys().demand();
+                        case DEACTIVATE -> Right.OWNER.of(call);
+                        case ACTIVATE, UNKNOWN -> Demand.ROOT;
+                      })
               .at("maintenance/alarm")
               .unaryWithBytes(AlarmService::alarm));
 

@@ -9,6 +9,7 @@ import io.quorate.store.request.Outcome;
 public final class GroupServices {
   private final ServedGroup served;
   private final Quota quota;
+  private final GroupLoad load = new GroupLoad();
   private final LeaderlessStreams leaderless;
 
   GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless) {
@@ -45,6 +46,10 @@ public final class GroupServices {
 
   public Notices notices() {
     return served.locks().notices();
+  }
+
+  public GroupLoad load() {
+    return load;
   }
 
   public Quota quota() {

@@ -38,7 +38,7 @@ final class KeyValueService {
           ApiMethod.of(KVGrpc.getTxnMethod(), Request.Txn::read, Scope.GROUP, Right.KEYS)
               .at("kv/txn")
               .unaryWithBytes(KeyValueService::txn),
-          ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.ROOT)
+          ApiMethod.of(KVGrpc.getCompactMethod(), Request.Compact::read, Scope.GROUP, Right.OWNER)
               .at("kv/compaction")
               .unaryWithBytes(KeyValueService::compact));
 

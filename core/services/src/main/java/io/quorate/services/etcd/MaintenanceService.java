@@ -27,11 +27,11 @@ final class MaintenanceService {
                   MaintenanceGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
               .at("maintenance/status")
               .unary(MaintenanceService::status),
-          ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.ROOT_READS)
+          ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hashkv")
               .unary(MaintenanceService::hashKv),
           ApiMethod.of(
-                  MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT_READS)
+                  MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hash")
               .unary(MaintenanceService::hash),
           ApiMethod.of(

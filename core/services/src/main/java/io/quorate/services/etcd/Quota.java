@@ -25,7 +25,7 @@ public final class Quota {
   private static final long MAX_UNMEASURED_REVISIONS = 1_000;
 
   private final ServedGroup served;
-  private final long limitBytes;
+  private long limitBytes;
   private final List<Rpc.Reply> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
 
@@ -41,8 +41,13 @@ public final class Quota {
   }
 
   /// Negative: no quota.
-  long limitBytes() {
+  public long limitBytes() {
     return limitBytes;
+  }
+
+  /// A raised alarm stays until somebody disarms it.
+  public void setLimit(long bytes) {
+    limitBytes = bytes;
   }
 
   /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotService {
   static final MethodTable<SnapshotService> METHODS =
       MethodTable.of(
-          ApiMethod.of(MaintenanceGrpc.getSnapshotMethod(), Scope.GROUP, Right.ROOT_READS)
+          ApiMethod.of(MaintenanceGrpc.getSnapshotMethod(), Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/snapshot")
-              .stream(Right.ToOpen.ROOT, SnapshotService::open));
+              .stream(Right.ToOpen.OWNER, SnapshotService::open));
 
   /// Maximum number of open snapshots. Each keeps the files of its state.
   private static final int MAX_STREAMS = 16;

@@ -18,6 +18,7 @@ public final class ClientApi {
   private static final List<MethodTable<?>> OF_ALL_GROUPS =
       List.of(
           GroupService.METHODS,
+          GroupListService.METHODS,
           OverviewService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,

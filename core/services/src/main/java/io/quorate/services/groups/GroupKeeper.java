@@ -11,6 +11,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupLimits;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.request.Outcome;
 import java.util.Collection;
@@ -51,6 +52,9 @@ public final class GroupKeeper {
   private ClusterPlan plan = ClusterPlan.NONE;
   private boolean isPlanned;
 
+  /// Run when the limits of a group may have changed, by its number.
+  private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
+
   GroupKeeper(Node<Outcome> node, GroupServices ofDefault, Starter starter) {
     this.node = node;
     this.ofDefault = ofDefault;
@@ -86,6 +90,12 @@ public final class GroupKeeper {
     byName.put(services.name(), services);
   }
 
+  /// Passes on the limits of a group, now and after each change.
+  void followLimits(int number, Consumer<GroupLimits> listener) {
+    limitListeners.put(number, () -> listener.accept(directory.limitsOf(number)));
+    listener.accept(directory.limitsOf(number));
+  }
+
   private void check() {
     if (!isCurrent() && !isPlanned) {
       isPlanned = true;
@@ -115,8 +125,12 @@ public final class GroupKeeper {
   }
 
   private void update() throws DamageException {
+    var limits = directory.limits();
     directory = store.groups();
     plan = store.plan();
+    if (!limits.equals(directory.limits())) {
+      limitListeners.values().forEach(Runnable::run);
+    }
     var ended = new TreeSet<Integer>();
     for (var group : node.groups()) {
       // The journal may know groups whose creation this node has not applied again yet.
@@ -134,6 +148,7 @@ public final class GroupKeeper {
     }
     if (!ended.isEmpty()) {
       for (int number : ended) {
+        limitListeners.remove(number);
         var gone = served.remove(number);
         if (gone != null) {
           byName.remove(gone.name(), gone);
@@ -231,6 +246,10 @@ public final class GroupKeeper {
   /// The groups that are open here, with `default` as the first one.
   public Collection<GroupServices> all() {
     return Collections.unmodifiableCollection(served.values());
+  }
+
+  GroupServices ofDefault() {
+    return ofDefault;
   }
 
   /// A group by its name; null if it is not open here.

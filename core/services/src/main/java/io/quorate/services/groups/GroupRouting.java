@@ -1,7 +1,8 @@
 package io.quorate.services.groups;
 
-import io.quorate.base.Bytes;
+import io.quorate.node.CallFailure;
 import io.quorate.node.Node;
+import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
@@ -9,14 +10,21 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// Passes each call to the group that its metadata names.
+/// Passes each call to the group that its metadata name. For an owner, `default` means the home.
 public final class GroupRouting {
+  private static final RpcError JUST_STARTED =
+      new RpcError(
+          Code.UNAVAILABLE.number(), "quorate: the group has just started on this node: try again");
+
   private final Node<Outcome> node;
   private final GroupKeeper groups;
 
@@ -33,8 +41,12 @@ public final class GroupRouting {
     return ofDefault.map(ClientApi::named, routing::unary, routing::stream);
   }
 
-  private static boolean isDefault(Rpc.Metadata metadata) {
+  private static boolean namesDefault(Rpc.Metadata metadata) {
     return metadata.group() == null || metadata.group().equals(GroupEntry.DEFAULT);
+  }
+
+  private static boolean isDefault(Rpc.Metadata metadata) {
+    return namesDefault(metadata) && metadata.caller().home() == User.NO_HOME;
   }
 
   private Rpc unary(ApiMethod<?> method, Rpc ofDefault) {
@@ -44,27 +56,45 @@ public final class GroupRouting {
       var why = node.outOfService();
       if (why != null && !(isDiagnostic && isDefault(metadata))) {
         RpcError.outOfService(why).sendTo(reply);
-      } else if (!isRouted || isDefault(metadata)) {
+      } else if (!isRouted) {
+        ofDefault.call(metadata, request, reply);
+      } else if (isDefault(metadata)) {
+        groups.ofDefault().load().onCall(node.now());
         ofDefault.call(metadata, request, reply);
       } else {
-        call(method, metadata, request, reply);
+        find(
+            metadata,
+            error -> error.sendTo(reply),
+            services -> {
+              services.load().onCall(node.now());
+              var rpc = services.served().rpcs().unary().get(method.name());
+              Objects.requireNonNull(rpc).call(metadata, request, reply);
+            });
       }
     };
   }
 
-  private void call(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request, Rpc.Reply reply) {
-    var name = Objects.requireNonNull(metadata.group());
-    groups.find(
-        name,
-        why -> reply.fail(why),
+  /// Finds a group beside `default`. The name may have passed to a new group since the check.
+  private void find(
+      Rpc.Metadata metadata, Consumer<RpcError> failed, Consumer<GroupServices> then) {
+    var caller = metadata.caller();
+    boolean isHome = namesDefault(metadata);
+    Consumer<CallFailure> missed = why -> failed.accept(RpcError.of(why));
+    Consumer<@Nullable GroupServices> found =
         services -> {
           if (services == null) {
-            unknown(name).sendTo(reply);
+            failed.accept(isHome ? RpcError.of(Failure.HOME_LOST) : unknown(metadata.groupName()));
+          } else if (!isHome && !caller.permit().rights().mayUse(services.number())) {
+            failed.accept(RpcError.of(Failure.PERMISSION_DENIED));
           } else {
-            var rpc = services.served().rpcs().unary().get(method.name());
-            Objects.requireNonNull(rpc).call(metadata, request, reply);
+            then.accept(services);
           }
-        });
+        };
+    if (isHome) {
+      groups.find(caller.home(), missed, found);
+    } else {
+      groups.find(metadata.groupName(), missed, found);
+    }
   }
 
   private StreamRpc stream(ApiMethod<?> method, StreamRpc ofDefault) {
@@ -76,30 +106,19 @@ public final class GroupRouting {
       } else if (!method.scope().isRouted() || isDefault(metadata)) {
         return ofDefault.open(metadata, responses);
       }
-      var name = Objects.requireNonNull(metadata.group());
-      var services = groups.named(name);
+      var services =
+          namesDefault(metadata)
+              ? groups.numbered(metadata.caller().home())
+              : groups.named(metadata.groupName());
       if (services != null) {
+        services.load().onCall(node.now());
         var rpc = services.served().rpcs().streams().get(method.name());
         return Objects.requireNonNull(rpc).open(metadata, responses);
       }
-      refuse(name, responses);
+      // If the group exists, it is open here when the client tries again.
+      find(metadata, error -> fail(error, responses), _ -> fail(JUST_STARTED, responses));
       return IgnoredRequests.INSTANCE;
     };
-  }
-
-  /// If the group exists, it is open here when the client tries again.
-  private void refuse(String name, StreamRpc.Responses responses) {
-    groups.find(
-        name,
-        why -> fail(RpcError.of(why), responses),
-        services ->
-            fail(
-                services == null
-                    ? unknown(name)
-                    : new RpcError(
-                        Code.UNAVAILABLE.number(),
-                        "quorate: the group has just started on this node: try again"),
-                responses));
   }
 
   public static RpcError unknown(String name) {

@@ -1,21 +1,19 @@
 package io.quorate.services.groups;
 
-import com.google.protobuf.MessageLite;
-import io.quorate.api.AlarmMember;
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.quorate.ConfigureGroupRequest;
+import io.quorate.api.quorate.ConfigureGroupResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
-import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.GroupsGrpc;
-import io.quorate.api.quorate.ListGroupsRequest;
-import io.quorate.api.quorate.ListGroupsResponse;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Group;
 import io.quorate.node.Protocols;
+import io.quorate.services.auth.Floors;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
@@ -24,37 +22,44 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.KvStore;
+import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupSetup;
 import io.quorate.store.directory.Target;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
-import java.util.function.LongFunction;
+import java.util.function.Consumer;
 
-/// Creates, deletes and lists groups. Only the group `default` has this service, because it holds
-/// the directory of groups.
+/// Creates, configures and deletes groups. Only the group `default` has this service, because it
+/// holds the directory of groups.
 final class GroupService {
   static final MethodTable<GroupService> METHODS =
       MethodTable.of(
           ApiMethod.of(GroupsGrpc.getCreateMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
+              .auditTarget((request, _) -> request.getSettings().getOwner())
               .unary(GroupService::create),
           ApiMethod.of(GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
               .unary(GroupService::delete),
-          ApiMethod.of(GroupsGrpc.getListMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
-              .unary(GroupService::list));
+          ApiMethod.of(GroupsGrpc.getConfigureMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .auditTarget((request, _) -> request.getSettings().getOwner())
+              .unary(GroupService::configure));
 
   private static final long CLOSE_RETRY_NANOS = 200_000_000;
 
   private final ServedGroup served;
   private final GroupKeeper groups;
 
-  GroupService(ServedGroup served, GroupKeeper groups) {
+  private final Floors floors;
+
+  GroupService(ServedGroup served, GroupKeeper groups, Floors floors) {
+    this.floors = floors;
     this.served = served;
     this.groups = groups;
   }
@@ -70,7 +75,9 @@ final class GroupService {
       return;
     }
     Era era;
+    GroupSetup setup;
     try {
+      setup = GroupSettingsMessages.setupOf(request.getSettings());
       era = firstEra(request.getProtocol(), own, voters);
     } catch (IllegalArgumentException e) {
       reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
@@ -78,9 +85,42 @@ final class GroupService {
     }
     propose(
         metadata.caller(),
-        Command.Type.CREATE_GROUP,
-        GroupEntry.CODEC.encode(new GroupEntry(0, request.getName(), era)),
-        revision -> CreateGroupResponse.newBuilder().setHeader(served.header(revision)).build(),
+        Command.of(
+            Command.Type.CREATE_GROUP,
+            Action.CreateGroup.CODEC.encode(
+                new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup))),
+        !setup.equals(GroupSetup.NOTHING),
+        header ->
+            reply.complete(
+                CreateGroupResponse.newBuilder()
+                    .setHeader(header)
+                    .setHasSettings(request.hasSettings())),
+        reply);
+  }
+
+  /// A former owner has lost its rights everywhere when the call is answered.
+  private void configure(Rpc.Metadata metadata, ConfigureGroupRequest request, Rpc.Reply reply) {
+    GroupSetup setup;
+    try {
+      setup = GroupSettingsMessages.setupOf(request.getSettings());
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      return;
+    }
+    var change = Action.SetUpGroup.CODEC.encode(new Action.SetUpGroup(request.getName(), setup));
+    propose(
+        metadata.caller(),
+        Command.of(Command.Type.SET_UP_GROUP, change),
+        true,
+        header -> {
+          Runnable answer =
+              () -> reply.complete(ConfigureGroupResponse.newBuilder().setHeader(header));
+          if (setup.owner() == null) {
+            groups.whenCurrent(answer);
+          } else {
+            floors.whenRaised(answer, why -> why.sendTo(reply));
+          }
+        },
         reply);
   }
 
@@ -201,83 +241,34 @@ final class GroupService {
             : GroupDeletion.ANY;
     propose(
         caller,
-        Command.Type.DELETE_GROUP,
-        GroupDeletion.CODEC.encode(new GroupDeletion(name, number)),
-        revision -> DeleteGroupResponse.newBuilder().setHeader(served.header(revision)).build(),
+        Command.of(
+            Command.Type.DELETE_GROUP, GroupDeletion.CODEC.encode(new GroupDeletion(name, number))),
+        false,
+        header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)),
         reply);
   }
 
+  /// @param hasSetup whether the command has a [GroupSetup]
   private void propose(
       Caller caller,
-      Command.Type type,
-      Bytes request,
-      LongFunction<MessageLite> response,
+      Command command,
+      boolean hasSetup,
+      Consumer<ResponseHeader> done,
       Rpc.Reply reply) {
     var call =
         ServedGroup.replyTo(
             reply,
             outcome -> {
               if (outcome instanceof Outcome.Done(long revision, _)) {
-                reply.complete(Bytes.of(response.apply(revision).toByteArray()));
+                done.accept(served.header(revision));
               } else {
                 served.answer(outcome, reply);
               }
             });
     served.whenSupported(
-        FeatureLevel.GROUPS,
-        Failure.NO_GROUPS_YET,
+        hasSetup ? FeatureLevel.HOMES : FeatureLevel.GROUPS,
+        hasSetup ? Failure.NO_HOMES_YET : Failure.NO_GROUPS_YET,
         call,
-        () -> served.propose(caller, Command.of(type, request), call));
-  }
-
-  private void list(Rpc.Metadata metadata, ListGroupsRequest request, Rpc.Reply reply) {
-    if (request.getSerializable()) {
-      list(metadata.caller(), reply);
-    } else {
-      served.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));
-    }
-  }
-
-  /// Lists the groups that the caller may use.
-  private void list(Caller caller, Rpc.Reply reply) {
-    var response =
-        ListGroupsResponse.newBuilder().setHeader(served.header(served.store().revision()));
-    response.addGroups(status(GroupEntry.DEFAULT, served.group(), served.store()));
-    for (var entry : served.store().groups().groups()) {
-      if (!caller.permit().rights().mayUse(entry.number())) {
-        continue;
-      }
-      var here = groups.numbered(entry.number());
-      response.addGroups(
-          here == null
-              ? statusOf(entry.name(), served.store().plan().confirmed(entry)).build()
-              : status(entry.name(), here.group(), here.store()));
-    }
-    reply.complete(response);
-  }
-
-  private static GroupStatus status(String name, Group<Outcome> group, KvStore store) {
-    var leader = group.leadership().leader();
-    var status =
-        statusOf(name, group.replica().era())
-            .setLeaderNodeId(leader == null ? 0 : leader.node())
-            .setRevision(store.revision())
-            .setSizeOnDisk(store.bytesOnDisk())
-            .setApplied(group.replica().applied());
-    for (var alarm : store.alarms()) {
-      status.addAlarms(
-          AlarmMember.newBuilder()
-              .setMemberID(alarm.node())
-              .setAlarmValue((int) alarm.type())); // clients may have used any number
-    }
-    return status.build();
-  }
-
-  private static GroupStatus.Builder statusOf(String name, Era era) {
-    return GroupStatus.newBuilder()
-        .setName(name)
-        .setProtocol(era.protocol())
-        .setEra(era.number())
-        .setOptions(era.options().describe());
+        () -> served.propose(caller, command, call));
   }
 }

@@ -76,7 +76,9 @@ final class OverviewService {
   /// The names of the groups that the caller may use, by number.
   private Map<Long, String> groupsOf(Caller caller) {
     var names = new TreeMap<Long, String>();
-    names.put((long) Node.DEFAULT_GROUP, GroupEntry.DEFAULT);
+    if (caller.permit().rights().mayUse(Node.DEFAULT_GROUP)) {
+      names.put((long) Node.DEFAULT_GROUP, GroupEntry.DEFAULT);
+    }
     for (var entry : served.store().groups().groups()) {
       if (caller.permit().rights().mayUse(entry.number())) {
         names.put((long) entry.number(), entry.name());

@@ -29,11 +29,12 @@ import io.quorate.services.upkeep.MachineCompactor;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupLimits;
 import io.quorate.store.command.Publication;
+import io.quorate.store.command.Retention;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Starts the services and background tasks of each group of a node.
 public final class ServedGroups {
@@ -41,14 +42,18 @@ public final class ServedGroups {
   ///
   /// @param nodeName the name that the node publishes
   /// @param clientUrls the addresses that the node publishes
-  /// @param retention what automatic compactions keep; null if there are none
+  /// @param retention what automatic compactions keep, unless a group has limits of its own
   /// @param corruptionCheckNanos the interval of the corruption check; 0 if there is none
   public record Settings(
       String nodeName,
       List<String> clientUrls,
       EtcdServices.Settings services,
-      AutoCompactor.@Nullable Retention retention,
-      long corruptionCheckNanos) {}
+      Retention retention,
+      long corruptionCheckNanos) {
+    GroupLimits limits() {
+      return new GroupLimits(services.quotaBytes(), retention);
+    }
+  }
 
   /// Where the groups report to.
   ///
@@ -102,7 +107,8 @@ public final class ServedGroups {
     var served = ofDefault.services().served();
     var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
 
-    served.offer(GroupService.METHODS, new GroupService(served, keeper));
+    served.offer(GroupService.METHODS, new GroupService(served, keeper, floors));
+    served.offer(GroupListService.METHODS, new GroupListService(served, keeper, settings.limits()));
     served.offer(OverviewService.METHODS, new OverviewService(served, history));
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
     served.offer(
@@ -159,9 +165,14 @@ public final class ServedGroups {
     new FeatureLevelRaiser(
             node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
         .addTo(tasks);
-    if (settings.retention() != null) {
-      new AutoCompactor(group, store, settings.retention()).addTo(tasks);
-    }
+    var compactor = new AutoCompactor(node, group, store);
+    keeper.followLimits(
+        group.number(),
+        own -> {
+          var limits = own.or(settings.limits());
+          services.quota().setLimit(limits.quotaBytes());
+          compactor.retain(limits.retention());
+        });
     if (group.number() != Node.DEFAULT_GROUP) {
       new MachineCompactor(group, store).addTo(tasks);
     }

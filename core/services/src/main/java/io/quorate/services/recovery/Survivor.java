@@ -172,7 +172,7 @@ public final class Survivor {
     for (var entry : known.groups()) {
       entries.add(new GroupEntry(entry.number(), entry.name(), group(entry.number()).era));
     }
-    return new GroupDirectory(known.lastNumber(), entries);
+    return known.withEntries(entries);
   }
 
   /// How many prepares a surviving decision has committed.

@@ -2,6 +2,7 @@ package io.quorate.services.rpc;
 
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
 
 /// The client of one call, as the node has checked it.
@@ -14,6 +15,9 @@ public interface Caller {
 
   /// What the last check has allowed.
   Permit permit();
+
+  /// The group that `default` stands for in this call, as in [User#home].
+  int home();
 
   /// Whether this node's policy has changed since the last check.
   boolean isOutdated();

@@ -36,9 +36,11 @@ public record Demand(
   }
 
   /// The use of a group. It needs some permission there, even without keys.
-  public record Use(String group, List<KeyRange> read, List<KeyRange> written) {
+  ///
+  /// @param maintains whether it is for the group's owner only
+  public record Use(String group, List<KeyRange> read, List<KeyRange> written, boolean maintains) {
     public boolean isAllowed(Rights rights, int number) {
-      return rights.mayUse(number)
+      return (maintains ? rights.mayMaintain(number) : rights.mayUse(number))
           && covers(rights.readable(number), read)
           && covers(rights.writable(number), written);
     }
@@ -60,6 +62,11 @@ public record Demand(
 
   public static Demand of(List<Use> uses) {
     return new Demand(ANY_USER.suffices, uses, Answer.UNCHECKED, null);
+  }
+
+  /// Only `root` and the owner of a group may maintain it.
+  public static Demand toMaintain(String group) {
+    return of(List.of(new Use(group, List.of(), List.of(), true)));
   }
 
   public static Demand invalid(Failure why) {

@@ -3,6 +3,7 @@ package io.quorate.services.rpc;
 import io.quorate.consensus.Refusal;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 
@@ -11,6 +12,11 @@ record FixedCaller(Authority authority) implements Caller {
   @Override
   public Permit permit() {
     return Permit.ANONYMOUS;
+  }
+
+  @Override
+  public int home() {
+    return User.NO_HOME;
   }
 
   @Override

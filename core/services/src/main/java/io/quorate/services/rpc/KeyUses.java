@@ -63,7 +63,7 @@ public final class KeyUses {
   }
 
   public Demand.Use use() {
-    return new Demand.Use(group, read, written);
+    return new Demand.Use(group, read, written, false);
   }
 
   public Demand demand() {

@@ -17,6 +17,11 @@ public interface Right<Q> {
   Right<Object> ROOT = _ -> Demand.ROOT;
   Right<Object> ROOT_READS = _ -> Demand.ROOT.checked();
 
+  /// `root`, or the owner of the group that the metadata name.
+  Right<Object> OWNER = call -> Demand.toMaintain(call.metadata().groupName());
+
+  Right<Object> OWNER_READS = call -> Demand.toMaintain(call.metadata().groupName()).checked();
+
   /// Some permission in the group that the metadata name.
   Right<Object> USER = call -> call.keys().demand();
 
@@ -58,6 +63,7 @@ public interface Right<Q> {
   /// Computes what a stream needs before its first request.
   interface ToOpen {
     ToOpen ROOT = _ -> Demand.ROOT;
+    ToOpen OWNER = metadata -> Demand.toMaintain(metadata.groupName());
     ToOpen USER = metadata -> new KeyUses(metadata.groupName()).demand();
 
     Demand of(Rpc.Metadata metadata);

@@ -2,8 +2,10 @@ package io.quorate.services.upkeep;
 
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
+import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.Retention;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
@@ -12,15 +14,6 @@ import java.util.ArrayDeque;
 /// Compacts old revisions automatically (etcd-F13). Every node tracks the revisions over time, but
 /// only the leader compacts. So a new leader continues at once.
 public final class AutoCompactor {
-  /// What is retained.
-  public sealed interface Retention {
-    /// Revisions written within this time.
-    record Time(long nanos) implements Retention {}
-
-    /// The latest revisions, by number.
-    record Revisions(long count) implements Retention {}
-  }
-
   private static final long MINUTE = 60_000_000_000L;
   private static final long HOUR = 60 * MINUTE;
   private static final long MIN_TICK = 1_000_000;
@@ -28,10 +21,14 @@ public final class AutoCompactor {
   /// Checks between two compactions. A failed compaction is retried at the next check.
   private static final int TICKS = 10;
 
+  private final Scheduler node;
   private final Group<Outcome> group;
   private final KvStore store;
-  private final Retention retention;
-  private final long tick;
+  private Retention retention = Retention.EVERYTHING;
+  private long tick;
+
+  /// Counts the changes of the retention, so that the timer of an earlier one ends.
+  private long generation;
 
   /// The store's revision at each of the last ticks. The oldest one is as old as the retention
   /// time.
@@ -41,20 +38,43 @@ public final class AutoCompactor {
   private long compactedAt = -TICKS;
   private boolean underWay;
 
-  public AutoCompactor(Group<Outcome> group, KvStore store, Retention retention) {
+  /// It keeps all history until it is told otherwise.
+  public AutoCompactor(Scheduler node, Group<Outcome> group, KvStore store) {
+    this.node = node;
     this.group = group;
     this.store = store;
-    this.retention = retention;
-    this.tick =
-        switch (retention) {
-          case Retention.Time(long nanos) -> Math.max(Math.min(nanos, HOUR) / TICKS, MIN_TICK);
-          case Retention.Revisions _ -> 5 * MINUTE;
-        };
   }
 
-  public void addTo(GroupTasks tasks) {
-    noteRevision();
-    tasks.every(tick, () -> true, this::check);
+  /// Another retention by time counts from now on.
+  public void retain(Retention next) {
+    if (next.equals(retention)) {
+      return;
+    }
+    retention = next;
+    generation++;
+    revisions.clear();
+    tick =
+        switch (next) {
+          case Retention.Time(long nanos) -> Math.max(Math.min(nanos, HOUR) / TICKS, MIN_TICK);
+          case Retention.Revisions _ -> 5 * MINUTE;
+          case Retention.Everything _, Retention.OfNode _ -> 0;
+        };
+    if (tick > 0) {
+      noteRevision();
+      checkLater(generation);
+    }
+  }
+
+  private void checkLater(long begun) {
+    node.after(
+        group,
+        tick,
+        () -> {
+          if (begun == generation) {
+            check();
+            checkLater(begun);
+          }
+        });
   }
 
   private void noteRevision() {
@@ -70,6 +90,7 @@ public final class AutoCompactor {
       case Retention.Time(long nanos) ->
           revisions.size() >= Math.ceilDiv(nanos, tick) ? revisions.removeFirst() : 0;
       case Retention.Revisions(long count) -> store.revision() - count;
+      case Retention.Everything _, Retention.OfNode _ -> 0;
     };
   }
 

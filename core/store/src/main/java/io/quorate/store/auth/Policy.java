@@ -114,7 +114,17 @@ public final class Policy {
 
   /// The rights of a current user.
   public Rights rightsOf(User user) {
+    if (user.isOwner()) {
+      return new Rights(user.home());
+    }
     return user.isRoot() ? Rights.ROOT : rights.computeIfAbsent(user.roles(), this::unionOf);
+  }
+
+  /// The names of the owners, by the numbers of their groups.
+  public SortedMap<Integer, String> owners() {
+    var owners = new TreeMap<Integer, String>();
+    users.values().forEach(user -> owners.put(user.home(), user.name()));
+    return owners.tailMap(Permission.DEFAULT_GROUP);
   }
 
   private Rights unionOf(List<String> names) {
@@ -176,6 +186,8 @@ public final class Policy {
   private @Nullable Failure disable() {
     if (!isEnabled) {
       return null;
+    } else if (users.values().stream().anyMatch(User::isOwner)) {
+      return Failure.OWNERS_NEED_AUTH;
     }
     isEnabled = false;
     tokens.endAll();
@@ -209,7 +221,12 @@ public final class Policy {
     }
     put(
         new User(
-            name, user.id(), user.password() == null ? null : password, version + 1, user.roles()));
+            name,
+            user.id(),
+            user.password() == null ? null : password,
+            version + 1,
+            user.roles(),
+            user.home()));
     tokens.endAllOf(name);
     return changed();
   }
@@ -218,6 +235,8 @@ public final class Policy {
     var user = users.get(name);
     if (user == null) {
       return Failure.USER_NOT_FOUND;
+    } else if (user.isOwner()) {
+      return Failure.OWNER_WITH_ROLE;
     } else if (!role.equals(Role.ROOT) && !roles.containsKey(role)) {
       return Failure.ROLE_NOT_FOUND;
     }
@@ -278,9 +297,55 @@ public final class Policy {
     return changed();
   }
 
-  /// Revokes the permissions in groups that do not exist any more.
+  /// Why a user cannot become the owner of a group; null if that is possible.
+  ///
+  /// @param name empty for no owner
+  public @Nullable Failure refusalToOwn(String name, int group) {
+    var user = users.get(name);
+    if (name.isEmpty()) {
+      return null;
+    } else if (group == Permission.DEFAULT_GROUP) {
+      return Failure.DEFAULT_AS_HOME;
+    } else if (!isEnabled) {
+      return Failure.HOME_WITHOUT_AUTH;
+    } else if (user == null) {
+      return Failure.OWNER_NOT_FOUND;
+    } else if (!user.roles().isEmpty()) {
+      return Failure.OWNER_WITH_ROLE;
+    }
+    return user.home() > User.NO_HOME && user.home() != group ? Failure.SECOND_HOME : null;
+  }
+
+  /// Makes a group the home of a user. An earlier owner loses it.
+  ///
+  /// @param name empty for no owner
+  /// @return the failure; null if the change has taken effect
+  public @Nullable Failure setOwner(String name, int group) {
+    var failure = refusalToOwn(name, group);
+    var user = users.get(name);
+    if (failure != null || (user != null && user.home() == group)) {
+      return failure;
+    }
+    boolean hasChanged = loseHomes(home -> home == group);
+    if (user != null) {
+      put(user.withHome(group));
+    }
+    return hasChanged || user != null ? changed() : null;
+  }
+
+  /// @return whether a user has lost a home
+  private boolean loseHomes(IntPredicate isLost) {
+    var losers =
+        users.values().stream()
+            .filter(user -> user.home() > User.NO_HOME && isLost.test(user.home()))
+            .toList();
+    losers.forEach(user -> put(user.withHome(User.LOST_HOME)));
+    return !losers.isEmpty();
+  }
+
+  /// Ends the permissions and homes in groups that do not exist any more.
   public void keepGroups(IntPredicate isGroup) {
-    boolean hasChanged = false;
+    boolean hasChanged = loseHomes(isGroup.negate());
     for (var role : List.copyOf(roles.values())) {
       var left = role.without(permission -> !isGroup.test(permission.group()));
       if (!left.equals(role)) {

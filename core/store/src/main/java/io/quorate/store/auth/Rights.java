@@ -17,13 +17,25 @@ public final class Rights {
 
   private final boolean isRoot;
 
+  /// As in [User#home].
+  private final int home;
+
   /// By the number of the group.
   private final Map<Integer, KeySet> readable;
 
   private final Map<Integer, KeySet> writable;
 
+  /// The rights of an owner.
+  Rights(int home) {
+    this.isRoot = false;
+    this.home = home;
+    this.readable = home == User.LOST_HOME ? Map.of() : Map.of(home, ALL_KEYS);
+    this.writable = readable;
+  }
+
   Rights(boolean isRoot, List<Permission> permissions) {
     this.isRoot = isRoot;
+    this.home = User.NO_HOME;
     this.readable = keysExcept(Permission.Type.WRITE, permissions);
     this.writable = keysExcept(Permission.Type.READ, permissions);
   }
@@ -44,10 +56,15 @@ public final class Rights {
     return isRoot;
   }
 
-  /// Whether the user may use a group at all. Every user may use `default` (etcd-A9).
+  /// Whether the user may compact, save and hash a group, and clear its alarms.
+  public boolean mayMaintain(int group) {
+    return isRoot || group == home;
+  }
+
+  /// Whether the user may use a group at all. All but owners may use `default` (etcd-A9).
   public boolean mayUse(int group) {
     return isRoot
-        || group == Permission.DEFAULT_GROUP
+        || (group == Permission.DEFAULT_GROUP && home == User.NO_HOME)
         || readable.containsKey(group)
         || writable.containsKey(group);
   }

@@ -1,6 +1,7 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.store.auth.Floor;
@@ -164,7 +165,25 @@ public sealed interface Action {
   /// Raises the feature level, if every node supports that level.
   record RaiseLevel(long level) implements Keyless {}
 
-  record CreateGroup(GroupEntry group) implements Keyless {}
+  record CreateGroup(GroupEntry group, GroupSetup setup) implements Keyless {
+    public static final Codec<CreateGroup> CODEC =
+        Codec.of(
+            (request, out) -> {
+              GroupEntry.CODEC.write(request.group, out);
+              GroupSetup.CODEC.write(request.setup, out);
+            },
+            in -> new CreateGroup(GroupEntry.CODEC.read(in), GroupSetup.CODEC.read(in)));
+  }
+
+  record SetUpGroup(String name, GroupSetup setup) implements Keyless {
+    public static final Codec<SetUpGroup> CODEC =
+        Codec.of(
+            (request, out) -> {
+              out.string(request.name);
+              GroupSetup.CODEC.write(request.setup, out);
+            },
+            in -> new SetUpGroup(in.string(), GroupSetup.CODEC.read(in)));
+  }
 
   record DeleteGroup(GroupDeletion deletion) implements Keyless {}
 
@@ -226,7 +245,8 @@ public sealed interface Action {
       case DIRECTORY -> new CreateDirectory(NodeEntry.LIST_CODEC.decode(bytes));
       case PUBLISH -> new Publish(Publication.CODEC.decode(bytes));
       case RAISE_LEVEL -> new RaiseLevel(new WireReader(bytes).count());
-      case CREATE_GROUP -> new CreateGroup(GroupEntry.CODEC.decode(bytes));
+      case CREATE_GROUP -> CreateGroup.CODEC.decode(bytes);
+      case SET_UP_GROUP -> SetUpGroup.CODEC.decode(bytes);
       case DELETE_GROUP -> new DeleteGroup(GroupDeletion.CODEC.decode(bytes));
       case TXN_PREPARE -> Prepare.CODEC.decode(bytes);
       case TXN_DECIDE -> Decide.CODEC.decode(bytes);

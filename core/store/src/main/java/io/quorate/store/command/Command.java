@@ -58,6 +58,7 @@ public record Command(
     TXN_RESERVE(26, "TxnReserve", Sender.CLIENT, TransactionCommands.Reserve.class),
     NOTICE(27, "Notice", Sender.NODE, Action.Announce.class),
     CHANGE_PLAN(28, "ChangePlan", Sender.CLIENT, Action.ChangePlan.class),
+    SET_UP_GROUP(29, "SetUpGroup", Sender.CLIENT, Action.SetUpGroup.class),
     /// The package `auth` describes these commands, which concern users and roles.
     CHANGE_POLICY(32, "ChangePolicy", Sender.CLIENT, Action.ChangePolicy.class),
     RAISE_FLOOR(33, "RaiseFloor", Sender.NODE, Action.RaiseFloor.class),

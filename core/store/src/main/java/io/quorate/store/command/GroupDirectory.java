@@ -1,22 +1,86 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.store.auth.Permission;
+import io.quorate.store.auth.User;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The groups of the cluster beside `default`, which holds this directory.
 ///
 /// @param lastNumber the highest number that a group has ever had
 /// @param groups by number
-public record GroupDirectory(int lastNumber, List<GroupEntry> groups) {
+/// @param limits by number, for the groups that have limits of their own. `default` may have some
+public record GroupDirectory(
+    int lastNumber, List<GroupEntry> groups, SortedMap<Integer, GroupLimits> limits) {
   /// `default` has number 1.
   public static final GroupDirectory EMPTY = new GroupDirectory(1, List.of());
 
   public GroupDirectory {
     groups = List.copyOf(groups);
+    limits = Collections.unmodifiableSortedMap(new TreeMap<>(limits));
+  }
+
+  public GroupDirectory(int lastNumber, List<GroupEntry> groups) {
+    this(lastNumber, groups, new TreeMap<>());
+  }
+
+  /// The name of a group; null if it does not exist.
+  public @Nullable String nameOf(int number) {
+    for (var group : groups) {
+      if (group.number() == number) {
+        return group.name();
+      }
+    }
+    return number == Permission.DEFAULT_GROUP ? GroupEntry.DEFAULT : null;
+  }
+
+  /// The number of a group; empty if it does not exist.
+  public OptionalInt numberOf(String name) {
+    if (name.equals(GroupEntry.DEFAULT)) {
+      return OptionalInt.of(Permission.DEFAULT_GROUP);
+    }
+    var entry = named(name);
+    return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
+  }
+
+  /// The name of the group that a user means by a name. For an owner, `default` means the home.
+  ///
+  /// @param home as in [User#home]
+  /// @return empty for a lost home
+  public String resolve(String name, int home) {
+    return home == User.NO_HOME || !name.equals(GroupEntry.DEFAULT)
+        ? name
+        : Objects.requireNonNullElse(nameOf(home), "");
+  }
+
+  public GroupLimits limitsOf(int number) {
+    return limits.getOrDefault(number, GroupLimits.OF_NODE);
+  }
+
+  public GroupDirectory withLimits(int number, GroupLimits its) {
+    var all = new TreeMap<>(limits);
+    all.put(number, its);
+    all.values().removeIf(GroupLimits.OF_NODE::equals);
+    return new GroupDirectory(lastNumber, groups, all);
+  }
+
+  /// Replaces the entries. The groups that remain keep their limits.
+  public GroupDirectory withEntries(List<GroupEntry> entries) {
+    var numbers = new TreeSet<>(List.of(Permission.DEFAULT_GROUP));
+    entries.forEach(entry -> numbers.add(entry.number()));
+    var kept = new TreeMap<>(limits);
+    kept.keySet().retainAll(numbers);
+    return new GroupDirectory(lastNumber, entries, kept);
   }
 
   public @Nullable GroupEntry named(String name) {
@@ -32,32 +96,48 @@ public record GroupDirectory(int lastNumber, List<GroupEntry> groups) {
   public GroupDirectory with(GroupEntry added) {
     var all = new ArrayList<>(groups);
     all.add(new GroupEntry(lastNumber + 1, added.name(), added.firstEra()));
-    return new GroupDirectory(lastNumber + 1, all);
+    return new GroupDirectory(lastNumber + 1, all, limits);
   }
 
   public GroupDirectory without(GroupEntry removed) {
-    return new GroupDirectory(
-        lastNumber, groups.stream().filter(group -> !group.equals(removed)).toList());
+    return withEntries(groups.stream().filter(group -> !group.equals(removed)).toList());
   }
 
+  /// A directory with limits begins with 0, which is no group's number. It needs
+  /// [FeatureLevel#HOMES].
   public static final Codec<GroupDirectory> CODEC =
       Codec.of(
           (directory, out) -> {
+            if (!directory.limits.isEmpty()) {
+              out.varint(0);
+              out.list(
+                  directory.limits.entrySet(),
+                  (its, to) -> {
+                    to.u32(its.getKey());
+                    GroupLimits.CODEC.write(its.getValue(), to);
+                  });
+            }
             out.varint(directory.lastNumber);
             out.list(directory.groups, GroupEntry.CODEC::write);
           },
           in -> {
+            var limits = new TreeMap<Integer, GroupLimits>();
             long lastNumber = in.count();
+            if (lastNumber == 0) {
+              for (int left = in.size(Integer.BYTES); left > 0; left--) {
+                limits.put(in.u32(), GroupLimits.CODEC.read(in));
+              }
+              lastNumber = in.count();
+            }
             var groups = in.list(1, GroupEntry.CODEC::read);
             if (lastNumber > Integer.MAX_VALUE) {
               throw new MalformedException("group number " + lastNumber);
             }
-            return new GroupDirectory((int) lastNumber, groups);
+            return new GroupDirectory((int) lastNumber, groups, limits);
           });
 
   /// Whether a group exists, which `default` always does.
   public boolean exists(int number) {
-    return number == Permission.DEFAULT_GROUP
-        || groups.stream().anyMatch(each -> each.number() == number);
+    return nameOf(number) != null;
   }
 }

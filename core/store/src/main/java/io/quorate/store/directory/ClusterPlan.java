@@ -65,8 +65,7 @@ public record ClusterPlan(
   /// Returns a directory in which each group has its confirmed era in place of the first. A
   /// restored group begins with the protocol and the options of that era.
   public GroupDirectory withConfirmedEras(GroupDirectory directory) {
-    return new GroupDirectory(
-        directory.lastNumber(),
+    return directory.withEntries(
         directory.groups().stream()
             .map(entry -> new GroupEntry(entry.number(), entry.name(), confirmed(entry)))
             .toList());

@@ -8,6 +8,7 @@ import io.quorate.consensus.Era;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
 import io.quorate.store.engine.EngineView;
@@ -94,7 +95,8 @@ public final class Directory {
 
   // Groups
 
-  public @Nullable Failure createGroup(GroupEntry proposed) {
+  /// Why a group cannot be created; null if it can.
+  public @Nullable Failure refusalToCreate(GroupEntry proposed) {
     var name = proposed.name();
     var era = proposed.firstEra();
     if (!GroupEntry.isName(name)) {
@@ -107,11 +109,23 @@ public final class Directory {
         && !era.members().stream().allMatch(each -> plan.isMember(each.node()))) {
       return Failure.MEMBERS_CHANGED;
     }
+    return null;
+  }
+
+  /// @param proposed has passed [#refusalToCreate]
+  public void createGroup(GroupEntry proposed) {
     put(groups.with(proposed));
     if (plan.hasBegun()) {
-      put(plan.withGroups(all -> all.put(groups.lastNumber(), GroupPlan.of(era))));
+      put(plan.withGroups(all -> all.put(groups.lastNumber(), GroupPlan.of(proposed.firstEra()))));
     }
-    return null;
+  }
+
+  /// Changes the limits of a group that exists.
+  public void limit(int group, GroupSetup setup) {
+    var limits = setup.appliedTo(groups.limitsOf(group));
+    if (!limits.equals(groups.limitsOf(group))) {
+      put(groups.withLimits(group, limits));
+    }
   }
 
   public @Nullable Failure deleteGroup(GroupDeletion deletion) {

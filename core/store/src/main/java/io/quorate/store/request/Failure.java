@@ -196,6 +196,39 @@ public enum Failure {
       Code.UNAVAILABLE,
       "quorate",
       "the cluster supports users once all nodes have started with a version that does"),
+
+  /// Some nodes run an earlier version.
+  NO_HOMES_YET(
+      Code.UNAVAILABLE,
+      "quorate",
+      "the cluster supports owners and limits of groups once all nodes have started with a version"
+          + " that does"),
+  DEFAULT_AS_HOME(
+      Code.INVALID_ARGUMENT,
+      "quorate",
+      "the group default cannot have an owner: create another group"),
+  HOME_WITHOUT_AUTH(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "an owner needs authentication: run quorate auth enable first"),
+  OWNERS_NEED_AUTH(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "without authentication, the calls of owners would reach the group default: delete those"
+          + " users first, also the owners of deleted groups"),
+  OWNER_NOT_FOUND(
+      Code.FAILED_PRECONDITION, "quorate", "the owner is no user: run quorate user add first"),
+  OWNER_WITH_ROLE(
+      Code.FAILED_PRECONDITION, "quorate", "an owner cannot have roles: take another user"),
+  SECOND_HOME(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "this user owns another group, and can own only one: see quorate group list"),
+  HOME_LOST(Code.NOT_FOUND, "quorate", "the group of this user was deleted, or has another owner"),
+
+  /// A call or stream has begun in one group, and would now continue in another.
+  HOME_CHANGED(
+      Code.UNAVAILABLE, "quorate", "this user has got another home during the call: try again"),
   TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, "too many requests"),
   RESPONSE_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,

@@ -1,0 +1,83 @@
+package io.quorate.cli.admin;
+
+import io.quorate.client.GroupOptions;
+import io.quorate.server.config.AutoCompaction;
+import io.quorate.server.config.Quantities;
+import io.quorate.server.config.UsageException;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that set the owner and the limits of a group.
+final class GroupSettingOptions {
+  private static final String BY_FLAGS = "default";
+
+  @Option(
+      names = "--owner",
+      paramLabel = "USER",
+      description =
+          "A user without roles, who then sees this group as an etcd of its own. \"\" for none.")
+  @Nullable String owner;
+
+  @Option(
+      names = "--quota",
+      paramLabel = "SIZE",
+      description =
+          "The size from which puts are refused, such as 512MiB. \"none\" for no limit, \"default\""
+              + " for that of the nodes' flags.")
+  @Nullable String quota;
+
+  @Option(
+      names = "--auto-compaction-retention",
+      paramLabel = "TIME|N",
+      description =
+          "The history to keep: a duration such as 30m, a number of hours, or a number of"
+              + " revisions. 0 for all, \"default\" for that of the nodes' flags.")
+  @Nullable String retention;
+
+  @Option(
+      names = "--auto-compaction-mode",
+      paramLabel = "periodic|revision",
+      description = "Whether the retention is a time or a number of revisions (default: periodic).")
+  @Nullable String mode;
+
+  boolean isEmpty() {
+    return owner == null && quota == null && retention == null && mode == null;
+  }
+
+  /// @throws UsageException if a value is not valid
+  GroupOptions parse() {
+    var options = GroupOptions.NONE;
+    if (owner != null) {
+      options = options.owner(owner);
+    }
+    if (quota != null) {
+      options = options.quota(bytes(quota.strip()));
+    }
+    if (retention == null && mode != null) {
+      throw new UsageException("--auto-compaction-mode needs --auto-compaction-retention");
+    }
+    return retention == null ? options : retaining(options, retention.strip());
+  }
+
+  private static long bytes(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "none" -> -1;
+      case BY_FLAGS -> 0;
+      default -> Quantities.bytes("quota", text, 1, Long.MAX_VALUE);
+    };
+  }
+
+  private GroupOptions retaining(GroupOptions options, String text) {
+    if (text.equalsIgnoreCase(BY_FLAGS)) {
+      return options.retainByFlags();
+    }
+    var unit = mode == null ? AutoCompaction.Mode.PERIODIC : AutoCompaction.Mode.parse(mode);
+    return switch (AutoCompaction.parse(unit, text)) {
+      case AutoCompaction.Off _ -> options.retain(Duration.ZERO);
+      case AutoCompaction.Periodic(var age) -> options.retain(age);
+      case AutoCompaction.Revisions(long count) -> options.retainRevisions(count);
+    };
+  }
+}

@@ -1,0 +1,73 @@
+package io.quorate.server.metrics;
+
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.groups.ServedGroups;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+
+/// The metrics with a series for each group. They name groups and users, so only the listeners of
+/// `--listen-metrics-urls` serve them, which no owner needs to reach.
+public final class GroupMetrics {
+  /// The oldest groups get series of their own. So a group keeps its series while it exists.
+  static final int MAX_GROUPS = 250;
+
+  /// The label of the sums of all further groups. No group has this name.
+  static final String OTHERS = "(others)";
+
+  private static final List<String> LABELS = List.of("group", "owner");
+
+  private final NodeMetrics metrics = new NodeMetrics();
+  private final Optional<ServedGroups> groups;
+
+  /// @param groups empty if the node is out of service
+  public GroupMetrics(Optional<ServedGroups> groups) {
+    this.groups = groups;
+    metrics
+        .gauges(
+            "quorate_group_size_bytes",
+            "Storage size of a group on disk in bytes.",
+            LABELS,
+            values -> add(values, group -> (double) group.store().bytesOnDisk()))
+        .gauges(
+            "quorate_group_quota_bytes",
+            "Storage size in bytes from which a group refuses writes.",
+            LABELS,
+            values -> add(values, group -> quota(group.quota().limitBytes())))
+        .counters(
+            "quorate_group_calls_total",
+            "Number of calls and streams that this node has passed to a group.",
+            LABELS,
+            values -> add(values, group -> (double) group.load().calls()))
+        .gauges(
+            "quorate_group_revision",
+            "Newest revision of a group.",
+            LABELS,
+            values -> add(values, group -> (double) group.store().revision()));
+  }
+
+  /// Dashboards divide by a quota.
+  static double quota(long bytes) {
+    return bytes < 0 ? Double.POSITIVE_INFINITY : (double) bytes;
+  }
+
+  private void add(NodeMetrics.Values values, ToDoubleFunction<GroupServices> value) {
+    groups.ifPresent(served -> {
+      var owners = served.ofDefault().store().policy().owners();
+      var all = served.keeper().all();
+      all.stream()
+          .limit(MAX_GROUPS)
+          .forEach(each ->
+              values.add(
+                  value.applyAsDouble(each), each.name(), owners.getOrDefault(each.number(), "")));
+      if (all.size() > MAX_GROUPS) {
+        values.add(all.stream().skip(MAX_GROUPS).mapToDouble(value).sum(), OTHERS, "");
+      }
+    });
+  }
+
+  /// In the Prometheus format. Called on the node's loop.
+  public String text() {
+    return metrics.text();
+  }
+}
