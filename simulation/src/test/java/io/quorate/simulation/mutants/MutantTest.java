@@ -46,11 +46,12 @@ class MutantTest {
   private final MutantCompiler compiler = new MutantCompiler(ROOT);
 
   private static List<Mutant> mutants() {
-    return Mutant.all();
+    var only = System.getProperty("mutants.only", ".*");
+    return Mutant.all().stream().filter(mutant -> mutant.id().matches(only)).toList();
   }
 
   private static List<Mutant> scriptedMutants() {
-    return Mutant.all().stream().filter(mutant -> !mutant.scripts().isEmpty()).toList();
+    return mutants().stream().filter(mutant -> !mutant.scripts().isEmpty()).toList();
   }
 
   private MutantLoader load(Mutant mutant) throws IOException {
@@ -129,13 +130,11 @@ class MutantTest {
     int streams = Integer.getInteger("mutants.streams");
     int most = Integer.getInteger("mutants.seeds", 1_000);
     long seconds = Long.getLong("mutants.seconds", 300);
-    var only = System.getProperty("mutants.only", "");
+
     System.out.printf("mutants: first seeds %d + i * %d%n", from, STREAM);
     row("id", "mutant", "all", "history alone", "scenarios");
     for (var mutant : mutants()) {
-      if (!mutant.id().matches(only.isEmpty() ? ".*" : only)) {
-        continue;
-      }
+
       var hunt = new Hunt(load(mutant), mutant.hunted());
       row(
           mutant.id(),
