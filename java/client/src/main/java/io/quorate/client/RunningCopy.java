@@ -53,7 +53,7 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
         });
   }
 
-  /// A start makes many calls, so a bare timeout would not say what has failed.
+  /// A start makes many calls, so a bare timeout would not name the failed step.
   private CallError notStarted(CallError why) {
     return why.is(Status.Code.DEADLINE_EXCEEDED)
         ? CallError.refused(

@@ -61,7 +61,7 @@ final class SecondJvm {
 
   private SecondJvm() {}
 
-  /// @param notes is told if the comparison is not possible
+  /// @param notes takes the reason if the comparison is not possible
   static <M extends Machine<C, A>, C, A extends @Nullable Object> Optional<Difference> compare(
       MachineHistory<M, C, A> history,
       List<Read<M>> reads,

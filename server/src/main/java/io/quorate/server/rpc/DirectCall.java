@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A call at a [DirectPort]. The client's events become tasks of the node loop, where this stands
-/// for a gRPC call.
+/// A call at a [DirectPort]. The client's events become tasks of the node loop, where this object
+/// takes the place of a gRPC call.
 public final class DirectCall {
   private final Executor node;
   private final int maxMessageBytes;

@@ -82,7 +82,7 @@ class OutsideProjectsIT {
         .contains("name=\"java.specification.version\" value=\"%s\"".formatted(java));
   }
 
-  /// On Java 17, the simulation says what it needs.
+  /// On Java 17, the simulation names the Java that it needs.
   @ParameterizedTest(name = "Java {0}")
   @ValueSource(ints = {17, 25})
   void aClassOfItsOwnIsReplicated(int java) throws Exception {

@@ -38,7 +38,7 @@ public final class AutoCompactor {
   private long compactedAt = -TICKS;
   private boolean underWay;
 
-  /// It keeps all history until it is told otherwise.
+  /// It keeps all history until [#retain] is called.
   public AutoCompactor(Scheduler node, Group<Outcome> group, KvStore store) {
     this.node = node;
     this.group = group;

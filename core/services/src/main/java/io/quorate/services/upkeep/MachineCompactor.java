@@ -36,7 +36,7 @@ public final class MachineCompactor {
   private final Group<Outcome> group;
   private final KvStore store;
 
-  /// Up to this revision of the store, nothing is left to compact.
+  /// The log needs no compaction up to this revision of the store.
   private long checked = 1;
 
   public MachineCompactor(Group<Outcome> group, KvStore store) {

@@ -172,7 +172,7 @@ final class Outbox<A extends @Nullable Object> {
 
   /// The copy has got a bundle from the log.
   ///
-  /// @return who waits for its answers, if it is the one under way. [#onLanded] must follow then
+  /// @return the callers of its commands, if it is the one under way. [#onLanded] must follow then
   Optional<List<Reply<A>>> claim(Bundle bundle) {
     if (flight == null || bundle.writer() != writer || bundle.number() != sent) {
       return Optional.empty();

@@ -203,7 +203,7 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   /// Skips all work that has not begun, closes the machine, and ends the thread.
   ///
-  /// @param warnings is told on the copy's thread if the machine fails to close
+  /// @param warnings takes a failure to close the machine, on the copy's thread
   void stop(Consumer<CallError> warnings) {
     isStopped = true;
     thread.execute(() -> {
