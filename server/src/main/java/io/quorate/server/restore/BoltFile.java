@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 /// Only the two meta pages have checksums. So every offset, size and key order is checked, and a
 /// walk reads no more pages than the file has. Memory holds one path through a tree and one value.
 final class BoltFile {
-  private static final int MAGIC = 0xED0CDAED;
-  private static final int VERSION = 2;
+  static final int MAGIC = 0xED0CDAED;
+  static final int VERSION = 2;
 
   /// A page begins with its number (8 bytes), type (2), number of elements (2) and number of
   /// further pages (4).
-  private static final int HEADER = 16;
+  static final int HEADER = 16;
 
-  private static final int BRANCH = 1;
-  private static final int LEAF = 2;
-  private static final int ELEMENT = 16;
-  private static final int BUCKET_FLAG = 1;
+  static final int BRANCH = 1;
+  static final int LEAF = 2;
+  static final int ELEMENT = 16;
+  static final int BUCKET_FLAG = 1;
 
   /// A bucket's value begins with its root page and a sequence number.
-  private static final int BUCKET_HEADER = 16;
+  static final int BUCKET_HEADER = 16;
 
   /// The part of a meta page that its checksum covers.
-  private static final int META = 56;
+  static final int META = 56;
 
   private static final int MIN_PAGE = 512;
   private static final int MAX_PAGE = 1 << 20;
@@ -79,7 +79,11 @@ final class BoltFile {
 
   /// Whether a file begins like one of bbolt.
   static boolean begins(SeekableByteChannel file) throws IOException {
-    return file.size() >= HEADER + 4 && numbers(read(file, HEADER, 4)).getInt() == MAGIC;
+    return begins(read(file, 0, (int) Math.min(file.size(), HEADER + 4)));
+  }
+
+  static boolean begins(Bytes start) {
+    return start.length() >= HEADER + 4 && numbers(start).getInt(HEADER) == MAGIC;
   }
 
   private Meta metaAt(long position) throws IOException, MalformedException {
