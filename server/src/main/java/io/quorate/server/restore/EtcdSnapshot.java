@@ -20,6 +20,7 @@ import java.util.HashMap;
 /// | bucket | key | value |
 /// | --- | --- | --- |
 /// | `key` | revision (8 bytes), `_`, position (8 bytes), and `t` for a delete | `mvccpb.KeyValue`; a delete has only the key |
+/// | `key` | revision, `_`, 0 | nothing: it only raises the revision, as after `--bump-revision` |
 /// | `meta` | `scheduledCompactRev`, `finishedCompactRev` | a revision in the same form |
 /// | `meta` | `storageVersion` | text; since 3.6 |
 /// | `lease` | id (8 bytes) | a message with the id and the TTL |
@@ -27,8 +28,18 @@ import java.util.HashMap;
 /// Numbers are big-endian. [EtcdUsers] reads three more buckets. The others describe the old
 /// cluster.
 final class EtcdSnapshot {
+  static final String KEY_BUCKET = "key";
+  static final String META_BUCKET = "meta";
+  static final String LEASE_BUCKET = "lease";
+  static final String SCHEDULED_COMPACTION = "scheduledCompactRev";
+  static final String FINISHED_COMPACTION = "finishedCompactRev";
+  static final int REVISION = 17;
+  static final char SEPARATOR = '_';
+  static final char TOMBSTONE = 't';
+  static final int LEASE_ID = 1;
+  static final int LEASE_TTL = 2;
+
   private static final int CHUNK = 1 << 18;
-  private static final int REVISION = 17;
   private static final int NEWEST_MINOR_VERSION = 7;
 
   /// What a snapshot contains.
@@ -74,22 +85,22 @@ final class EtcdSnapshot {
       throws IOException, MalformedException {
     var meta = new HashMap<String, Bytes>();
     require(
-        "meta",
+        META_BUCKET,
         (key, value) -> {
           switch (key.toUtf8()) {
-            case "scheduledCompactRev", "finishedCompactRev" -> meta.put(key.toUtf8(), value);
+            case SCHEDULED_COMPACTION, FINISHED_COMPACTION -> meta.put(key.toUtf8(), value);
             case "storageVersion" -> checkVersion(value.toUtf8());
             default -> {}
           }
         });
-    var finished = meta.get("finishedCompactRev");
-    var scheduled = meta.get("scheduledCompactRev");
+    var finished = meta.get(FINISHED_COMPACTION);
+    var scheduled = meta.get(SCHEDULED_COMPACTION);
     long purged = finished == null ? -1 : revision(finished);
     long compacted = Math.max(purged, scheduled == null ? -1 : revision(scheduled));
-    require("lease", (key, value) -> lease(key, value, sink));
+    require(LEASE_BUCKET, (key, value) -> lease(key, value, sink));
     var history = new History(sink, compacted);
     require(
-        "key",
+        KEY_BUCKET,
         (key, value) -> {
           history.add(key, value);
           progress.onProgress(step, buckets.walked(), BoltFile.WHOLE);
@@ -117,7 +128,7 @@ final class EtcdSnapshot {
 
   private static long revision(Bytes encoded) throws MalformedException {
     long revision = new WireReader(encoded).u64();
-    if (encoded.length() != REVISION || encoded.at(8) != '_' || revision < 0) {
+    if (encoded.length() != REVISION || encoded.at(8) != SEPARATOR || revision < 0) {
       throw new MalformedException("it has an invalid revision");
     }
     return revision;
@@ -131,8 +142,8 @@ final class EtcdSnapshot {
     var in = new ProtoReader(value);
     while (in.next()) {
       switch (in.numberField()) {
-        case 1 -> id = in.number();
-        case 2 -> ttlSeconds = in.number();
+        case LEASE_ID -> id = in.number();
+        case LEASE_TTL -> ttlSeconds = in.number();
         default -> {}
       }
     }
@@ -160,9 +171,14 @@ final class EtcdSnapshot {
     }
 
     void add(Bytes place, Bytes keyValue) throws MalformedException {
-      boolean isDelete = place.length() == REVISION + 1 && place.at(REVISION) == 't';
+      boolean isDelete = place.length() == REVISION + 1 && place.at(REVISION) == TOMBSTONE;
       long mod = revision(isDelete ? place.slice(0, REVISION) : place);
       long position = new WireReader(place.from(9)).u64();
+      if (keyValue.isEmpty() && !isDelete && position == 0 && mod > last) {
+        last = mod; // a bumped revision
+        lastPosition = Long.MAX_VALUE;
+        return;
+      }
       var stored = KeyValues.version(keyValue, (int) position);
       var key = KeyValues.key(keyValue);
       boolean follows = mod > last || (mod == last && position > lastPosition);

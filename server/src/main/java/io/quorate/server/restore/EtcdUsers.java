@@ -23,6 +23,12 @@ import java.util.List;
 /// | `authUsers` | name | `authpb.User`, with a bcrypt hash as password |
 /// | `authRoles` | name | `authpb.Role` |
 final class EtcdUsers {
+  static final String SETTINGS_BUCKET = "auth";
+  static final String USER_BUCKET = "authUsers";
+  static final String ROLE_BUCKET = "authRoles";
+  static final String ENABLED = "authEnabled";
+  static final String REVISION = "authRevision";
+
   private final List<User> users = new ArrayList<>();
   private final List<Role> roles = new ArrayList<>();
   private boolean isEnabled;
@@ -32,9 +38,9 @@ final class EtcdUsers {
 
   static StoreImport.Users of(BoltFile buckets) throws IOException, MalformedException {
     var found = new EtcdUsers();
-    buckets.forEach("auth", found::setting);
-    buckets.forEach("authUsers", found::user);
-    buckets.forEach("authRoles", found::role);
+    buckets.forEach(SETTINGS_BUCKET, found::setting);
+    buckets.forEach(USER_BUCKET, found::user);
+    buckets.forEach(ROLE_BUCKET, found::role);
     if (found.isEnabled
         && found.users.stream().noneMatch(each -> each.name().equals(User.ROOT) && each.isRoot())) {
       throw new MalformedException(
@@ -46,9 +52,9 @@ final class EtcdUsers {
   /// Damage here must not turn authentication off unnoticed.
   private void setting(Bytes key, Bytes value) throws MalformedException {
     var name = key.toUtf8();
-    if (name.equals("authEnabled") && value.length() == 1 && (value.at(0) & ~1) == 0) {
+    if (name.equals(ENABLED) && value.length() == 1 && (value.at(0) & ~1) == 0) {
       isEnabled = value.at(0) == 1;
-    } else if (name.equals("authRevision") && value.length() == 8 && value.at(0) == 0) {
+    } else if (name.equals(REVISION) && value.length() == 8 && value.at(0) == 0) {
       revision = new WireReader(value).u64();
     } else {
       throw new MalformedException("its settings for authentication are damaged");

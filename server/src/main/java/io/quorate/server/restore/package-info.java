@@ -1,5 +1,5 @@
 /// Reads snapshot files and creates the data of a new cluster from them or from the replicas of one
-/// node.
+/// node. Also converts snapshots to the format of etcd.
 @NullMarked
 package io.quorate.server.restore;
 

@@ -1,0 +1,140 @@
+package io.quorate.server.restore;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireWriter;
+import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.Version;
+import io.quorate.store.proto.ProtoWriter;
+import io.quorate.store.snapshot.StoreExport;
+import io.quorate.store.snapshot.StoreImport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.util.HexFormat;
+import java.util.List;
+
+/// Converts a snapshot of Quorate to one of etcd ([EtcdSnapshot]) while it arrives. Memory does not
+/// grow with the keys and leases.
+///
+/// The file has no storage version, like one of etcd before 3.6. A later etcd adds its own.
+public final class EtcdExport {
+  /// etcd's tools expect these buckets, and fill them for the new cluster.
+  private static final List<String> CLUSTER_BUCKETS =
+      List.of("alarm", "cluster", "members", "members_removed");
+
+  /// Describes the complete file.
+  ///
+  /// @param bytes its size
+  /// @param sha256 the checksum at its end
+  /// @param hasAuthentication whether etcd will start with authentication on
+  /// @param omittedPermissions the number of permissions that apply to other groups
+  public record Result(
+      long bytes, String sha256, boolean hasAuthentication, long omittedPermissions) {}
+
+  private final SeekableByteChannel file;
+  private final BoltWriter buckets;
+  private final BoltWriter.Tree changes;
+  private final BoltWriter.Tree leases;
+  private final StoreExport source = new StoreExport(new Records());
+  private boolean hasBegun;
+  private long lastRevision = 1;
+
+  /// @param file an empty file, open for reading and writing
+  public EtcdExport(SeekableByteChannel file) {
+    this.file = file;
+    buckets = new BoltWriter(file);
+    changes = buckets.bucket(EtcdSnapshot.KEY_BUCKET);
+    leases = buckets.bucket(EtcdSnapshot.LEASE_BUCKET);
+    CLUSTER_BUCKETS.forEach(buckets::bucket);
+  }
+
+  /// Takes the next bytes of Quorate's snapshot. The caller verifies its SHA-256.
+  public void add(Bytes chunk) throws IOException, MalformedException {
+    if (!hasBegun && BoltFile.begins(chunk)) {
+      throw new MalformedException("it comes from etcd, so save it without --format");
+    }
+    hasBegun = true;
+    try {
+      source.add(chunk);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /// Completes the file. Its checksum needs a second pass, because its first pages are written
+  /// last.
+  ///
+  /// @throws MalformedException if Quorate's snapshot is incomplete
+  public Result finish(Progress progress) throws IOException, MalformedException {
+    putRevisions(source.revisions());
+    var users = source.users();
+    long omitted = EtcdUsersExport.write(users, buckets);
+    buckets.finish();
+    var checksum = new EtcdSnapshot(file).hash(progress);
+    BoltWriter.write(file, file.size(), ByteBuffer.wrap(checksum.toArray()));
+    return new Result(
+        file.size(), HexFormat.of().formatHex(checksum.toArray()), users.isEnabled(), omitted);
+  }
+
+  private void putRevisions(Meta.Revisions revisions) throws IOException {
+    if (revisions.newest() > lastRevision) {
+      // etcd and etcdutl take the revision from the last record.
+      changes.put(place(revisions.newest(), 0, false), Bytes.EMPTY);
+    }
+    var meta = buckets.bucket(EtcdSnapshot.META_BUCKET);
+    if (revisions.compacted() >= 0) {
+      var compacted = place(revisions.compacted(), 0, false);
+      meta.put(Bytes.utf8(EtcdSnapshot.FINISHED_COMPACTION), compacted);
+      meta.put(Bytes.utf8(EtcdSnapshot.SCHEDULED_COMPACTION), compacted);
+    }
+  }
+
+  private static Bytes place(long revision, int position, boolean isDelete) {
+    var out = new WireWriter(EtcdSnapshot.REVISION + 1);
+    out.u64(revision);
+    out.u8(EtcdSnapshot.SEPARATOR);
+    out.u64(position);
+    if (isDelete) {
+      out.u8(EtcdSnapshot.TOMBSTONE);
+    }
+    return out.toBytes();
+  }
+
+  static Bytes number(long number) {
+    var out = new WireWriter(Long.BYTES);
+    out.u64(number);
+    return out.toBytes();
+  }
+
+  private final class Records implements StoreImport.Sink {
+    @Override
+    public void lease(long id, long ttlSeconds) {
+      var lease =
+          new ProtoWriter(ProtoWriter.sizeOfNumber(id) + ProtoWriter.sizeOfNumber(ttlSeconds));
+      lease.number(EtcdSnapshot.LEASE_ID, id);
+      lease.number(EtcdSnapshot.LEASE_TTL, ttlSeconds);
+      put(leases, number(id), lease.done());
+    }
+
+    @Override
+    public void change(Version version, Bytes key, Bytes value) {
+      lastRevision = version.mod();
+      var stored = version.isDelete() ? Version.deleted(0, 0) : version; // only the key
+      put(
+          changes,
+          place(version.mod(), version.sub(), version.isDelete()),
+          KeyValues.encode(key, stored, value));
+    }
+
+    private static void put(BoltWriter.Tree bucket, Bytes key, Bytes value) {
+      try {
+        bucket.put(key, value);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

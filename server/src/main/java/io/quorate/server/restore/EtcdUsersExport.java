@@ -1,0 +1,77 @@
+package io.quorate.server.restore;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.quorate.api.auth.UserAddOptions;
+import io.quorate.base.Bytes;
+import io.quorate.store.auth.Permission;
+import io.quorate.store.auth.Role;
+import io.quorate.store.auth.User;
+import io.quorate.store.snapshot.StoreImport;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Writes the buckets that [EtcdUsers] reads. Roles keep only their permissions in `default`.
+final class EtcdUsersExport {
+  private EtcdUsersExport() {}
+
+  /// @return the number of permissions that were left out
+  static long write(StoreImport.Users all, BoltWriter buckets) throws IOException {
+    var settings = buckets.bucket(EtcdUsers.SETTINGS_BUCKET);
+    settings.put(
+        Bytes.utf8(EtcdUsers.ENABLED), Bytes.of(new byte[] {(byte) (all.isEnabled() ? 1 : 0)}));
+    settings.put(Bytes.utf8(EtcdUsers.REVISION), EtcdExport.number(all.revision()));
+    fill(buckets.bucket(EtcdUsers.USER_BUCKET), all.users(), User::name, EtcdUsersExport::user);
+    fill(buckets.bucket(EtcdUsers.ROLE_BUCKET), all.roles(), Role::name, EtcdUsersExport::role);
+    return all.roles().stream()
+        .flatMap(role -> role.permissions().stream())
+        .filter(permission -> !isKept(permission))
+        .count();
+  }
+
+  /// Sorts the names by their UTF-8, whose order differs from that of strings.
+  private static <T> void fill(
+      BoltWriter.Tree bucket,
+      List<T> records,
+      Function<T, String> name,
+      Function<T, MessageLite> message)
+      throws IOException {
+    var sorted = new TreeMap<Bytes, T>();
+    records.forEach(each -> sorted.put(Bytes.utf8(name.apply(each)), each));
+    for (var each : sorted.entrySet()) {
+      bucket.put(each.getKey(), Bytes.of(message.apply(each.getValue()).toByteArray()));
+    }
+  }
+
+  /// etcd finds a user's role by a binary search in the order of UTF-8.
+  private static MessageLite user(User user) {
+    var hash = user.password();
+    return io.quorate.api.auth.User.newBuilder()
+        .setName(ByteString.copyFromUtf8(user.name()))
+        .setPassword(hash == null ? ByteString.EMPTY : ByteString.copyFromUtf8(hash))
+        .addAllRoles(user.roles().stream().map(Bytes::utf8).sorted().map(Bytes::toUtf8).toList())
+        .setOptions(UserAddOptions.newBuilder().setNoPassword(hash == null))
+        .build();
+  }
+
+  private static MessageLite role(Role role) {
+    var message =
+        io.quorate.api.auth.Role.newBuilder().setName(ByteString.copyFromUtf8(role.name()));
+    for (var permission : role.permissions()) {
+      if (isKept(permission)) {
+        message.addKeyPermission(
+            io.quorate.api.auth.Permission.newBuilder()
+                .setPermTypeValue(permission.type().number())
+                .setKey(ByteString.copyFrom(permission.key().toArray()))
+                .setRangeEnd(ByteString.copyFrom(permission.rangeEnd().toArray())));
+      }
+    }
+    return message.build();
+  }
+
+  private static boolean isKept(Permission permission) {
+    return permission.group() == Permission.DEFAULT_GROUP;
+  }
+}
