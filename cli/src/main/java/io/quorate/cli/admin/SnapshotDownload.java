@@ -1,95 +1,41 @@
 package io.quorate.cli.admin;
 
-import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Output;
-import io.quorate.cli.output.Table;
-import io.quorate.cli.output.Terminal;
 import io.quorate.client.SnapshotSink;
-import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.OwnerOnly;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
-/// Writes a snapshot to `FILE.part`, which becomes `FILE` when it is complete.
+/// Writes a snapshot to a [PartFile] as the node sends it.
 final class SnapshotDownload implements SnapshotSink, Closeable {
-  private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  private final Path file;
-  private final Path part;
-  private final Output output;
-  private final FileChannel channel;
-  private long shown = System.nanoTime();
+  private final PartFile part;
 
   /// @param output shows the progress
   SnapshotDownload(Path file, Output output) {
-    this.file = file;
-    this.part = file.resolveSibling(file.getFileName() + ".part");
-    this.output = output;
-    this.channel = open(part);
+    this.part = new PartFile(file, output);
   }
 
   @Override
   public void take(byte[] piece, long remaining) throws IOException {
-    write(ByteBuffer.wrap(piece));
-    progress(channel.position(), remaining);
-  }
-
-  /// Makes the content durable, and renames the file. The caller makes the new name durable.
-  Path complete() throws IOException {
-    channel.force(true);
-    channel.close();
-    return Files.move(
-        part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-  }
-
-  /// Deletes an incomplete file.
-  @Override
-  public void close() throws IOException {
-    channel.close();
-    Files.deleteIfExists(part);
-  }
-
-  private static FileChannel open(Path part) {
-    try {
-      return FileChannel.open(
-          part,
-          Set.of(
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE),
-          OwnerOnly.FILE);
-    } catch (IOException e) {
-      throw new UsageException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)));
-    }
-  }
-
-  private void write(ByteBuffer bytes) throws IOException {
+    var bytes = ByteBuffer.wrap(piece);
     try {
       while (bytes.hasRemaining()) {
-        channel.write(bytes);
+        part.channel().write(bytes);
       }
     } catch (IOException e) {
-      throw new IOException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)), e);
+      throw part.explain(e);
     }
+    part.progress("", part.channel().position(), remaining);
   }
 
-  private void progress(long done, long remaining) {
-    if (Terminal.isInteractive() && System.nanoTime() - shown > REFRESH_NANOS) {
-      shown = System.nanoTime();
-      output.note(
-          "%s: %s of %s"
-              .formatted(
-                  file.getFileName(),
-                  Table.bytes(done),
-                  Table.bytes(done + Math.max(0, remaining))));
-    }
+  /// See [PartFile#complete].
+  Path complete() throws IOException {
+    return part.complete();
+  }
+
+  @Override
+  public void close() throws IOException {
+    part.close();
   }
 }

@@ -25,12 +25,18 @@ import picocli.CommandLine.Parameters;
       "Saves the state of a node to a file. Name the node with --endpoints.",
       "The snapshot contains one group. With --all-groups, FILE is a new directory that gets a"
           + " snapshot of each group. They all show the same moment; writes pause briefly for it.",
+      "With --format etcd, FILE is for etcdutl snapshot restore. It has the keys, history and"
+          + " leases of one group, and for default also the users and roles.",
       "A node without a leader saves what it has, with a warning.",
       "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified"
           + " and it is durable."
     },
     exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"})
 final class SnapshotSaveCommand extends ClusterCommand {
+  enum Format {
+    QUORATE,
+    ETCD
+  }
 
   @Parameters(index = "0", paramLabel = "FILE")
   Path file = Path.of("");
@@ -38,10 +44,21 @@ final class SnapshotSaveCommand extends ClusterCommand {
   @Option(names = "--all-groups", description = "Save the snapshots of all groups to a directory.")
   boolean allGroups;
 
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = "The format of FILE: quorate (default) or etcd.")
+  Format format = Format.QUORATE;
+
   @Override
   public Integer call() throws IOException {
     if (file.toString().equals("-")) {
       throw new UsageException("a snapshot cannot be written to stdout: give the name of a file");
+    }
+    if (allGroups && format == Format.ETCD) {
+      throw new UsageException(
+          "a file of etcd holds one group: omit --all-groups, and save each group with --group"
+              + " NAME");
     }
     try (var client = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
       if (client.addresses().size() != 1) {
@@ -60,8 +77,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
       saveOne(client);
       if (others > 0 && cluster.coversAll()) {
         output.note(
-            "This snapshot contains only the group default, and not the other %s. To save all, use --all-groups."
-                .formatted(others));
+            "This snapshot contains only the group default, and not the other %s. To save all, use %s."
+                .formatted(others, format == Format.ETCD ? "--group for each" : "--all-groups"));
       }
       return 0;
     }
@@ -153,15 +170,38 @@ final class SnapshotSaveCommand extends ClusterCommand {
   // One group
 
   private void saveOne(QuorateClient client) throws IOException {
-    try (var download = new SnapshotDownload(file, output)) {
-      boolean isCurrent = catchUp(client);
-      var snapshot = client.maintenance().snapshot(download);
-      ClusterSnapshot.forceEntry(download.complete());
-      print(file, snapshot);
-      if (!isCurrent) {
+    boolean isCurrent = catchUp(client);
+    if (format == Format.ETCD) {
+      saveForEtcd(client);
+    } else {
+      try (var download = new SnapshotDownload(file, output)) {
+        var snapshot = client.maintenance().snapshot(download);
+        ClusterSnapshot.forceEntry(download.complete());
+        print(file, snapshot);
+      }
+    }
+    if (!isCurrent) {
+      output.note(
+          "Warning: the snapshot may lack recent writes, because the node did not reach a leader."
+              + " See quorate status.");
+    }
+  }
+
+  private void saveForEtcd(QuorateClient client) throws IOException {
+    try (var part = new PartFile(file, output)) {
+      var download = new EtcdDownload(part);
+      client.maintenance().snapshot(download);
+      var saved = download.finish();
+      ClusterSnapshot.forceEntry(part.complete());
+      print(file, new Snapshot(saved.bytes(), saved.sha256(), ""));
+      if (!saved.hasAuthentication()) {
         output.note(
-            "Warning: the snapshot may lack recent writes, because the node did not reach a leader."
-                + " See quorate status.");
+            "Warning: authentication is off in this file, so etcd will serve every client."
+                + " Only a snapshot of the group default takes over users and authentication.");
+      }
+      if (saved.omittedPermissions() > 0) {
+        output.note(
+            "Permissions in other groups are left out: %s.".formatted(saved.omittedPermissions()));
       }
     }
   }
