@@ -1,5 +1,6 @@
 package io.quorate.system;
 
+import io.grpc.StatusRuntimeException;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.NodeProcess;
@@ -26,17 +27,40 @@ public final class Etcd implements AutoCloseable {
   }
 
   public Etcd(String name, Path program, String... more) throws IOException {
-    this.more = List.of(more);
+    this(name, program, List.of(more));
+    start();
+  }
+
+  private Etcd(String name, Path program, List<String> more) throws IOException {
+    this.more = more;
     this.program = program;
     directory = Path.of("target", "it", name).toAbsolutePath();
     Trees.delete(directory);
     Files.createDirectories(directory);
     process = new NodeProcess(directory.resolve("log"));
-    start();
+  }
+
+  /// Starts a server from a snapshot.
+  ///
+  /// @param restore the command that restores the snapshot, without the flags of the member
+  public static Etcd restored(String name, Path program, ProcessBuilder restore)
+      throws IOException, InterruptedException {
+    var etcd = new Etcd(name, program, List.of());
+    etcd.flags().stream()
+        .filter(flag -> flag.matches("--(name|data-dir|initial-).*"))
+        .forEach(restore.command()::add);
+    restore.command().add("--initial-cluster=etcd=" + etcd.member.peerUrl());
+    Cluster.run(restore).success();
+    etcd.start();
+    return etcd;
+  }
+
+  private List<String> flags() {
+    return member.flags(List.of(member), "etcd-cluster", directory.resolve("data"));
   }
 
   private void start() throws IOException {
-    var flags = member.flags(List.of(member), "etcd-cluster", directory.resolve("data"));
+    var flags = flags();
     flags.addAll(more);
     process.start(List.of(program.toString()), flags);
     Awaitility.await().atMost(Cluster.PATIENCE).ignoreExceptions().until(this::answers);
@@ -45,6 +69,8 @@ public final class Etcd implements AutoCloseable {
   private boolean answers() {
     try (var node = Node.at(endpoint())) {
       return node.get("x").getHeader().getRevision() > 0;
+    } catch (StatusRuntimeException e) {
+      return String.valueOf(e.getMessage()).contains("user name is empty");
     }
   }
 

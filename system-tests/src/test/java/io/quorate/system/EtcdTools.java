@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The real etcd programs. With Go, the server is the release that `compat/etcd` names. Otherwise,
-/// and for `etcdctl`, Debian's version is used, from PATH or unpacked into `target/` without root.
+/// The real etcd programs. With Go, the server and `etcdutl` are the release that `compat/etcd`
+/// names. Otherwise, and for `etcdctl`, Debian's version is used, from PATH or unpacked into
+/// `target/` without root.
 public final class EtcdTools {
-  private static final Path SERVER = Path.of("..", "compat", "etcd", "find").toAbsolutePath();
+  private static final Path FIND = Path.of("..", "compat", "etcd", "find").toAbsolutePath();
 
   private static final String CURRENT = "etcd 3.7";
   private static final String REMEDY = "install Go, which builds it";
@@ -37,9 +38,13 @@ public final class EtcdTools {
 
   public static synchronized Path etcd() {
     if (etcd == null) {
-      etcd = built().orElseGet(EtcdTools::etcdOfDebian);
+      etcd = built("etcd").orElseGet(EtcdTools::etcdOfDebian);
     }
     return etcd;
+  }
+
+  public static synchronized Path etcdutl() {
+    return built("etcdutl").orElseThrow(() -> Tools.missing("etcdutl", REMEDY));
   }
 
   /// Debian 12 has 3.4.
@@ -47,9 +52,9 @@ public final class EtcdTools {
     return DebianPrograms.find("etcd", "etcd-server");
   }
 
-  private static Optional<Path> built() {
+  private static Optional<Path> built(String program) {
     try {
-      var found = Cluster.run(new ProcessBuilder(SERVER.toString()), Programs.INSTALL_TIME);
+      var found = Cluster.run(new ProcessBuilder(FIND.toString(), program), Programs.INSTALL_TIME);
       return found.exit() == 0 ? Optional.of(Path.of(found.out())) : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -3,6 +3,8 @@ package io.quorate.system;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.api.HashKVRequest;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.MaintenanceGrpc;
@@ -11,6 +13,7 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
+import io.quorate.api.connection.Headers;
 import io.quorate.api.mvcc.KeyValue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,11 +29,21 @@ public final class Node implements AutoCloseable {
   }
 
   public static Node at(String endpoint) {
+    return new Node(builder(endpoint).build());
+  }
+
+  /// A connection whose calls go to a group.
+  public static Node at(String endpoint, String group) {
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of(Headers.GROUP, Metadata.ASCII_STRING_MARSHALLER), group);
     return new Node(
-        ManagedChannelBuilder.forTarget("dns:///" + endpoint)
-            .usePlaintext()
-            .maxInboundMessageSize(Integer.MAX_VALUE)
-            .build());
+        builder(endpoint).intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build());
+  }
+
+  private static ManagedChannelBuilder<?> builder(String endpoint) {
+    return ManagedChannelBuilder.forTarget("dns:///" + endpoint)
+        .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   public ManagedChannel channel() {
