@@ -59,6 +59,8 @@ class HomeIT {
       etcdctl(cluster, "bob", "put", "color", "blue");
       etcdctl(cluster, "bob", "compact", "2");
       etcdctl(cluster, "bob", "snapshot", "save", folder.resolve("bob.db").toString());
+      as(cluster, "bob", "snapshot", "save", folder.resolve("etcd.db").toString(), "--format=etcd")
+          .success();
       assertThat(etcdctl(cluster, "ann", "get", "color")).contains("red");
       assertThat(etcdctl(cluster, "root", "get", "color")).isEmpty();
       assertThat(as(cluster, "bob", "get", "color").success()).contains("blue");
