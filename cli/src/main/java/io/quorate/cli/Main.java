@@ -7,6 +7,7 @@ import io.quorate.cli.admin.DefragCommand;
 import io.quorate.cli.admin.EndpointCommand;
 import io.quorate.cli.admin.GroupCommand;
 import io.quorate.cli.admin.HashKvCommand;
+import io.quorate.cli.admin.MachineCommand;
 import io.quorate.cli.admin.MemberCommand;
 import io.quorate.cli.admin.MoveLeaderCommand;
 import io.quorate.cli.admin.ProtocolCommand;
@@ -86,6 +87,7 @@ public final class Main extends CommandGroup {
     COMMANDS.put("move-leader", MoveLeaderCommand.class);
     COMMANDS.put("group", GroupCommand.class);
     COMMANDS.put("protocol", ProtocolCommand.class);
+    COMMANDS.put("machine", MachineCommand.class);
     COMMANDS.put("user", UserCommand.class);
     COMMANDS.put("role", RoleCommand.class);
     COMMANDS.put("auth", AuthCommand.class);

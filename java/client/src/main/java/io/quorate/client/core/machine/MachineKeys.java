@@ -18,7 +18,9 @@ final class MachineKeys {
   /// Has no key but [#HEAD] and [#LOG], so that a watch gets no chunks.
   static final Keys FOLLOWED = new Keys(HEAD, key("log\0"));
 
-  static final Keys COPIES = new Keys(key("copies/"), key("copies0"));
+  static final ByteString COPY_PREFIX = key("copies/");
+
+  static final Keys COPIES = new Keys(COPY_PREFIX, key("copies0"));
 
   private MachineKeys() {}
 

@@ -56,7 +56,7 @@ final class Versions {
   }
 
   /// An unreadable key holds the version back.
-  private static int of(KeyValue copy) {
+  static int of(KeyValue copy) {
     try {
       return Fields.of(copy.getValue()).count("version");
     } catch (NumberFormatException e) {
