@@ -7,6 +7,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.metrics.ActivityRecorder;
 import io.quorate.server.metrics.GroupMetrics;
 import io.quorate.server.metrics.ServerMetrics;
 import io.quorate.services.groups.ServedGroups;
@@ -168,8 +169,16 @@ final class Life {
         new GroupMetrics(started.groups())::text,
         () -> !isServing);
     if (started.isInService()) {
+      parts.loop.submit(this::recordActivity);
       parts.loop.submit(this::awaitService);
     }
+  }
+
+  private void recordActivity() {
+    var recorder =
+        new ActivityRecorder(config, parts.listeners.calls(), parts.readers.readers().background());
+    recorder.startOn(parts.loops.next());
+    parts.node.group().activity().answerWith((_, then) -> then.accept(recorder.report()));
   }
 
   /// Comes before the client ports, because an older copy of a data directory must serve nothing.

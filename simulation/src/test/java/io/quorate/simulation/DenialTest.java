@@ -32,7 +32,8 @@ class DenialTest extends AuthFixture {
   private static final Set<String> OPEN = Set.of("Auth/Authenticate", "Auth/AuthStatus");
 
   /// They need no permission in a group.
-  private static final Set<String> FOR_ANY_USER = Set.of("Groups/List", "Groups/Overview");
+  private static final Set<String> FOR_ANY_USER =
+      Set.of("Groups/List", "Groups/Overview", "Groups/Activity");
 
   /// They need some permission in the group, but none for a key.
   private static final Set<String> FOR_USERS_OF_THE_GROUP =

@@ -16,6 +16,7 @@ import io.quorate.simulation.world.World;
 import io.quorate.store.command.GroupEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The calls that show lag and changes of leader, and that move a leader from any node.
@@ -95,6 +96,18 @@ class OverviewTest extends GroupFixture {
         .containsAnyOf("CONNECTION_LOST", "ELECTION_TIMEOUT");
     assertThat(overviewOf(2).getIsConnected()).isFalse();
     assertThat(overviewOf(2).getHasReported()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, term \\d+", "paxos, ballot \\d\\.\\d", "zab, epoch \\d+"})
+  void termsAreNamedAsTheProtocolDoes(String protocol, String term) {
+    create(0, GROUP, protocol);
+    world.run(SECOND);
+    assertThat(move(GROUP, world.host(1).id())).isEmpty();
+    assertThat(overview().getEventsList())
+        .filteredOn(event -> event.getGroup().equals(GROUP) && !event.getLeader().isEmpty())
+        .isNotEmpty()
+        .allMatch(event -> event.getProtocol().equals(protocol) && event.getTerm().matches(term));
   }
 
   /// The paused node answers before it has applied the entries that waited for it.

@@ -8,6 +8,11 @@ public interface Protocol {
   /// The name that users choose and eras store: `raft`, `paxos` or `zab`.
   String name();
 
+  /// A term as the protocol calls it, such as `term 7`.
+  default String describeTerm(long term) {
+    return "term " + term;
+  }
+
   /// Rejects an era whose options the protocol does not support.
   ///
   /// @throws IllegalArgumentException with a message that says why, and what to choose instead

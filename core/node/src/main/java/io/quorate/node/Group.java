@@ -102,6 +102,7 @@ public final class Group<R> {
   private final Questions<StateHash> hashes;
   private final Questions<NodeReport> reports;
   private final Questions<SortedMap<Long, Long>> positions;
+  private final Questions<Bytes> activity;
   private final Replica<R> replica;
 
   /// Barriers that the replica was asked for, by the number of their [ReadId].
@@ -159,6 +160,9 @@ public final class Group<R> {
     this.positions =
         new Questions<>(
             self, incarnation, sender, GroupMessage.AskPositions::new, GroupMessage.Positions::new);
+    this.activity =
+        new Questions<>(
+            self, incarnation, sender, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
     this.replica = opener.open(new Listener());
     stopIfLeft();
   }
@@ -252,6 +256,11 @@ public final class Group<R> {
   /// Questions for the applied indexes of a node by group, in the group `default`.
   public Questions<SortedMap<Long, Long>> positions() {
     return positions;
+  }
+
+  /// Questions for the resources and recent requests of a node, in the group `default`.
+  public Questions<Bytes> activity() {
+    return activity;
   }
 
   public Leadership leadership() {
@@ -460,6 +469,9 @@ public final class Group<R> {
       case GroupMessage.AskPositions(long number) -> positions.onQuestion(from, number);
       case GroupMessage.Positions(long number, var applied) ->
           positions.onAnswer(from, number, applied);
+      case GroupMessage.AskActivity(long number) -> activity.onQuestion(from, number);
+      case GroupMessage.Activity(long number, var report) ->
+          activity.onAnswer(from, number, report);
     }
   }
 

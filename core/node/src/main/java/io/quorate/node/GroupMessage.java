@@ -76,6 +76,14 @@ sealed interface GroupMessage {
   /// @param applied the applied index of each replica, by the number of its group
   record Positions(long number, SortedMap<Long, Long> applied) implements GroupMessage {}
 
+  /// Asks a node about its resources and recent requests. Sent in the group `default`.
+  ///
+  /// @param number echoed by the answer
+  record AskActivity(long number) implements GroupMessage {}
+
+  /// @param report in a format of the services
+  record Activity(long number, Bytes report) implements GroupMessage {}
+
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
@@ -96,6 +104,8 @@ sealed interface GroupMessage {
       case AskTransfer _ -> 17;
       case AskPositions _ -> 18;
       case Positions _ -> 19;
+      case AskActivity _ -> 20;
+      case Activity _ -> 21;
     };
   }
 
@@ -147,6 +157,11 @@ sealed interface GroupMessage {
               out.varint(report.storedBytes());
             }
             case AskTransfer(long node) -> out.u64(node);
+            case AskActivity(long number) -> out.varint(number);
+            case Activity(long number, var report) -> {
+              out.varint(number);
+              out.bytes(report);
+            }
             case AskPositions(long number) -> out.varint(number);
             case Positions(long number, var applied) -> {
               out.varint(number);
@@ -184,6 +199,8 @@ sealed interface GroupMessage {
             case 17 -> new AskTransfer(in.u64());
             case 18 -> new AskPositions(in.count());
             case 19 -> new Positions(in.count(), positions(in));
+            case 20 -> new AskActivity(in.count());
+            case 21 -> new Activity(in.count(), in.bytes());
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

@@ -21,7 +21,9 @@ public final class ProcessFacts {
   public static void addTo(NodeMetrics metrics) {
     metrics
         .gauge(
-            "process_resident_memory_bytes", "Resident memory in bytes.", () -> kib("VmRSS") * KIB)
+            "process_resident_memory_bytes",
+            "Resident memory in bytes.",
+            ProcessFacts::residentBytes)
         .gauge(
             "process_virtual_memory_bytes", "Virtual memory in bytes.", () -> kib("VmSize") * KIB)
         .gauge(
@@ -58,6 +60,11 @@ public final class ProcessFacts {
                     : 0)
         .gauge("jvm_heap_used_bytes", "Used heap in bytes.", () -> heap().getUsed())
         .gauge("jvm_heap_committed_bytes", "Committed heap in bytes.", () -> heap().getCommitted());
+  }
+
+  /// 0 if unknown.
+  static long residentBytes() {
+    return (long) (kib("VmRSS") * KIB);
   }
 
   private static MemoryUsage heap() {

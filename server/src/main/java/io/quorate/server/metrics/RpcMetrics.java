@@ -133,7 +133,7 @@ final class RpcMetrics {
     return method.name().equals("Compact") ? "Compaction" : method.name();
   }
 
-  private static DurationHistogram together(RpcCounters.Method method) {
+  static DurationHistogram together(RpcCounters.Method method) {
     return method.times(true).plus(method.times(false));
   }
 }

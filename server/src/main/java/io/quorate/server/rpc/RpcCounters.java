@@ -17,6 +17,10 @@ public final class RpcCounters {
   /// Maximum number of distinct client versions, because clients can send any string.
   private static final int CLIENT_VERSIONS = 100;
 
+  /// Upper bounds of durations from 0.1 ms to 52 s.
+  private static final long FIRST_BOUND = 100_000;
+
+  private static final int BOUNDS = 20;
   private static final String UNKNOWN = "unknown";
 
   private final List<Method> methods = new ArrayList<>();
@@ -30,17 +34,12 @@ public final class RpcCounters {
 
   /// The counters of one method.
   public static final class Method {
-    /// Upper bounds from 0.1 ms to 52 s.
-    private static final long FIRST_BOUND = 100_000;
-
-    private static final int BOUNDS = 20;
-
     private final MethodType type;
     private final String service;
     private final String name;
     private final long[] handled = new long[Status.Code.values().length];
-    private final DurationHistogram good = new DurationHistogram(FIRST_BOUND, BOUNDS);
-    private final DurationHistogram bad = new DurationHistogram(FIRST_BOUND, BOUNDS);
+    private final DurationHistogram good = newTimes();
+    private final DurationHistogram bad = newTimes();
     private long started;
     private long received;
     private long sent;
@@ -154,6 +153,11 @@ public final class RpcCounters {
       handled[code.value()]++;
       times(code == Status.Code.OK).record(nanos);
     }
+  }
+
+  /// An empty histogram with the bounds of [Method#times].
+  public static DurationHistogram newTimes() {
+    return new DurationHistogram(FIRST_BOUND, BOUNDS);
   }
 
   Method of(MethodDescriptor<?, ?> descriptor) {

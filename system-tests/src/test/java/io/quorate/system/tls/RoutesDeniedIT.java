@@ -55,7 +55,7 @@ class RoutesDeniedIT {
 
   /// These requests name no key, and no lease, session or transaction that exists.
   private static final Set<String> FOR_ANY_USER =
-      Set.of("Groups/List", "Groups/Overview", "Transactions/Resolve");
+      Set.of("Groups/List", "Groups/Overview", "Groups/Activity", "Transactions/Resolve");
 
   private static final Set<String> FOR_USERS_OF_THE_GROUP =
       Set.of(

@@ -41,6 +41,11 @@ public final class MultiPaxos implements Consensus {
         }
 
         @Override
+        public String describeTerm(long term) {
+          return "ballot " + Ballot.of(term);
+        }
+
+        @Override
         public void requirePossible(Era era) {
           Quorum.of(era);
           if (era.options().leaseMillis() != 0) {

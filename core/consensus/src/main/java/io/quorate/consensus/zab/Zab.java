@@ -43,6 +43,11 @@ public final class Zab implements Consensus {
         }
 
         @Override
+        public String describeTerm(long term) {
+          return "epoch " + term;
+        }
+
+        @Override
         public void requirePossible(Era era) {
           Quorum.of(era);
           if (era.options().leaseMillis() != 0) {

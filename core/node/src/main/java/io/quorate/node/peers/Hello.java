@@ -36,7 +36,7 @@ public record Hello(
     @Nullable Situation situation) {
   /// The highest kind of group message that this version supports. A node gets no higher kind than
   /// it named: it would drop the link.
-  public static final int KINDS = 19;
+  public static final int KINDS = 21;
 
   /// The highest kind that version 0.1.0 supports. Its hello names none.
   static final int KINDS_OF_0_1_0 = 8;

@@ -1,10 +1,15 @@
 package io.quorate.services.groups;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.quorate.ActivityRequest;
+import io.quorate.api.quorate.ActivityResponse;
 import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.NodeActivity;
 import io.quorate.api.quorate.NodeOverview;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaLag;
+import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
@@ -18,22 +23,54 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Shows which replicas lag, and why leaders have changed.
+/// Shows which replicas lag, why leaders have changed, and how busy the nodes are.
 final class OverviewService {
   static final MethodTable<OverviewService> METHODS =
       MethodTable.of(
           ApiMethod.of(GroupsGrpc.getOverviewMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
-              .unary(OverviewService::overview));
+              .unary(OverviewService::overview),
+          ApiMethod.of(GroupsGrpc.getActivityMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+              .unary(OverviewService::activity));
 
   private final ServedGroup served;
   private final LeaderHistory history;
-  private final Positions positions;
+
+  /// The applied indexes of each node, by group.
+  private final Survey<SortedMap<Long, Long>> positions;
+
+  /// The encoded [NodeActivity] of each node. Its process gives that answer.
+  private final Survey<Bytes> activity;
 
   /// @param served that of the group `default`
   OverviewService(ServedGroup served, LeaderHistory history) {
     this.served = served;
     this.history = history;
-    this.positions = new Positions(served.node());
+    this.positions = new Survey<>(served.node(), served.group().positions());
+    this.activity = new Survey<>(served.node(), served.group().activity());
+    served.group().positions().answerWith((_, then) -> then.accept(ownPositions()));
+  }
+
+  private SortedMap<Long, Long> ownPositions() {
+    var applied = new TreeMap<Long, Long>();
+    for (var group : served.node().groups()) {
+      applied.put((long) group.number(), group.replica().applied());
+    }
+    return applied;
+  }
+
+  private void activity(Rpc.Metadata metadata, ActivityRequest request, Rpc.Reply reply) {
+    activity.collect(byNode -> {
+      var response =
+          ActivityResponse.newBuilder().setHeader(served.header(served.store().revision()));
+      byNode.forEach((id, report) -> {
+        try {
+          response.addNodes(NodeActivity.parseFrom(report.asByteBuffer()).toBuilder().setId(id));
+        } catch (InvalidProtocolBufferException e) {
+          served.node().log("node %x has sent an unreadable report of its activity".formatted(id));
+        }
+      });
+      reply.complete(response);
+    });
   }
 
   private void overview(Rpc.Metadata metadata, OverviewRequest request, Rpc.Reply reply) {

@@ -135,9 +135,8 @@ public final class ServedGroups {
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
     group.onElectionEvent(event -> {
-      var description = event.describe(this::nameOf);
-      reports.info().accept(GroupEntry.logLine(name, description));
-      history.add(node.now(), group.number(), name, event, description);
+      reports.info().accept(GroupEntry.logLine(name, event.describe(this::nameOf)));
+      history.add(node.now(), group, name, event, this::nameOf);
     });
     var hub = new WatchHub(store);
     var locks = new LockWaits(node, group, store);
