@@ -27,9 +27,10 @@ import picocli.CommandLine.Option;
     name = "certs",
     description = {
       "Makes a CA and certificates for nodes and clients.",
-      "Writes NAME.crt and NAME.key. The first run also makes ca.crt, ca.key and the revocation"
-          + " list ca.crl, and later runs use that CA. Only the owner can read the keys. No key or"
-          + " certificate is overwritten."
+      "Writes NAME.crt and NAME.key. A client also gets both as NAME.p12, which browsers import."
+          + " The first run also makes ca.crt, ca.key and the revocation list ca.crl, and later"
+          + " runs use that CA. Only the owner can read the keys. No key or certificate is"
+          + " overwritten."
     },
     footer = {"", "Example: quorate certs --node n1=10.0.0.1 --node n2=10.0.0.2 --client root"},
     exitCodeList = {"0:done", "1:a file cannot be written", "2:wrong usage, or a file exists"})
@@ -71,6 +72,12 @@ public final class CertsCommand extends BaseCommand {
       paramLabel = "N",
       description = "Validity of the certificates (default: 365). The CA's is ten years.")
   int days = 365;
+
+  @Option(
+      names = "--p12-password",
+      paramLabel = "PASSWORD",
+      description = "Password of the .p12 files, for systems that require one (default: none).")
+  String p12Password = "";
 
   private record Node(String name, List<String> hosts) {
     static Node parse(String text) {
@@ -119,6 +126,9 @@ public final class CertsCommand extends BaseCommand {
     }
     if (days < 1) {
       throw new UsageException("--days must be at least 1, not " + days);
+    }
+    if (!p12Password.matches("[ -~]*")) {
+      throw new UsageException("--p12-password may contain only printable ASCII characters");
     }
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new UsageException("--dir: %s is not a directory".formatted(directory));
@@ -170,6 +180,7 @@ public final class CertsCommand extends BaseCommand {
     for (var client : clients) {
       files.addClient(client, end);
       out.println(made(files, client, end));
+      out.println("made %s for browsers".formatted(files.exportForBrowser(client, p12Password)));
     }
   }
 

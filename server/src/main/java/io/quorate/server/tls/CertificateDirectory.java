@@ -82,6 +82,18 @@ public final class CertificateDirectory {
     PemFiles.create(issuer.client(name, limited(end)), certificate(name), key(name));
   }
 
+  /// Copies the certificate and the key of a client into `NAME.p12`. It replaces the copy of an
+  /// earlier certificate.
+  ///
+  /// @param password printable ASCII; may be empty
+  /// @return the file
+  public Path exportForBrowser(String name, String password) throws IOException {
+    var file = directory.resolve(name + ".p12");
+    var pair = KeyAndChain.of(TlsFile.read(certificate(name)), TlsFile.read(key(name)));
+    Pkcs12File.write(pair, name, password, file);
+    return file;
+  }
+
   /// Adds certificates to the revocation list, which keeps its entries.
   public void revoke(List<String> names) throws IOException {
     var certificates = new ArrayList<X509Certificate>();

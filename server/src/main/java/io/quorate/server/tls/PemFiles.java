@@ -60,9 +60,14 @@ public final class PemFiles {
 
   private static void create(Path file, String text, FileAttribute<?>... attributes)
       throws IOException {
+    create(file, text.getBytes(US_ASCII), attributes);
+  }
+
+  /// Writes a new file, or none.
+  static void create(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
     var channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), attributes);
     try (channel) {
-      Channels.newOutputStream(channel).write(text.getBytes(US_ASCII));
+      Channels.newOutputStream(channel).write(content);
       channel.force(true);
     } catch (IOException e) {
       Files.delete(file);

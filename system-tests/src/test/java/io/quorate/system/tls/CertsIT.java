@@ -7,6 +7,8 @@ import io.quorate.system.Cluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +19,23 @@ class CertsIT {
     var command = Cluster.quorate(("certs " + arguments).split(" ", -1));
     command.add("--dir=" + directory);
     return Cluster.run(command);
+  }
+
+  @Test
+  void clientGetsAFileForBrowsersWithEachNewCertificate() throws Exception {
+    var file = directory.resolve("ann.p12");
+    assertThat(certs("--client ann --p12-password=ü").err()).contains("only printable ASCII");
+    for (var password : List.of("", "secret")) {
+      certs("--client ann --p12-password=" + password).success();
+      var store = KeyStore.getInstance(file.toFile(), password.toCharArray());
+      assertThat(store.getCertificate("ann"))
+          .isEqualTo(TlsFile.read(directory.resolve("ann.crt")).certificates().getFirst());
+      assertThat(store.getKey("ann", password.toCharArray())).isNotNull();
+      assertThat(Files.getPosixFilePermissions(file))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      Files.delete(directory.resolve("ann.crt"));
+      Files.delete(directory.resolve("ann.key"));
+    }
   }
 
   @Test
