@@ -45,6 +45,7 @@ final class ConsoleFiles {
   static void addTo(Map<String, HttpPages.Page> pages) {
     // The target is relative, so that it also works behind a proxy that adds a prefix.
     var moved = new HttpPages.Answer(HttpResponseStatus.FOUND, HttpPages.TEXT, "", "console/");
+    pages.put("/", (query, reader) -> reader.answer(moved));
     pages.put("/console", (query, reader) -> reader.answer(moved));
     pages.put(PATH, own("index.html"));
     FILES.forEach(name -> pages.put(PATH + name, own(name)));
