@@ -10,10 +10,12 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ActivityRecorder;
 import io.quorate.server.metrics.GroupMetrics;
 import io.quorate.server.metrics.ServerMetrics;
+import io.quorate.services.dev.NodeControl;
 import io.quorate.services.groups.ServedGroups;
 import io.quorate.store.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,7 @@ final class Life {
   private final ServerConfig config;
   private final Parts parts;
   private final Owner owner;
+  private final Optional<NodeControl> control;
   private final Shutdown shutdown;
   private final Started started;
 
@@ -56,10 +59,12 @@ final class Life {
   /// Starts the node and returns when it listens. See [Server#start] for the exceptions.
   ///
   /// @param failed called once if the node must stop
-  Life(ServerConfig config, Owner owner, Consumer<Throwable> failed)
+  /// @param control empty unless the node belongs to `quorate dev`
+  Life(ServerConfig config, Owner owner, Consumer<Throwable> failed, Optional<NodeControl> control)
       throws IOException, InterruptedException {
     this.config = config;
     this.owner = owner;
+    this.control = control;
     parts = new Parts(config, failed);
     shutdown = new Shutdown(parts, config.consensus().electionMillis());
     try {
@@ -126,6 +131,7 @@ final class Life {
             GroupSettings.of(config),
             parts.measurements.reports(LOG::info),
             parts.auth.start(new ThreadWorker(parts.passwords, parts.loop::submit)));
+    control.ifPresent(groups.dev()::use);
     if (!node.isWithoutIds()) {
       Membership.keep(parts.disk, node.members());
     }
@@ -307,8 +313,8 @@ final class Life {
   }
 
   /// See [Server#stop]. Only the first call has an effect.
-  void end() throws InterruptedException {
-    shutdown.run(started.isInService());
+  void end(boolean handsOver) throws InterruptedException {
+    shutdown.run(started.isInService(), handsOver);
   }
 
   /// See [Server#isSafe].

@@ -5,6 +5,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ForcedCluster;
 import io.quorate.server.rpc.DirectPort;
+import io.quorate.services.dev.NodeControl;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ public final class Server {
 
   private final ServerConfig config;
   private final Consumer<Throwable> failed;
+  private final Optional<NodeControl> control;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
 
@@ -30,12 +32,15 @@ public final class Server {
   private volatile Life life;
   private volatile boolean isStopping;
 
-  private Server(ServerConfig config, Consumer<Throwable> failed)
+  private Server(ServerConfig config, Consumer<Throwable> failed, Optional<NodeControl> control)
       throws IOException, InterruptedException {
     this.config = config;
     this.failed = failed;
+    this.control = control;
+    StartupChecks.requireWayIntoCluster(config);
+    ForcedCluster.prepare(config);
     synchronized (change) {
-      life = new Life(config, new Events(), failed);
+      life = new Life(config, new Events(), failed, control);
     }
   }
 
@@ -48,9 +53,14 @@ public final class Server {
   ///   these flags, or if `--force-new-cluster` cannot use its data
   public static Server start(ServerConfig config, Consumer<Throwable> failed)
       throws IOException, InterruptedException {
-    StartupChecks.requireWayIntoCluster(config);
-    ForcedCluster.prepare(config);
-    return new Server(config, failed);
+    return new Server(config, failed, Optional.empty());
+  }
+
+  /// Like [#start], for `quorate dev`: clients can stop and start nodes through this one.
+  public static Server startInDev(
+      ServerConfig config, Consumer<Throwable> failed, NodeControl control)
+      throws IOException, InterruptedException {
+    return new Server(config, failed, Optional.of(control));
   }
 
   /// What to do about a node whose files are damaged.
@@ -99,9 +109,18 @@ public final class Server {
   /// Hands over leadership, waits briefly for running calls, cancels the rest, and closes
   /// everything. Acknowledged writes are durable in any case. A stopped node stays stopped.
   public void stop() throws InterruptedException {
+    end(true);
+  }
+
+  /// Like [#stop], but the other nodes must elect new leaders, as after a crash.
+  public void stopWithoutHandover() throws InterruptedException {
+    end(false);
+  }
+
+  private void end(boolean handsOver) throws InterruptedException {
     isStopping = true;
     synchronized (change) {
-      life.end();
+      life.end(handsOver);
     }
   }
 
@@ -114,9 +133,9 @@ public final class Server {
   /// Ends the current life and begins another, unless the node stops.
   void restart() throws IOException, InterruptedException {
     synchronized (change) {
-      life.end();
+      life.end(true);
       if (!isStopping) {
-        life = new Life(config, new Events(), failed);
+        life = new Life(config, new Events(), failed, control);
       }
     }
   }

@@ -36,14 +36,17 @@ final class Shutdown {
   /// See [Server#stop]. Only the first call has an effect.
   ///
   /// @param isInService whether the node runs its groups
-  void run(boolean isInService) throws InterruptedException {
+  /// @param handsOver whether it first passes its leaderships to other nodes
+  void run(boolean isInService, boolean handsOver) throws InterruptedException {
     if (hasRun) {
       return;
     }
     hasRun = true;
     parts.listeners.shutDown();
     if (isInService) {
-      handOver();
+      if (handsOver) {
+        handOver();
+      }
       awaitAnswers();
     }
     try {

@@ -12,14 +12,12 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
-import io.quorate.server.local.Servers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -174,28 +172,31 @@ public final class DevCommand extends BaseCommand {
     var out = spec.commandLine().getOut();
     var end = new CountDownLatch(1);
     var failure = new FirstFailure(end);
-    var servers = new ArrayList<Server>();
+    var cluster = new DevCluster(failure);
     config(0).warnings().forEach(LOG::warn);
     var starting = ShutdownHook.installForStart();
     try {
       for (int i = 0; i < nodes; i++) {
-        servers.add(start(config(i), failure));
+        launch(cluster, config(i));
       }
     } finally {
       starting.remove();
     }
     var table =
         new LiveTable(
-            servers.stream().map(server -> (LiveTable.Source) server::summary).toList(), out);
+            IntStream.range(0, nodes)
+                .<LiveTable.Source>mapToObj(i -> () -> cluster.summary(i))
+                .toList(),
+            out);
     ShutdownHook.install(
         () -> {
           table.end();
-          Servers.stopAll(servers);
+          cluster.end();
         },
-        () -> servers.stream().allMatch(Server::isSafe));
+        () -> cluster.servers().stream().allMatch(Server::isSafe));
     var ready =
         CompletableFuture.allOf(
-            servers.stream()
+            cluster.servers().stream()
                 .filter(server -> server.outOfService() == null)
                 .map(Server::ready)
                 .toArray(CompletableFuture<?>[]::new));
@@ -209,9 +210,9 @@ public final class DevCommand extends BaseCommand {
     return failure.exit();
   }
 
-  private Server start(ServerConfig config, FirstFailure failure) throws InterruptedException {
+  private void launch(DevCluster cluster, ServerConfig config) throws InterruptedException {
     try {
-      return Server.start(config, failure.of(config.name()));
+      cluster.launch(config);
     } catch (IOException e) {
       throw new UsageException(
           "%s; all nodes get the same flags after --".formatted(e.getMessage()));
@@ -234,6 +235,9 @@ public final class DevCommand extends BaseCommand {
         "  %s put greeting hello%s%n", System.getProperty("quorate.command", "quorate"), options);
     out.printf("  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello%n", endpoints);
     out.printf("Console: http://127.0.0.1:%s/console/%n", clientPortOf(0));
+    if (nodes > 2) {
+      out.printf("  Stop the leader there to watch a failover.%n");
+    }
     out.printf("Press Ctrl-C to stop.%n%n");
     out.flush();
   }

@@ -11,6 +11,7 @@ import io.quorate.api.WatchGrpc;
 import io.quorate.api.election.ElectionGrpc;
 import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.quorate.BackupsGrpc;
+import io.quorate.api.quorate.DevGrpc;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.MembersGrpc;
@@ -76,6 +77,7 @@ public final class EtcdServices {
           GroupsGrpc.getServiceDescriptor(),
           MembersGrpc.getServiceDescriptor(),
           BackupsGrpc.getServiceDescriptor(),
+          DevGrpc.getServiceDescriptor(),
           TransactionsGrpc.getServiceDescriptor());
 
   /// The methods of the services in this package.

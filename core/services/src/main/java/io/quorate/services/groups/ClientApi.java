@@ -3,6 +3,7 @@ package io.quorate.services.groups;
 import io.quorate.services.auth.Gate;
 import io.quorate.services.commit.TransactionService;
 import io.quorate.services.commit.UnfinishedTransactions;
+import io.quorate.services.dev.DevService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.queue.QueueServices;
@@ -22,6 +23,7 @@ public final class ClientApi {
           OverviewService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,
+          DevService.METHODS,
           TransactionService.METHODS,
           UnfinishedTransactions.METHODS);
 

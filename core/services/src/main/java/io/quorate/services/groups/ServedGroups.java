@@ -13,6 +13,7 @@ import io.quorate.services.commit.TransactionResolver;
 import io.quorate.services.commit.TransactionService;
 import io.quorate.services.commit.UnfinishedTransactions;
 import io.quorate.services.contention.LockWaits;
+import io.quorate.services.dev.DevService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ReadLatencies;
@@ -69,6 +70,7 @@ public final class ServedGroups {
   private final Settings settings;
   private final Reports reports;
   private final LeaderHistory history = new LeaderHistory();
+  private final DevService dev = new DevService();
   private final Parts ofDefault;
   private final GroupKeeper keeper;
   private final MemberServices members;
@@ -116,6 +118,7 @@ public final class ServedGroups {
         new TransactionService(served, keeper, reports.transactions(), settings.services()));
     served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
     served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper));
+    served.offer(DevService.METHODS, dev);
     return gate.guard(GroupRouting.of(node, served.rpcs(), keeper), ClientApi::named);
   }
 
@@ -190,6 +193,10 @@ public final class ServedGroups {
   /// The methods for the clients of all groups.
   public RpcMethods rpcs() {
     return rpcs;
+  }
+
+  public DevService dev() {
+    return dev;
   }
 
   public Parts ofDefault() {

@@ -1,0 +1,46 @@
+package io.quorate.services.dev;
+
+import io.quorate.api.quorate.DevGrpc;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.request.Code;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Passes calls to a [NodeControl]. A server has none, and refuses them all.
+public final class DevService {
+  public static final MethodTable<DevService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(DevGrpc.getListMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary((service, _, _, reply) -> service.answer(reply, _ -> Optional.empty())),
+          ApiMethod.of(DevGrpc.getStopMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary((service, _, node, reply) ->
+                  service.answer(reply, it -> it.stop(node.getName()))),
+          ApiMethod.of(DevGrpc.getStartMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary((service, _, node, reply) ->
+                  service.answer(reply, it -> it.start(node.getName()))));
+
+  private @Nullable NodeControl control;
+
+  public void use(NodeControl given) {
+    control = given;
+  }
+
+  /// @param action returns the reason for a refusal
+  private void answer(Rpc.Reply reply, Function<NodeControl, Optional<String>> action) {
+    if (control == null) {
+      reply.fail(Code.UNIMPLEMENTED.number(), "quorate: only quorate dev stops and starts nodes");
+      return;
+    }
+    var refusal = action.apply(control);
+    if (refusal.isPresent()) {
+      reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + refusal.get());
+    } else {
+      reply.complete(control.list().toBuilder());
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// Lets `root` stop and start the nodes of `quorate dev`.
+@NullMarked
+package io.quorate.services.dev;
+
+import org.jspecify.annotations.NullMarked;
