@@ -4,7 +4,7 @@ import { call, txn } from './api.js';
 import { escaped, shortened, toText } from './bytes.js';
 import { confirm } from './dialog.js';
 import { commandAt, hex } from './format.js';
-import { endpointsOf, nameOf } from './overview.js';
+import { nameOf } from './overview.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -13,6 +13,8 @@ import { endpointsOf, nameOf } from './overview.js';
 
 /** @type {Record<string, string>} */
 export const PROTOCOLS = { raft: 'Raft', paxos: 'Multi-Paxos', zab: 'Zab' };
+
+const CHOICES = Object.entries(PROTOCOLS).map(([value, text]) => ({ value, text }));
 
 /** The options that only some protocols have, turned off in a request and on the command line. */
 const NO_OPTIONS = {
@@ -33,48 +35,56 @@ export function moveLeader(overview, group) {
     title: `Move the leader of ${group.name}`,
     effect: `${nameOf(overview, group.leader_node_id)} hands over. Writes to this group wait for a moment.`,
     verb: 'Move leader',
-    choice: {
-      label: 'New leader',
-      options: successors(overview, group).map((node) => ({ value: node.id, text: node.name })),
+    fields: {
+      id: { label: 'New leader', options: successors(overview, group).map((node) => ({ value: node.id, text: node.name })) },
     },
-    command: (id) => commandAt(['move-leader', nameOf(overview, id)], group.name, endpointsOf(overview)),
-    run: async (id) => {
+    command: ({ id }) => commandAt(['move-leader', nameOf(overview, id)], group.name),
+    run: async ({ id }) => {
       await call('/quorate/v1/Groups/MoveLeader', { name: group.name, node_id: id }, PATIENT);
       return `${nameOf(overview, id)} leads ${group.name} now.`;
     },
   });
 }
 
-/** @param {Overview} overview @param {Group} group */
-export function switchProtocol(overview, group) {
+export function createGroup() {
+  confirm({
+    title: 'Create a group',
+    effect: 'It has keys and a leader of its own, and a replica on each node.',
+    verb: 'Create group',
+    fields: { name: { label: 'Name' }, protocol: { label: 'Protocol', options: CHOICES } },
+    command: ({ name, protocol }) => commandAt(['group', 'create', name || 'NAME', '--protocol', protocol]),
+    run: async ({ name, protocol }) => {
+      await call('/quorate/v1/Groups/Create', { name, protocol }, PATIENT);
+      return `The group ${name} is created.`;
+    },
+  });
+}
+
+/** @param {Group} group */
+export function switchProtocol(group) {
   const { request, flags } = group.options ? NO_OPTIONS : { request: {}, flags: [] };
   confirm({
     title: `Switch the protocol of ${group.name}`,
     effect: 'The group keeps its keys, leases and watches. Its writes wait for a moment.'
       + (group.options ? ` It loses its options (${group.options}). To keep one, leave its flag out of the command.` : ''),
     verb: 'Switch protocol',
-    choice: {
-      label: 'New protocol',
-      options: Object.entries(PROTOCOLS)
-        .filter(([value]) => value !== group.protocol)
-        .map(([value, text]) => ({ value, text })),
-    },
-    command: (protocol) => commandAt(['protocol', 'switch', protocol, ...flags], group.name, endpointsOf(overview)),
-    run: async (protocol) => {
+    fields: { protocol: { label: 'New protocol', options: CHOICES.filter(({ value }) => value !== group.protocol) } },
+    command: ({ protocol }) => commandAt(['protocol', 'switch', protocol, ...flags], group.name),
+    run: async ({ protocol }) => {
       await call('/quorate/v1/Groups/Switch', { name: group.name, protocol, ...request }, PATIENT);
       return `The group ${group.name} uses ${PROTOCOLS[protocol]} now.`;
     },
   });
 }
 
-/** @param {Overview} overview @param {import('./overview.js').Node} node */
-export function replaceMember(overview, node) {
+/** @param {import('./overview.js').Node} node */
+export function replaceMember(node) {
   confirm({
     title: `Replace the member ${node.name}`,
     effect: `Do this only if the data of ${node.name} are lost or damaged. Its id ${hex(node.id)} leaves the`
       + ' cluster for good, and an empty node at the same address takes its place.',
     verb: 'Replace member',
-    command: () => commandAt(['member', 'replace', node.name, '--no-wait'], 'default', endpointsOf(overview)),
+    command: () => commandAt(['member', 'replace', node.name, '--no-wait']),
     run: async () => {
       await call('/quorate/v1/Members/Replace', { member: hex(node.id) }, PATIENT);
       return `The replacement is recorded. It finishes once ${node.name} runs with an empty data directory.`;
@@ -85,15 +95,15 @@ export function replaceMember(overview, node) {
 /**
  * Takes the lock only from the holders that the user has seen.
  *
- * @param {Overview} overview @param {string} group @param {import('./queues.js').Queue} lock
+ * @param {string} group @param {import('./queues.js').Queue} lock
  */
-export function breakLock(overview, group, lock) {
+export function breakLock(group, lock) {
   const tokens = lock.holders.map((holder) => holder.create_revision).join(', ');
   confirm({
     title: `Break the lock ${shortened(lock.name)}`,
     effect: `Guarded writes with the token ${tokens} fail from then on. The next client in the queue gets the lock.`,
     verb: 'Break lock',
-    command: () => commandAt(['locks', `--break=${toText(lock.name) ?? escaped(lock.name)}`], group, endpointsOf(overview)),
+    command: () => commandAt(['locks', `--break=${toText(lock.name) ?? escaped(lock.name)}`], group),
     run: async () => {
       const { succeeded } = await txn({
         compare: lock.holders.map(({ key, create_revision }) => ({ key, target: 'CREATE', create_revision })),
@@ -105,13 +115,13 @@ export function breakLock(overview, group, lock) {
   });
 }
 
-/** @param {Overview} overview @param {string} id */
-export function resolveTransaction(overview, id) {
+/** @param {string} id */
+export function resolveTransaction(id) {
   confirm({
     title: `Resolve the transaction ${id}`,
     effect: 'It is aborted, unless its coordinator has decided to commit it. Its keys are unlocked.',
     verb: 'Resolve',
-    command: () => commandAt(['txn', 'resolve', id], 'default', endpointsOf(overview)),
+    command: () => commandAt(['txn', 'resolve', id]),
     run: async () => {
       const { committed } = await call('/quorate/v1/Transactions/Resolve', { id }, PATIENT);
       return committed ? 'The transaction has taken effect.' : 'The transaction is aborted.';

@@ -15,6 +15,7 @@ export const Code = {
   DEADLINE_EXCEEDED: 4,
   PERMISSION_DENIED: 7,
   OUT_OF_RANGE: 11,
+  UNIMPLEMENTED: 12,
   UNAVAILABLE: 14,
   UNAUTHENTICATED: 16,
 };
@@ -33,7 +34,14 @@ export function hasCode(error, ...codes) {
 }
 
 /** The token is kept only here, so a reload logs the user out. */
-export const session = { user: '', token: '', needsLogin: false, onRefused: () => {} };
+export const session = {
+  user: '',
+  token: '',
+  needsLogin: false,
+  onRefused: () => {},
+  /** @type {string[]} a client URL of each member, for commands */
+  endpoints: [],
+};
 
 const NEEDS_LOGIN = ['user name is empty', 'invalid auth token', 'revision of auth store is old'];
 
@@ -108,23 +116,35 @@ export function txn(request, options) {
   return call('/v3/kv/txn', request, options);
 }
 
-/** @param {AbortSignal} signal @returns {Promise<string>} in the format of Prometheus */
-export async function metrics(signal) {
-  const response = await send('/metrics', { signal: limited({ signal }) });
-  if (!response.ok) throw await failureOf(response);
-  return textOf(response);
-}
-
 /**
  * The body of a streaming call, in pieces as they arrive.
  *
- * @param {string} path @param {object} body @param {string} group @param {AbortSignal} signal
+ * @param {string} path @param {object} body @param {string | undefined} group @param {AbortSignal} signal
  */
 export async function* stream(path, body, group, signal) {
   const response = await post(path, body, group, signal);
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   for (let piece = await reader?.read(); piece && !piece.done; piece = await reader?.read()) {
     yield piece.value;
+  }
+}
+
+/**
+ * The messages of a streaming call about the whole cluster.
+ *
+ * @param {string} path @param {object} body @param {AbortSignal} signal
+ * @returns {AsyncGenerator<any>} callers name their type
+ */
+export async function* messages(path, body, signal) {
+  let rest = '';
+  for await (const piece of stream(path, body, undefined, signal)) {
+    const lines = piece.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    for (const { result, error } of lines.map((line) => JSON.parse(line))) {
+      if (error) throw new Failure(error.code, error.message);
+      yield result;
+    }
   }
 }
 

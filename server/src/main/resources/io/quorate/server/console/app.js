@@ -10,12 +10,13 @@ import { Live } from './live.js';
 import { Login } from './login.js';
 import { confirmQuorum, consoleOf, loadOverview, nameOf } from './overview.js';
 import { currentRoute, go, href } from './route.js';
+import { UsersView } from './users.js';
 import { badge, button, valueOf } from './widgets.js';
 
 /** @typedef {import('./route.js').Route} Route */
 
 /** @type {Record<string, string>} */
-const VIEWS = { cluster: 'Cluster', keys: 'Keys', locks: 'Locks and leases' };
+const VIEWS = { cluster: 'Cluster', keys: 'Keys', locks: 'Locks and leases', users: 'Users' };
 
 /** @extends {Live<{}>} */
 class App extends Live {
@@ -86,11 +87,12 @@ class App extends Live {
   view(route, isConfirmed) {
     const { group } = route;
     if (route.view === 'cluster') return h(ClusterView, { overview: this.overview, isConfirmed });
+    if (route.view === 'users') return h(UsersView, { key: group, group, groupChoice: this.groupChoice(route) });
     return [
       this.groupChoice(route),
       route.view === 'keys'
         ? h(KeysView, { key: group, route })
-        : h(CoordinationView, { key: group, group, overview: this.overview.data }),
+        : h(CoordinationView, { key: group, group }),
     ];
   }
 

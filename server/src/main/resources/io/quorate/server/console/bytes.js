@@ -20,16 +20,28 @@ export function bytesOf(base64) {
   return atob(base64 ?? '');
 }
 
+/** The number of bytes, without decoding them. @param {string | undefined} base64 with padding */
+export function lengthOf(base64 = '') {
+  return (3 * base64.length) / 4 - base64.slice(-2).replace(/[^=]/g, '').length;
+}
+
 /** @param {string} text */
 export function fromText(text) {
   return Array.from(encoder.encode(text), (byte) => String.fromCharCode(byte)).join('');
 }
 
+/** Uint8Array.from is many times slower. @param {string} bytes */
+export function arrayOf(bytes) {
+  const array = new Uint8Array(bytes.length);
+  for (let i = 0; i < bytes.length; i++) array[i] = bytes.charCodeAt(i);
+  return array;
+}
+
 /** @param {string} bytes @returns {string | undefined} undefined if they are not UTF-8 */
-function decode(bytes) {
+export function decode(bytes) {
   if (!/[\x80-\xff]/.test(bytes)) return bytes;
   try {
-    return decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
+    return decoder.decode(arrayOf(bytes));
   } catch {
     return undefined;
   }
@@ -76,6 +88,11 @@ export function unescaped(text) {
     if (!escape) throw new Error('write a backslash as \\\\, and a byte as \\x with two hexadecimal digits');
     return escape === '\\' ? escape : String.fromCharCode(parseInt(escape.slice(1), 16));
   });
+}
+
+/** A key up to its last slash. @param {string} key */
+export function folderOf(key) {
+  return key.slice(0, key.lastIndexOf('/') + 1);
 }
 
 /**

@@ -2,11 +2,20 @@
 
 import { Component, createRef, h } from './lib/preact.js';
 import uPlot from './lib/uplot.js';
+import { WINDOW_SECONDS } from './activity.js';
 import { clock } from './format.js';
 
-export const WINDOW_SECONDS = 120;
+/** @typedef {{ label: string, times: number[], values: (number | null)[], now: number | null | undefined }} Line */
 
-const HEIGHT = 140;
+const HEIGHT = 130;
+const COLOURS = 5;
+
+/** Makes a gap in one line also cover the times that only other lines have. */
+const WIDEN_GAPS = 2;
+
+/** Lines differ in more than their colour. The legend has the same styles. */
+const DASHES = [[], [6, 3], [2, 3]];
+
 const SCHEME = matchMedia('(prefers-color-scheme: dark)');
 
 /** @param {string} name */
@@ -19,10 +28,23 @@ function rounded(value) {
   return value?.toLocaleString('en', { maximumSignificantDigits: 3 }) ?? '–';
 }
 
+/** The chart of a new cluster begins with one minute. @param {number | null} first @returns {[number, number]} */
+function timeRange(first) {
+  const now = Date.now() / 1000;
+  return [Math.max(now - WINDOW_SECONDS, Math.min(now - 60, first ?? now)), now];
+}
+
+/** A value between two gaps has no line, so it gets a dot. @param {uPlot} plot @param {number} series */
+function isolatedPoints(plot, series) {
+  const own = Array.from(plot.data[series], (value, index) => ({ value, index })).filter(({ value }) => value !== undefined);
+  const isGap = (/** @type {number} */ at) => (own[at]?.value ?? null) === null;
+  return own.filter((_, at) => !isGap(at) && isGap(at - 1) && isGap(at + 1)).map(({ index }) => index);
+}
+
 /**
- * The second line is dashed. The latest values are also shown as text.
+ * The latest values are also shown as text.
  *
- * @extends {Component<{ title: string, times: number[], lines: { label: string, values: (number | null)[] }[] }>}
+ * @extends {Component<{ title: string, lines: Line[] }>}
  */
 export class Chart extends Component {
   /** @type {import('./lib/preact.js').RefObject<HTMLDivElement>} */
@@ -39,21 +61,22 @@ export class Chart extends Component {
     this.plot = new uPlot({
       width: box.clientWidth,
       height: HEIGHT,
+      padding: [10, 24, 0, 0],
       legend: { show: false },
       cursor: { show: false },
       scales: {
-        x: { range: () => [Date.now() / 1000 - WINDOW_SECONDS, Date.now() / 1000] },
+        x: { range: (_plot, first) => timeRange(first) },
         y: { range: (_plot, _least, most) => [0, most * 1.15 || 1] },
       },
       axes: [
-        { ...axis, size: 28, space: 80, values: (_, ticks) => ticks.map((tick) => clock(tick * 1000)) },
-        { ...axis, size: 48, values: (_, ticks) => ticks.map(rounded) },
+        { ...axis, size: 28, space: 70, values: (_, ticks) => ticks.map((tick) => clock(tick * 1000)) },
+        { ...axis, size: 48, space: 22, values: (_, ticks) => ticks.map(rounded) },
       ],
       series: [{}, ...this.props.lines.map((_, line) => ({
-        stroke: colour(line ? '--second' : '--accent'),
+        stroke: colour(`--series-${line % COLOURS}`),
         width: 2,
-        dash: line ? [5, 4] : [],
-        points: { show: true, size: 3, fill: colour(line ? '--second' : '--accent') },
+        dash: DASHES[line % DASHES.length],
+        points: { show: false, size: 4, fill: colour(`--series-${line % COLOURS}`), filter: isolatedPoints },
       }))],
     }, this.data(), box);
     this.resizing.observe(box);
@@ -62,7 +85,8 @@ export class Chart extends Component {
 
   /** @returns {uPlot.AlignedData} */
   data() {
-    return [this.props.times, ...this.props.lines.map((line) => line.values)];
+    const { lines } = this.props;
+    return lines.length ? uPlot.join(lines.map(({ times, values }) => [times, values]), lines.map(() => [WIDEN_GAPS, WIDEN_GAPS])) : [[]];
   }
 
   componentDidUpdate() {
@@ -79,8 +103,9 @@ export class Chart extends Component {
     return h('figure', null,
       h('figcaption', null,
         h('h3', null, this.props.title),
-        this.props.lines.map(({ label, values }, line) =>
-          h('span', { class: line ? 'legend second' : 'legend' }, `${label} `, h('strong', null, rounded(values.at(-1)))))),
+        this.props.lines.map(({ label, now }, line) =>
+          h('span', { class: `legend colour-${line % COLOURS} dash-${line % DASHES.length}` },
+            `${label} `, h('strong', null, rounded(now))))),
       h('div', { ref: this.box, class: 'plot', 'aria-hidden': true }));
   }
 }

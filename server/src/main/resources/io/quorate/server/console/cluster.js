@@ -1,19 +1,23 @@
 // The view of the nodes and groups.
 
 import { h } from './lib/preact.js';
-import { PROTOCOLS, moveLeader, replaceMember, successors, switchProtocol } from './actions.js';
+import { PROTOCOLS, createGroup, moveLeader, successors, switchProtocol } from './actions.js';
+import { loadActivity } from './activity.js';
 import { call } from './api.js';
-import { clock, counted, hex, number, size } from './format.js';
+import { saveBackup } from './backup.js';
+import { loadDevNodes } from './dev.js';
+import { eventTable } from './events.js';
+import { counted, hex, number, size } from './format.js';
 import { Live, shown } from './live.js';
-import { consoleOf, nameOf } from './overview.js';
-import { adviceFor, problemsOf } from './problems.js';
+import { nodeTable } from './nodes.js';
+import { nameOf, quotaOf } from './overview.js';
+import { problemsOf } from './problems.js';
 import { Rates } from './rates.js';
 import { href } from './route.js';
-import { PagedTable, badge, button, code, empty, section, table, valueOf } from './widgets.js';
+import { PagedTable, badge, button, code, commandBlock, empty, section, valueOf } from './widgets.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
- * @typedef {import('./overview.js').Node} Node
  * @typedef {{ id: string, name?: string, version?: string, stage?: string, current_groups?: number,
  *   received_bytes?: string }} NodeState
  * @typedef {{ nodes?: NodeState[], groups?: { group: string, description: string }[], group_count: number }} Changes
@@ -33,38 +37,16 @@ function problemList(problems, isConfirmed) {
       h('div', { class: `notice ${level}` },
         h('p', null, badge(level, level === 'bad' ? 'Problem' : 'Warning'), ' ', h('strong', null, what)),
         h('p', null, remedy),
-        commands && h('pre', { class: 'command' }, commands.join('\n')))),
+        commands && commands.map(commandBlock))),
     problems.length > MOST_PROBLEMS && h('p', null, code('quorate status'), ` lists all ${problems.length} problems.`),
   ];
 }
 
-/** @param {Overview} overview @param {Node} node */
-function lagOf({ nodes }, { has_reported, lags = [] }) {
-  const isAlone = nodes.length > 1 && nodes.filter((node) => node.has_reported).length === 1;
-  if (!has_reported || isAlone) return 'unknown';
-  const entries = lags.reduce((sum, lag) => sum + BigInt(lag.entries), 0n);
-  return entries ? `${counted(entries, 'entry', 'entries')} in ${counted(lags.length, 'group')}` : 'none';
-}
-
-/** @param {Overview} overview @param {Changes | undefined} changes */
-function nodeTable(overview, changes) {
-  return table(['Node', 'State', 'Role', 'Leads', 'Lag', 'Id', 'Version', ''], overview.nodes.map((node) => {
-    const isSelf = node.id === overview.self;
-    const link = !isSelf && consoleOf(node);
-    return {
-      key: node.id,
-      cells: [
-        [link ? h('a', { href: link }, node.name) : node.name, isSelf && h('span', { class: 'hint' }, ' (this node)')],
-        node.is_connected ? badge('good', 'up') : badge('bad', 'no answer'),
-        node.isLearner ? 'learner' : 'voter',
-        counted(overview.groups.filter((group) => group.leader_node_id === node.id).length, 'group'),
-        lagOf(overview, node),
-        code(hex(node.id)),
-        changes?.nodes?.find((each) => each.id === node.id)?.version ?? '–',
-        button('Replace…', () => replaceMember(overview, node), node.name),
-      ],
-    };
-  }));
+/** @param {import('./overview.js').Group} group */
+function sizeAndQuota(group) {
+  const [bytes, quota] = [Number(group.size_on_disk ?? 0), quotaOf(group)];
+  return quota === Infinity ? `${size(bytes)}, no quota` : h('span', { class: 'time' },
+    h('progress', { value: bytes, max: quota, 'aria-hidden': true }), ` ${size(bytes)} of ${size(quota)}`);
 }
 
 /** @param {Overview} overview @param {string} filter */
@@ -82,7 +64,7 @@ function groupTable(overview, filter) {
   return h(PagedTable, {
     key: filter,
     size: 15,
-    headings: ['Group', 'Protocol', 'Leader', 'Lag in entries', 'Revision', 'Size', ''],
+    headings: ['Group', 'Protocol', 'Leader', 'Lag in entries', 'Revision', 'Size and quota', ''],
     rows: groups.map((group) => ({
       key: group.name,
       cells: [
@@ -91,11 +73,11 @@ function groupTable(overview, filter) {
         group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),
         [...(lags.get(group.name) ?? []), ...silent].join(', ') || 'none',
         group.revision ?? '0',
-        size(group.size_on_disk),
+        sizeAndQuota(group),
         [
           group.leader_node_id && successors(overview, group).length > 0
             && button('Move leader…', () => moveLeader(overview, group), `of ${group.name}`),
-          button('Switch protocol…', () => switchProtocol(overview, group), `of ${group.name}`),
+          button('Switch protocol…', () => switchProtocol(group), `of ${group.name}`),
         ],
       ],
     })),
@@ -123,23 +105,6 @@ function changeTable({ nodes = [], groups = [], group_count }) {
     : empty('No member or protocol is changing.');
 }
 
-/** @param {Overview} overview */
-function eventTable({ events, at }) {
-  if (events.length === 0) return empty('This node has seen no change of leader.');
-  return h(PagedTable, {
-    size: 8,
-    headings: ['Time', 'Group', 'What happened'],
-    rows: events.map(({ age_millis = '0', group, description, reason }, index) => {
-      const age = Number(age_millis);
-      const day = age > 43_200_000 ? `${new Date(at - age).toLocaleDateString('en-CA')} ` : '';
-      return {
-        key: String(index),
-        cells: [day + clock(at - age), group, [description, h('div', { class: 'hint' }, adviceFor(reason))]],
-      };
-    }),
-  });
-}
-
 /** @extends {Live<{ overview: import('./live.js').Poll<Overview>, isConfirmed: boolean }>} */
 export class ClusterView extends Live {
   filter = '';
@@ -150,21 +115,29 @@ export class ClusterView extends Live {
   /** @type {import('./live.js').Poll<import('./problems.js').Status>} */
   status = this.poll(5000, (signal) => call('/quorate/v1/Inspect/Status', {}, { signal }));
 
+  /** @type {import('./live.js').Poll<import('./activity.js').Activity>} */
+  activity = this.poll(2000, (signal) => loadActivity(this.activity.data, signal));
+
+  devNodes = this.poll(1000, loadDevNodes);
+
   render() {
     const { overview, isConfirmed } = this.props;
+    const reports = this.activity.data?.reports ?? new Map();
+    const devNodes = this.devNodes.data ?? [];
     const onInput = (/** @type {Event} */ event) => {
       this.filter = valueOf(event);
       this.forceUpdate();
     };
     return [
       section('problems', 'Health',
-        shown(overview, (data) => problemList(problemsOf(data, this.status.data ?? {}), isConfirmed))),
-      section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, this.changes.data))),
-      section('rates', 'Requests at this node', h(Rates, null)),
+        shown(overview, (data) => problemList(problemsOf(data, this.status.data ?? {}, reports, devNodes.length > 0), isConfirmed))),
+      section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, this.changes.data?.nodes ?? [], devNodes))),
+      section('rates', 'Requests', shown(this.activity, (activity) => h(Rates, { nodes: overview.data?.nodes ?? [], activity }))),
       section('groups', 'Groups', shown(overview, (data) => [
         (data.groups.length > 5 || this.filter)
           && h('label', null, 'Filter by name', h('input', { type: 'search', value: this.filter, onInput })),
         groupTable(data, this.filter),
+        h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
       ])),
       h('div', { class: 'columns' },
         section('changes', 'Changes under way', shown(this.changes, changeTable, 'Only the role root may see them.')),

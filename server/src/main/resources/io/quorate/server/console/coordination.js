@@ -3,7 +3,7 @@
 import { h } from './lib/preact.js';
 import { breakLock, resolveTransaction } from './actions.js';
 import { call } from './api.js';
-import { bytesOf, shortened } from './bytes.js';
+import { bytesOf, folderOf, shortened } from './bytes.js';
 import { counted, duration, hex, number } from './format.js';
 import { Live, shown } from './live.js';
 import { ELECTIONS, LOCKS, PAGE, leaseOf, queuesFrom } from './queues.js';
@@ -13,7 +13,7 @@ import { PagedTable, button, code, empty, numberedPager, pageStart, pager, secti
 /**
  * @typedef {import('./queues.js').Lease} Lease
  * @typedef {import('./queues.js').Queue} Queue
- * @typedef {{ group: string, overview: import('./overview.js').Overview | undefined }} Props
+ * @typedef {{ group: string }} Props
  * @typedef {{ id: string, coordinator: string, committed?: boolean,
  *   prepared?: { group: string, keys?: string[] }[] }} Transaction
  */
@@ -42,7 +42,7 @@ function few(items, total = items.length) {
 /** @param {string} group @param {string} base64 */
 function keyLink(group, base64) {
   const key = bytesOf(base64);
-  const prefix = key.slice(0, key.lastIndexOf('/') + 1);
+  const prefix = folderOf(key);
   return h('a', { href: href({ view: 'keys', group, prefix, key }) }, code(shortened(key)));
 }
 
@@ -68,7 +68,7 @@ class Queues extends Live {
 
   /** @param {Queue} queue */
   row(queue) {
-    const { group, overview, parent } = this.props;
+    const { group, parent } = this.props;
     const name = shortened(queue.name);
     const cells = [
       [code(name), queue.isShared && h('span', { class: 'hint' }, ' (read lock)')],
@@ -77,7 +77,7 @@ class Queues extends Live {
       timeLeft(queue.lease),
       queue.waiting ? few(queue.waiters.map(ownerOf), queue.waiting) : 'none',
     ];
-    const action = overview && button('Break…', () => breakLock(overview, group, queue), name);
+    const action = button('Break…', () => breakLock(group, queue), name);
     return { key: queue.name, cells: parent === LOCKS ? [...cells, action] : cells };
   }
 
@@ -137,7 +137,6 @@ class Transactions extends Live {
 
   /** @param {Transaction} transaction */
   row({ id, coordinator, committed, prepared = [] }) {
-    const { overview } = this.props;
     const keys = prepared.flatMap(({ group, keys = [] }) => keys.map((key) => [`${group}: `, keyLink(group, key)]));
     return {
       key: id,
@@ -146,7 +145,7 @@ class Transactions extends Live {
         `${committed ? 'committed' : 'prepared'} in ${counted(prepared.length, 'group')}`,
         coordinator,
         few(keys),
-        overview && button('Resolve…', () => resolveTransaction(overview, id), id),
+        button('Resolve…', () => resolveTransaction(id), id),
       ],
     };
   }

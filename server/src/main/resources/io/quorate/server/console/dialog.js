@@ -1,33 +1,51 @@
 // Asks before an action runs, and shows the command that does the same.
 
 import { Component, h, render } from './lib/preact.js';
-import { writeFailure } from './format.js';
-import { submitting, valueOf } from './widgets.js';
+import { sentence, writeFailure } from './format.js';
+import { commandBlock, submitting, valueOf } from './widgets.js';
 
 /**
+ * @typedef {Record<string, string>} Values by the names of the fields
+ *
+ * @typedef {object} Field
+ * @property {string} label
+ * @property {{ value: string, text: string }[]} [options] without them, the user types a text
+ * @property {object} [attributes] of the input element
+ *
  * @typedef {object} Action
  * @property {string} title
  * @property {string} effect what will happen
  * @property {string} verb the text of the button
- * @property {{ label: string, options: { value: string, text: string }[] }} [choice]
- * @property {(chosen: string) => string} command
- * @property {(chosen: string) => Promise<string>} run resolves to what has happened
+ * @property {Record<string, Field>} [fields]
+ * @property {boolean} [isReadOnly] whether a failure certainly leaves the cluster as it was
+ * @property {(values: Values) => string | undefined} command undefined if no command can do it
+ * @property {(values: Values, closed: AbortSignal) => Promise<string | undefined>} run resolves to
+ *   what has happened, or to undefined if the page shows that
  */
 
-/** @extends {Component<{ action: Action, close: () => void }>} */
+/** @extends {Component<{ action: Action, close: () => void, closed: AbortSignal }>} */
 class Confirmation extends Component {
-  chosen = this.props.action.choice?.options[0]?.value ?? '';
+  fields = Object.entries(this.props.action.fields ?? {});
+  /** @type {Values} */
+  values = Object.fromEntries(this.fields.map(([name, { options }]) => [name, options?.[0]?.value ?? '']));
   /** @type {'asking' | 'running' | 'done' | 'failed'} */
   stage = 'asking';
   outcome = '';
 
+  get isOpen() {
+    return this.stage === 'asking' || this.stage === 'failed';
+  }
+
   async run() {
-    if (this.stage === 'running' || this.stage === 'done') return;
+    if (!this.isOpen) return;
+    const { action, close, closed } = this.props;
     this.show('running', 'Working…');
     try {
-      this.show('done', await this.props.action.run(this.chosen));
+      const outcome = await action.run(this.values, closed);
+      if (outcome === undefined) close();
+      else this.show('done', outcome);
     } catch (error) {
-      this.show('failed', writeFailure(error));
+      this.show('failed', action.isReadOnly ? sentence(error) : writeFailure(error));
     }
   }
 
@@ -38,39 +56,51 @@ class Confirmation extends Component {
     this.forceUpdate(() => /** @type {HTMLElement | null} */ (document.querySelector('dialog .close'))?.focus());
   }
 
+  /** @param {string} name @param {Field} field */
+  field(name, { label, options, attributes }) {
+    const onInput = (/** @type {Event} */ event) => {
+      this.values[name] = valueOf(event);
+      this.forceUpdate();
+    };
+    const common = { name, value: this.values[name], disabled: !this.isOpen, onInput };
+    return h('label', { class: 'stacked' }, label, options
+      ? h('select', common, options.map(({ value, text }) => h('option', { value }, text)))
+      : h('input', { ...common, required: true, spellcheck: false, autocomplete: 'off', ...attributes }));
+  }
+
   render() {
     const { action, close } = this.props;
-    const isOpen = this.stage === 'asking' || this.stage === 'failed';
     const level = { asking: '', running: 'notice', done: 'notice good', failed: 'notice bad' }[this.stage];
     return h('form', { onSubmit: submitting(() => this.run()) },
       h('h2', { id: 'dialog-title' }, action.title),
       h('p', null, action.effect),
-      action.choice && h('label', null, action.choice.label,
-        h('select', {
-          value: this.chosen,
-          disabled: !isOpen,
-          onChange: (/** @type {Event} */ event) => {
-            this.chosen = valueOf(event);
-            this.forceUpdate();
-          },
-        }, action.choice.options.map(({ value, text }) => h('option', { value }, text)))),
-      h('p', { class: 'hint' }, 'The same on the command line:'),
-      h('pre', { class: 'command' }, action.command(this.chosen)),
+      this.fields.map(([name, field]) => this.field(name, field)),
+      equivalent(action.command(this.values)),
       h('p', { role: 'status', class: level }, this.outcome),
       h('div', { class: 'row end' },
         h('button', { type: 'button', class: 'close', onClick: close }, this.stage === 'asking' ? 'Cancel' : 'Close'),
-        this.stage !== 'done' && h('button', { type: 'submit', class: 'primary', disabled: !isOpen }, action.verb)));
+        this.stage !== 'done' && h('button', { type: 'submit', class: 'primary', disabled: !this.isOpen }, action.verb)));
   }
+}
+
+/** The command that does the same as an action. @param {string | undefined} command */
+export function equivalent(command) {
+  return command === undefined
+    ? h('p', { class: 'hint' }, 'The command line cannot name this key, because it is not text.')
+    : [h('p', { class: 'hint' }, 'The same on the command line:'), commandBlock(command)];
 }
 
 /** The action stays as it was shown, even if the page behind the dialog changes. @param {Action} action */
 export function confirm(action) {
   const dialog = document.body.appendChild(document.createElement('dialog'));
+  const closed = new AbortController();
   dialog.setAttribute('aria-labelledby', 'dialog-title');
   dialog.addEventListener('close', () => {
+    closed.abort();
     render(null, dialog);
     dialog.remove();
+    dispatchEvent(new Event('refresh'));
   });
-  render(h(Confirmation, { action, close: () => dialog.close() }), dialog);
+  render(h(Confirmation, { action, close: () => dialog.close(), closed: closed.signal }), dialog);
   dialog.showModal();
 }

@@ -2,6 +2,7 @@
 
 import { h } from './lib/preact.js';
 import { escaped, toText } from './bytes.js';
+import { indented } from './json.js';
 
 /** @typedef {{ sign: ' ' | '-' | '+', text: string, other?: string }} Line `other` is the line that it replaces, or is replaced by */
 
@@ -13,6 +14,7 @@ const CONTEXT = 2;
 /** Of a longer line, only a part is shown. It begins LEAD characters before the first change. */
 const WIDTH = 300;
 const LEAD = 60;
+const LONGEST_WORD = 20;
 
 /** @type {Line} stands for unchanged lines that are left out */
 const GAP = { sign: ' ', text: '' };
@@ -77,13 +79,34 @@ function pair(lines) {
   }
 }
 
+/**
+ * Where a line differs from the other one, widened to whole words unless they are long.
+ *
+ * @param {string} text @param {string} other
+ */
+function changedPart(text, other) {
+  const shorter = Math.min(text.length, other.length);
+  let [head, tail] = [0, 0];
+  while (head < shorter && text[head] === other[head]) head++;
+  while (head + tail < shorter && text.at(-1 - tail) === other.at(-1 - tail)) tail++;
+  const end = text.length - tail;
+  const before = /[\w.\x80-\uffff]*$/.exec(text.slice(Math.max(0, head - LONGEST_WORD), head))?.[0] ?? '';
+  const after = /^[\w.\x80-\uffff]*/.exec(text.slice(end, end + LONGEST_WORD))?.[0] ?? '';
+  return [head - before.length, end + after.length];
+}
+
 /** @param {Line} line @param {(text: string) => string} visible */
-function excerpt({ text, other = '' }, visible) {
-  if (text.length <= WIDTH) return visible(text);
-  let same = 0;
-  while (same < other.length && text[same] === other[same]) same++;
-  const from = Math.max(0, same - LEAD);
-  return (from > 0 ? '⋯' : '') + visible(text.slice(from, from + WIDTH)) + (from + WIDTH < text.length ? '⋯' : '');
+function excerpt({ text, other }, visible) {
+  const [start, end] = other === undefined ? [0, 0] : changedPart(text, other);
+  const from = text.length <= WIDTH ? 0 : Math.max(0, start - LEAD);
+  const to = from + WIDTH;
+  return [
+    from > 0 && '⋯',
+    visible(text.slice(from, start)),
+    start < end && h('mark', null, visible(text.slice(start, Math.min(end, to)))),
+    visible(text.slice(end, to)),
+    to < text.length && '⋯',
+  ];
 }
 
 /** @param {Line[]} lines @param {boolean} isText otherwise the lines are bytes */
@@ -91,14 +114,20 @@ function draw(lines, isText) {
   const visible = isText ? String : escaped;
   return h('pre', { class: 'difference', tabIndex: 0 },
     lines.slice(0, MOST_LINES).map((line) =>
-      h({ '-': 'del', '+': 'ins', ' ': 'span' }[line.sign], null, `${line.sign} ${line === GAP ? '⋯' : excerpt(line, visible)}`)),
+      h({ '-': 'del', '+': 'ins', ' ': 'span' }[line.sign], null, `${line.sign} `, line === GAP ? '⋯' : excerpt(line, visible))),
     lines.length > MOST_LINES && h('span', null, `⋯ and ${lines.length - MOST_LINES} more lines`));
+}
+
+/** JSON is indented, unless that hides the change. @param {string | undefined} old @param {string | undefined} now */
+function comparable(old, now) {
+  const both = [old, now].map((text) => text && indented(text));
+  return both.includes(undefined) || both[0] === both[1] ? [old, now] : both;
 }
 
 /** @param {string | undefined} before bytes; undefined if the key did not exist @param {string} after bytes */
 export function difference(before, after) {
   if (before === after) return h('p', { class: 'hint' }, 'The value is the same.');
-  const [old, now] = [toText(before ?? ''), toText(after)];
+  const [old, now] = comparable(toText(before ?? ''), toText(after));
   const isText = old !== undefined && now !== undefined;
   const lines = compare(before === undefined ? [] : (isText ? old : before).split('\n'), (isText ? now : after).split('\n'));
   pair(lines);
@@ -113,5 +142,5 @@ export function difference(before, after) {
 /** A value whose earlier version is not known. @param {string} bytes */
 export function withoutDifference(bytes) {
   const text = toText(bytes);
-  return draw(marked(' ', (text ?? bytes).split('\n')), text !== undefined);
+  return draw(marked(' ', (text === undefined ? bytes : indented(text) ?? text).split('\n')), text !== undefined);
 }

@@ -3,9 +3,11 @@
 import { Component, h } from './lib/preact.js';
 import { range, txn } from './api.js';
 import { bytesOf, escaped, fromText, shortened, toText, unescaped } from './bytes.js';
+import { equivalent } from './dialog.js';
 import { difference } from './difference.js';
-import { hex, sentence, size, writeFailure } from './format.js';
+import { hex, keyCommand, sentence, size, writeFailure } from './format.js';
 import { History } from './history.js';
+import { indented } from './json.js';
 import { Live, shown } from './live.js';
 import { button, code, submitting, valueOf } from './widgets.js';
 
@@ -46,16 +48,21 @@ function bytesIn({ text, isEscaped }) {
   return isEscaped ? unescaped(text) : fromText(text);
 }
 
-/** @extends {Component<{ text: string }, { isWhole: boolean }>} */
+/** @extends {Component<{ stored: string, formatted: string | undefined }, { isWhole: boolean, isFormatted: boolean }>} */
 class Value extends Component {
-  state = { isWhole: false };
+  state = { isWhole: false, isFormatted: true };
 
   render() {
-    const { text } = this.props;
+    const { stored, formatted } = this.props;
+    const { isFormatted } = this.state;
+    const text = isFormatted ? formatted ?? stored : stored;
     const isCut = !this.state.isWhole && text.length > SHOWN_CHARACTERS;
     return [
       h('pre', { id: 'value', tabIndex: 0 }, isCut ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text),
       isCut && h('p', { class: 'hint' }, 'This is the beginning. ', button('Show all', () => this.setState({ isWhole: true }))),
+      formatted && formatted !== stored && h('label', { class: 'hint' },
+        h('input', { id: 'formatted', type: 'checkbox', checked: isFormatted, onChange: () => this.setState({ isFormatted: !isFormatted }) }),
+        'Format JSON'),
     ];
   }
 }
@@ -69,7 +76,7 @@ function valueView(kv) {
       `Version ${kv.version}, ${size(bytes.length)}. Created at revision ${kv.create_revision}, changed at ${kv.mod_revision}.`,
       kv.lease && [' Lease ', code(hex(kv.lease)), '.'],
       isEscaped && ' Bytes that are not visible text are written as \\xNN.'),
-    h(Value, { text }),
+    h(Value, { stored: text, formatted: isEscaped ? undefined : indented(text) }),
   ];
 }
 
@@ -180,7 +187,7 @@ export class Editor extends Live {
   form(draft, kv) {
     const onInput = (/** @type {Event} */ event) => (draft.text = valueOf(event));
     return h('form', { onSubmit: submitting(() => this.save(draft, draft.base)) },
-      draft.isDeletion ? h('p', null, 'Delete this key?') : [
+      draft.isDeletion ? [h('p', null, 'Delete this key?'), equivalent(keyCommand(['del'], this.props.path, this.props.group))] : [
         h('label', { class: 'stacked' }, 'Value', h('textarea', { rows: 10, spellcheck: false, value: draft.text, onInput })),
         h('label', null,
           h('input', { type: 'checkbox', checked: draft.isEscaped, onChange: () => this.toggleEscapes(draft) }),
@@ -209,7 +216,7 @@ export class Editor extends Live {
       shown(this.current, ({ kv }) => [
         h('div', null, this.draft ? this.form(this.draft, kv) : this.overview(kv)),
         h('p', { role: 'status', class: this.message && 'notice' }, this.message),
-        this.last && h(History, { key: this.last.group, group, latest: this.last }),
+        this.last && h(History, { key: this.last.group, group, latest: this.last, isDeleted: !kv }),
       ], 'Your user may not read this key.'));
   }
 }

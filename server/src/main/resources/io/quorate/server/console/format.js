@@ -1,6 +1,7 @@
 // Numbers, times and commands as text.
 
 import { Code, hasCode, session } from './api.js';
+import { toText } from './bytes.js';
 
 /** @param {string | number | bigint | undefined} whole */
 export function number(whole) {
@@ -21,7 +22,7 @@ export function hex(id) {
 export function size(bytes) {
   const value = Number(bytes ?? 0);
   const power = Math.min(4, Math.floor(Math.log10(Math.max(1, value)) / 3));
-  return power ? `${(value / 1000 ** power).toFixed(1)} ${' kMGT'[power]}B` : `${value} B`;
+  return power ? `${Number((value / 1000 ** power).toFixed(1))} ${' kMGT'[power]}B` : `${value} B`;
 }
 
 /** @param {number} seconds */
@@ -57,14 +58,31 @@ function quoted(word) {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** A command for a POSIX shell. @param {string[]} words @param {string} [group] */
-function command(words, group = 'default') {
-  return ['quorate', ...words, ...(group === 'default' ? [] : ['--group', group])].map(quoted).join(' ');
+/**
+ * A command for a POSIX shell, with the options that reach this cluster.
+ *
+ * @param {string[]} words those after `--` are arguments, which may begin with a dash
+ * @param {string} [group] @param {string[]} [urls]
+ */
+export function commandAt(words, group = 'default', urls = session.endpoints) {
+  const options = [
+    ...(group === 'default' ? [] : ['--group', group]),
+    ...(urls.length ? ['--endpoints', urls.join(',')] : []),
+    ...(session.user ? ['--user', session.user] : []),
+  ];
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const [start, rest] = [words.slice(0, end), words.slice(end + 1)];
+  const all = rest.some((word) => word.startsWith('-')) ? [...start, ...options, '--', ...rest] : [...start, ...rest, ...options];
+  return ['quorate', ...all].map(quoted).join(' ');
 }
 
-/** The same with the options that reach this cluster. @param {string[]} words @param {string} group @param {string[]} urls */
-export function commandAt(words, group, urls) {
-  const endpoints = urls.length ? ['--endpoints', urls.join(',')] : [];
-  const user = session.user ? ['--user', session.user] : [];
-  return [command(words, group), ...[...endpoints, ...user].map(quoted)].join(' ');
+/** A command that calls only this node. @param {string[]} words */
+export function commandHere(words) {
+  return commandAt(words, 'default', [location.origin]);
+}
+
+/** @param {string[]} words @param {string} key bytes @param {string} group @returns {string | undefined} undefined unless the key is text */
+export function keyCommand(words, key, group) {
+  const text = toText(key);
+  return text === undefined ? undefined : commandAt([...words, '--', text], group);
 }

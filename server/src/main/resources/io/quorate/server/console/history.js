@@ -2,16 +2,17 @@
 
 import { Component, h } from './lib/preact.js';
 import { Code, hasCode, range } from './api.js';
-import { bytesOf } from './bytes.js';
+import { bytesOf, lengthOf } from './bytes.js';
 import { difference, withoutDifference } from './difference.js';
 import { sentence, size } from './format.js';
+import { restoreVersion } from './key-actions.js';
 import { button } from './widgets.js';
 
 /** @typedef {import('./api.js').KeyValue} KeyValue */
 
 const STEP = 5;
 
-/** @extends {Component<{ group: string, latest: KeyValue }>} */
+/** @extends {Component<{ group: string, latest: import('./editor.js').KeyValue, isDeleted: boolean }>} */
 export class History extends Component {
   /** @type {KeyValue[]} the newest first; one more than is shown, to compare with */
   versions = [];
@@ -20,7 +21,7 @@ export class History extends Component {
   isLoading = false;
   /** @type {unknown} */
   error;
-  /** @type {import('./widgets.js').Children} drawn once for each load, because values can be large */
+  /** @type {{ kv: KeyValue, changes: import('./widgets.js').Children }[]} drawn once for each load, because values can be large */
   items = [];
 
   componentDidMount() {
@@ -55,12 +56,22 @@ export class History extends Component {
         else isCompacted = true;
       }
       Object.assign(this, { versions, isCompacted, error: undefined });
-      this.items = versions.slice(0, this.wanted).map((kv, index) => item(kv, versions[index + 1]));
+      this.items = versions.slice(0, this.wanted).map((kv, index) => ({ kv, changes: changesOf(kv, versions[index + 1]) }));
     } catch (error) {
       this.error = error;
     }
     this.isLoading = false;
     this.forceUpdate();
+  }
+
+  /** @param {KeyValue} kv */
+  heading(kv) {
+    const { group, latest, isDeleted } = this.props;
+    const restore = () => restoreVersion(group, kv, isDeleted ? undefined : latest, latest.group);
+    return h('div', { class: 'row' },
+      h('strong', null, `Version ${kv.version}`),
+      h('span', { class: 'hint' }, `revision ${kv.mod_revision}, ${size(lengthOf(kv.value))}`),
+      (isDeleted || kv.mod_revision !== latest.mod_revision) && button('Restore…', restore, `version ${kv.version}`));
   }
 
   render() {
@@ -71,7 +82,7 @@ export class History extends Component {
     const hasMore = this.versions.length > this.wanted;
     return h('div', { id: 'history' },
       h('h3', null, 'History'),
-      h('ol', null, this.items),
+      h('ol', null, this.items.map(({ kv, changes }) => h('li', { key: kv.mod_revision }, this.heading(kv), changes))),
       this.error
         ? h('p', { class: 'notice bad' }, sentence(this.error), ' ', button('Try again', () => this.load()))
         : hasMore && button('Show older versions', more),
@@ -80,10 +91,7 @@ export class History extends Component {
 }
 
 /** @param {KeyValue} kv @param {KeyValue | undefined} earlier */
-function item(kv, earlier) {
+function changesOf(kv, earlier) {
   const value = bytesOf(kv.value);
-  return h('li', { key: kv.mod_revision },
-    h('strong', null, `Version ${kv.version}`),
-    h('span', { class: 'hint' }, ` revision ${kv.mod_revision}, ${size(value.length)}`),
-    earlier || kv.version === '1' ? difference(earlier && bytesOf(earlier.value), value) : withoutDifference(value));
+  return earlier || kv.version === '1' ? difference(earlier && bytesOf(earlier.value), value) : withoutDifference(value);
 }

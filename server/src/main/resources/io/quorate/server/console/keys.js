@@ -1,12 +1,16 @@
 // The view of the keys of one group.
 
 import { Component, h } from './lib/preact.js';
-import { escaped, shortened, unescaped } from './bytes.js';
+import { escaped, folderOf, shortened, unescaped } from './bytes.js';
 import { Editor } from './editor.js';
 import { Feed } from './feed.js';
 import { clock, counted, hex, sentence } from './format.js';
+import { deleteKeys, exportKeys } from './key-actions.js';
 import { list } from './listing.js';
 import { Live, shown } from './live.js';
+import { MachineSection } from './machine.js';
+import { Matches } from './matches.js';
+import { previewsOf } from './previews.js';
 import { go, href } from './route.js';
 import { badge, button, code, empty, pager, section, submitting, table, valueOf } from './widgets.js';
 
@@ -49,12 +53,12 @@ class Search extends Component {
     const onInput = (/** @type {Event} */ event) => (this.text = valueOf(event));
     const openKey = () => this.open((key) => {
       if (!key) throw new Error('enter the name of the key first');
-      return { key, prefix: key.slice(0, key.lastIndexOf('/') + 1) };
+      return { key, prefix: folderOf(key) };
     });
     return h('form', { id: 'search', onSubmit: submitting(() => this.open((prefix) => ({ prefix }))) },
       h('div', { class: 'row' },
-        h('label', { class: 'grow' }, 'Prefix or key', h('input', { spellcheck: false, value: this.text, onInput })),
-        h('button', { type: 'submit', class: 'primary' }, 'List'),
+        h('label', { class: 'grow' }, 'Key', h('input', { spellcheck: false, placeholder: 'a prefix, or a part of a name', value: this.text, onInput })),
+        h('button', { type: 'submit', class: 'primary' }, 'Find'),
         button('Open or create key', openKey)),
       this.error && h('p', { class: 'notice bad', role: 'alert' }, this.error));
   }
@@ -65,10 +69,14 @@ class Folder extends Live {
   /** @type {string[]} where the earlier pages begin */
   earlier = [];
   isRedrawDue = false;
+  /** @type {Map<string, import('./previews.js').Preview>} */
+  previews = new Map();
 
   listing = this.poll(3000, async (signal) => {
     const { group, prefix, from } = this.props.route;
-    return { from, ...(await list(prefix, from, { group, signal })) };
+    const listing = await list(prefix, from, { group, signal });
+    this.previews = await previewsOf(listing, this.previews, { group, signal });
+    return { from, ...listing };
   });
 
   feed = new Feed(this.props.route.group, this.props.route.prefix, () => {
@@ -103,8 +111,11 @@ class Folder extends Live {
     const link = kv
       ? h('a', { href: href({ ...route, key: path, revision: '' }), 'aria-current': path === route.key }, name)
       : h('a', { href: href({ view: route.view, group: route.group, prefix: path }), class: 'folder' }, name);
-    const content = kv ? [`version ${kv.version}`, kv.lease && [', lease ', code(hex(kv.lease))]] : counted(count, 'key');
-    return { key: path, cells: [link, content, kv?.mod_revision] };
+    if (!kv) return { key: path, cells: [link, h('span', { class: 'hint' }, counted(count, 'key')), null, null] };
+    const preview = this.previews.get(kv.key);
+    const value = preview?.text ? h('code', { class: 'preview', title: preview.text }, preview.text) : h('span', { class: 'hint' }, preview ? 'empty' : '…');
+    const lease = kv.lease && h('div', { class: 'hint' }, 'lease ', code(hex(kv.lease)));
+    return { key: path, cells: [link, [value, lease], preview?.size, kv.mod_revision] };
   }
 
   /** @param {import('./listing.js').Listing & { from: string }} listing */
@@ -117,10 +128,14 @@ class Folder extends Live {
       go({ ...route, from: next });
     };
     return [
-      table(['Name', 'Content', 'Revision'], entries.map((entry) => this.row(entry))),
+      table(['Name', 'Value', 'Size', 'Revision'], entries.map((entry) => this.row(entry))),
       pager(from === route.from ? `${counted(total, 'key')} in all` : 'Loading…',
         from !== '' && (() => go({ ...route, from: this.earlier.pop() })),
         next !== undefined && forward),
+      h('div', { class: 'row actions' },
+        button('Export…', () => exportKeys(route.group, route.prefix)),
+        route.prefix && button(route.prefix.endsWith('/') ? 'Delete folder…' : 'Delete these keys…',
+          () => deleteKeys(route.group, route.prefix, total))),
     ];
   }
 
@@ -145,9 +160,11 @@ class Folder extends Live {
     const { group, key, revision } = route;
     const changed = this.feed.changes.find((change) => change.key === key)?.revision;
     return h('div', { class: 'columns even' },
-      section('listing', 'Keys', breadcrumbs(route),
-        shown(this.listing, (listing) => this.entries(listing),
-          'Your user may not read all keys with this prefix. Enter a prefix that your roles allow.')),
+      h('div', { class: 'side' },
+        section('listing', 'Keys', breadcrumbs(route),
+          shown(this.listing, (listing) => this.entries(listing),
+            'Your user may not read all keys with this prefix. Enter a prefix that your roles allow.')),
+        route.prefix !== folderOf(route.prefix) && h(Matches, { route })),
       h('div', { class: key ? 'side first' : 'side' },
         key && h(Editor, { key, group, path: key, revision, changed }),
         this.changes()));
@@ -156,5 +173,6 @@ class Folder extends Live {
 
 /** @param {{ route: Route }} props */
 export function KeysView({ route }) {
-  return [h(Search, { route }), h(Folder, { key: route.prefix, route })];
+  const { group, prefix } = route;
+  return [h(MachineSection, { group }), h(Search, { route }), h(Folder, { key: prefix, route })];
 }

@@ -9,7 +9,7 @@ import { below, bytesOf, endOf } from './bytes.js';
  * @property {string} path the bytes of a key, or of a folder with its last slash
  * @property {import('./api.js').KeyValue} [kv] missing for a folder
  * @property {string} [count] the keys in a folder
- * @typedef {{ entries: Entry[], next: string | undefined, total: string }} Listing
+ * @typedef {{ entries: Entry[], next: string | undefined, total: string, groupNumber: number | undefined }} Listing
  */
 
 const PAGE = 25;
@@ -55,9 +55,9 @@ export async function list(prefix, from, options) {
   const entries = found.slice(0, PAGE);
   const folders = entries.filter((entry) => !entry.kv);
   const paths = [prefix, ...folders.map((folder) => folder.path)];
-  const { responses = [] } = await txn(
+  const { header, responses = [] } = await txn(
     { success: paths.map((path) => ({ request_range: { ...below(path), count_only: true } })) }, options);
   const [total, ...counts] = responses.map((response) => response.response_range?.count ?? '0');
   folders.forEach((folder, index) => (folder.count = counts[index]));
-  return { entries, next: found[PAGE]?.path, total };
+  return { entries, next: found[PAGE]?.path, total, groupNumber: header.group };
 }

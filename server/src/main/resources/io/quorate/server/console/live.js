@@ -40,10 +40,11 @@ export class Poll {
     return !this.error && Date.now() - this.at < this.#millis + GRACE_MILLIS;
   }
 
-  /** Loads until {@link stop}. It pauses in a hidden tab, and during a login. */
+  /** Loads until {@link stop}. It pauses in a hidden tab, and during a login. The event `refresh` ends its wait. */
   async start() {
     const { signal } = this.#stopped;
     document.addEventListener('visibilitychange', () => this.refresh(), { signal });
+    addEventListener('refresh', () => this.refresh(), { signal });
     while (!signal.aborted) {
       this.#isWanted = false;
       if (!document.hidden && !session.needsLogin) await this.#loadOnce(signal);

@@ -1,16 +1,18 @@
 // What the node knows about the cluster. It answers this without a quorum.
 
-import { call } from './api.js';
+import { call, session } from './api.js';
 import { hex } from './format.js';
 
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
- *   size_on_disk?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[] }} Group
+ *   size_on_disk?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
+ *   settings?: { quota_bytes?: string } }} Group
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
  *   lags?: { group: string, entries: string }[] }} Report
  * @typedef {{ ID: string, clientURLs?: string[], isLearner?: boolean }} Member
  * @typedef {Report & { urls: string[], isLearner: boolean }} Node
- * @typedef {{ group: string, age_millis?: string, description: string, reason: string }} LeaderEvent
+ * @typedef {{ group: string, age_millis?: string, description: string, reason: string, protocol: string,
+ *   era?: string, term?: string, leader?: string, cause?: string }} LeaderEvent
  * @typedef {{ self: string, nodes: Node[], groups: Group[], events: LeaderEvent[], at: number }} Overview
  */
 
@@ -31,6 +33,7 @@ export async function loadOverview(signal) {
   });
   nodes.sort((a, b) => NAMES.compare(a.name, b.name));
   groups.sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || NAMES.compare(a.name, b.name));
+  session.endpoints = nodes.flatMap((node) => node.urls.slice(0, 1));
   return { self: overview.header.member_id, nodes, groups, events: overview.events ?? [], at: Date.now() };
 }
 
@@ -45,9 +48,10 @@ export function nameOf(overview, id) {
   return overview.nodes.find((node) => node.id === id)?.name ?? hex(id);
 }
 
-/** The client URLs of all members. @param {Overview} overview */
-export function endpointsOf(overview) {
-  return overview.nodes.flatMap((node) => node.urls.slice(0, 1));
+/** The storage quota at this node, in bytes; Infinity for none. @param {Group} group */
+export function quotaOf({ settings }) {
+  const bytes = Number(settings?.quota_bytes ?? 0);
+  return bytes > 0 ? bytes : Infinity;
 }
 
 /** @param {Node} node @returns {string | undefined} */

@@ -1,7 +1,7 @@
 // Finds what is wrong with a cluster, and says what to do about it.
 
-import { commandAt, counted } from './format.js';
-import { endpointsOf, nameOf } from './overview.js';
+import { commandAt, counted, size } from './format.js';
+import { nameOf, quotaOf } from './overview.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -12,42 +12,23 @@ import { endpointsOf, nameOf } from './overview.js';
 /** A smaller lag can come from the different times at which the nodes report. */
 const NOTABLE_LAG = 5000;
 
-/** @type {Record<string, string>} */
-const ADVICE = {
-  ELECTION_TIMEOUT: 'Check that node and the network. If it was only slow, raise --election-timeout.',
-  CONNECTION_LOST: 'Check that node, unless you stopped it.',
-  CANDIDATE: 'If this repeats, look for the reason in the console or the log of that node.',
-  STEPPED_DOWN: 'The console of that node shows why.',
-  NO_QUORUM: 'Check the other nodes and the network.',
-  IMPAIRED: 'Check the disk for errors, and for other programs that load it.',
-  HEARD_AGAIN: 'If this repeats, check the network between the two nodes.',
-  NAMED: 'This is normal for a new group, and after a change of members or protocol.',
-  WITHHELD: 'See the error in the log of this node.',
-};
-
-/** What to do about a change of leader; empty if nothing. @param {string} reason */
-export function adviceFor(reason) {
-  return ADVICE[reason] ?? '';
-}
+/** A group or a disk that is fuller gets a warning. */
+const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
 
 /** @param {string[]} names */
 function some(names) {
   return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${counted(names.length - 3, 'other')}` : '');
 }
 
-/** @param {Overview} overview @param {string[]} words @param {string} [group] */
-function command(overview, words, group = 'default') {
-  return commandAt(words, group, endpointsOf(overview));
-}
-
-/** @param {Overview} overview @param {import('./overview.js').Node} node @returns {Problem[]} */
-function ofNode(overview, node) {
+/** @param {import('./overview.js').Node} node @param {boolean} isInDev @returns {Problem[]} */
+function ofNode(node, isInDev) {
   if (!node.is_connected) {
-    return [{
+    return [isInDev ? { level: 'bad', what: `${node.name} does not answer.`, remedy: 'Start it under Nodes.' } : {
       level: 'bad',
       what: `${node.name} does not answer.`,
-      remedy: 'Start it, or check the network. If its data are lost, replace it:',
-      commands: [command(overview, ['member', 'replace', node.name])],
+      remedy: 'If it runs, check the network. Otherwise start it with its usual flags and data, and it catches up.'
+        + ' Watch it return with the first command. Use the second only if its data are lost.',
+      commands: [commandAt(['status', '--watch']), commandAt(['member', 'replace', node.name])],
     }];
   }
   const behind = (node.lags ?? []).filter((lag) => Number(lag.entries) >= NOTABLE_LAG);
@@ -60,7 +41,7 @@ function ofNode(overview, node) {
 
 /** @param {Overview} overview @param {import('./overview.js').Group} group @returns {Problem[]} */
 function ofAlarms(overview, { name, alarms = [], revision = '0' }) {
-  const disarm = command(overview, ['alarm', 'disarm'], name);
+  const disarm = commandAt(['alarm', 'disarm'], name);
   return alarms.map(({ alarm, memberID }) => {
     const node = nameOf(overview, memberID);
     if (alarm === 'NOSPACE') {
@@ -68,7 +49,7 @@ function ofAlarms(overview, { name, alarms = [], revision = '0' }) {
         level: 'bad',
         what: `The group ${name} has reached its storage quota on ${node}, and refuses puts.`,
         remedy: 'Delete keys that you do not need. Then discard the history, free the space and end the alarm:',
-        commands: [command(overview, ['compact', revision], name), command(overview, ['defrag'], name), disarm],
+        commands: [commandAt(['compact', revision], name), commandAt(['defrag'], name), disarm],
       };
     }
     if (alarm === 'CORRUPT') {
@@ -77,7 +58,7 @@ function ofAlarms(overview, { name, alarms = [], revision = '0' }) {
         what: `The replicas of ${name} hold different data, and refuse writes.`,
         remedy: `Stop ${memberID ? node : 'the nodes that differ'}, and move the data directory away.`
           + ' Then end the alarm, and replace the member:',
-        commands: memberID ? [disarm, command(overview, ['member', 'replace', node])] : [command(overview, ['hashkv'], name), disarm],
+        commands: memberID ? [disarm, commandAt(['member', 'replace', node])] : [commandAt(['hashkv'], name), disarm],
       };
     }
     return { level: 'warn', what: `A client has raised an alarm in ${name}.`, remedy: 'To end it:', commands: [disarm] };
@@ -110,29 +91,64 @@ function ofStatus({ refusals = [], warnings = [] }) {
   ];
 }
 
+/** @param {Overview} overview @param {Map<string, import('./activity.js').Report>} reports @returns {Problem[]} */
+function ofSpace(overview, reports) {
+  const groups = overview.groups.filter((group) => !group.alarms && Number(group.size_on_disk) > NEARLY_FULL.quota * quotaOf(group));
+  const nodes = [...reports.values()].filter((report) =>
+    Number(report.disk_free_bytes ?? 0) < (1 - NEARLY_FULL.disk) * Number(report.disk_bytes ?? 0));
+  return [
+    ...groups.map((group) => /** @type {Problem} */ ({
+      level: 'warn',
+      what: `The group ${group.name} takes ${size(group.size_on_disk)} of its quota of ${size(quotaOf(group))}.`,
+      remedy: 'At the quota, it refuses puts. Raise the quota, or discard the history and free the space:',
+      commands: [commandAt(['compact', group.revision ?? '0'], group.name), commandAt(['defrag'], group.name)],
+    })),
+    ...nodes.map(({ id, disk_free_bytes }) => /** @type {Problem} */ ({
+      level: 'warn',
+      what: `The disk of ${nameOf(overview, id)} has only ${size(disk_free_bytes)} free.`,
+      remedy: 'Free some space before the node fails to write.',
+    })),
+  ];
+}
+
 /**
  * Without a majority, this node cannot tell which others are down, and no member can be replaced.
  *
- * @param {Overview} overview @returns {Problem[]}
+ * @param {Overview} overview @param {boolean} isInDev @returns {Problem[]}
  */
-function ofNodes(overview) {
-  const { nodes } = overview;
+function ofNodes({ nodes, groups }, isInDev) {
   const voters = nodes.filter((node) => !node.isLearner);
   const silent = voters.filter((node) => !node.is_connected).map((node) => node.name);
-  return 2 * silent.length < voters.length ? nodes.flatMap((node) => ofNode(overview, node)) : [{
-    level: 'bad',
-    what: `This node reaches no majority. It gets no answer from ${some(silent)}.`,
-    remedy: 'Start the nodes that are down, or repair the network. If their data are lost, see "A lost quorum"'
-      + ' in docs/operations.md.',
+  const [up, majority] = [voters.length - silent.length, Math.floor(voters.length / 2) + 1];
+  if (up < majority) {
+    return [{
+      level: 'bad',
+      what: `This node reaches no majority. It gets no answer from ${some(silent)}.`,
+      remedy: isInDev ? 'Start a node under Nodes.' : 'Start the nodes that are down, or repair the network. If their'
+        + ' data are lost, see "A lost quorum" in docs/operations.md.',
+    }];
+  }
+  const hasCustomQuorums = groups.some((group) => /\d (elect|decide)/.test(group.options ?? ''));
+  /** @type {Problem[]} */
+  const margin = silent.length === 0 || up > majority ? [] : [{
+    level: 'warn',
+    what: 'One more failure stops the cluster.',
+    remedy: `${up} of ${voters.length} voters answer, and a majority is ${majority}. Do not restart or upgrade another node now.`
+      + (hasCustomQuorums ? ' Groups with custom quorums may need more or fewer.' : ''),
   }];
+  return [...nodes.flatMap((node) => ofNode(node, isInDev)), ...margin];
 }
 
-/** @param {Overview} overview @param {Status} status */
-export function problemsOf(overview, status) {
+/**
+ * @param {Overview} overview @param {Status} status @param {Map<string, import('./activity.js').Report>} reports
+ * @param {boolean} isInDev whether the console can start nodes
+ */
+export function problemsOf(overview, status, reports, isInDev) {
   return [
-    ...ofNodes(overview),
+    ...ofNodes(overview, isInDev),
     ...ofLeaders(overview),
     ...overview.groups.flatMap((group) => ofAlarms(overview, group)),
+    ...ofSpace(overview, reports),
     ...ofStatus(status),
   ];
 }

@@ -5,7 +5,7 @@ import { number } from './format.js';
 
 /** @typedef {import('./lib/preact.js').ComponentChildren} Children */
 
-/** @param {string} id @param {string} title @param {Children[]} content */
+/** @param {string} id @param {Children} title @param {Children[]} content */
 export function section(id, title, ...content) {
   return h('section', { id, 'aria-labelledby': `${id}-title` }, h('h2', { id: `${id}-title` }, title), ...content);
 }
@@ -18,6 +18,16 @@ export function empty(text) {
 /** @param {string} text */
 export function code(text) {
   return h('code', null, text);
+}
+
+/** Its lines break between words, not at the dashes of options. @param {string} text */
+export function commandBlock(text) {
+  return h('pre', { class: 'command' }, text.split(/(\s)/).map((word) => (word.startsWith('-') ? h('span', null, word) : word)));
+}
+
+/** A cell with details below its main text. @param {Children} main @param {Children} details */
+export function twoLines(main, details) {
+  return h('div', { class: 'lines' }, h('div', null, main), details && h('div', { class: 'hint' }, details));
 }
 
 /** A state, told by a sign and words as well as by colour. @param {'good' | 'warn' | 'bad'} level @param {string} text */

@@ -41,6 +41,12 @@ public final class Browser implements AutoCloseable {
           "ArrowRight", 39,
           "ArrowDown", 40);
 
+  private static final String PREFERENCES =
+      """
+      {"profile": {"content_settings": {"exceptions": {"auto_select_certificate":
+        {"https://127.0.0.1:*,*": {"setting": {"filters": [{}]}}}}}}}
+      """;
+
   private final List<String> problems = new CopyOnWriteArrayList<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final Path profile;
@@ -58,10 +64,23 @@ public final class Browser implements AutoCloseable {
       tab.call(domain + ".enable", Map.of());
     }
     tab.call("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+    tab.call(
+        "Page.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", profile.toString()));
     resize(1280, 900);
   }
 
   public static Browser start() throws IOException {
+    return start(Map.of());
+  }
+
+  /// A browser with the certificates of a home directory. It sends its client certificate without
+  /// asking, because a headless browser shows no dialog.
+  public static Browser startWithHome(Path home) throws IOException {
+    return start(Map.of("HOME", home.toString(), "XDG_DATA_HOME", home + "/.local/share"));
+  }
+
+  private static Browser start(Map<String, String> environment) throws IOException {
     var program =
         Stream.of("chromium", "chromium-browser", "google-chrome")
             .flatMap(name -> Tools.onPath(name).stream())
@@ -69,6 +88,8 @@ public final class Browser implements AutoCloseable {
             .orElseThrow(() -> Tools.missing("chromium", "install it and put it on PATH"));
     var target = Files.createDirectories(Path.of("target").toAbsolutePath());
     var profile = Files.createTempDirectory(target, "chromium");
+    Files.writeString(
+        Files.createDirectory(profile.resolve("Default")).resolve("Preferences"), PREFERENCES);
     var command =
         new ArrayList<>(
             List.of(
@@ -88,8 +109,10 @@ public final class Browser implements AutoCloseable {
       command.add("--no-sandbox"); // Chromium's sandbox refuses root
     }
     command.add("about:blank");
+    var builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
     var process =
-        new ProcessBuilder(command)
+        builder
             .redirectErrorStream(true)
             .redirectOutput(target.resolve("chromium.log").toFile())
             .start();
@@ -134,6 +157,13 @@ public final class Browser implements AutoCloseable {
     var result = tab.call("Page.navigate", Map.of("url", url));
     assertThat(result.get("errorText")).as(url).isNull();
     awaitTrue("location.href !== 'about:blank' && document.readyState === 'complete'");
+  }
+
+  /// Waits until the page has moved to another origin by itself. Evaluations fail meanwhile.
+  public void awaitVisit(String origin) {
+    patiently()
+        .ignoreExceptionsInstanceOf(AssertionError.class)
+        .until(() -> eval("location.origin").getAsString().equals(origin));
   }
 
   /// The value of a JavaScript expression. A promise is awaited.
@@ -232,6 +262,13 @@ public final class Browser implements AutoCloseable {
           "Input.dispatchKeyEvent",
           Map.of("type", type, "key", key, "windowsVirtualKeyCode", code, "text", text));
     }
+  }
+
+  /// Waits until a file is downloaded. It is deleted when the browser closes.
+  public Path awaitDownload(String name) {
+    var file = profile.resolve(name);
+    patiently().until(() -> Files.exists(file) && Files.size(file) > 0);
+    return file;
   }
 
   public void resize(int width, int height) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.api.quorate.ActivityRequest;
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.ReservedPart;
@@ -20,8 +22,11 @@ import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +35,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The console's views of the cluster and of locks, and its actions, with three nodes.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -71,23 +77,82 @@ class ConsoleIT {
 
   @Test
   void clusterViewShowsNodesGroupsAndRates() throws Exception {
-    browser.open(page.origin() + "/console");
+    browser.open(page.origin() + "/");
     browser.awaitText("#problems", "No problems");
     for (var member : client.membership().list()) {
       page.awaitRow("#nodes", member.name(), Long.toHexString(member.nodeId()), "up", "none");
     }
     page.awaitRow("#groups", "orders");
-    page.awaitRow("#events", "is the leader in term");
-    try (var first = QuorateClient.connect(cluster.addresses().getFirst())) {
+    page.awaitRow("#events", "orders");
+    page.awaitRow("#nodes", "http://" + cluster.addresses().getLast(), "for ", "heap", "B free");
+    page.awaitRow("#groups", "default", "of 2.1 GB");
+    assertThat(browser.text("#nodes")).doesNotContain("Stop");
+    var stop = "fetch('../quorate/v1/Dev/Stop', {method: 'POST'}).then(answer => answer.text())";
+    assertThat(browser.eval(stop).getAsString()).contains("only quorate dev");
+
+    try (var other = QuorateClient.connect(cluster.addresses().getLast())) {
       await()
           .atMost(Cluster.PATIENCE)
           .until(() -> {
-            first.put("load", "1");
-            first.get("load");
-            return browser.text("#rates strong").matches("([\\d.,]*[1-9][\\d.,]*\\n?){6}");
+            other.put("load", "1");
+            other.get("load");
+            var ofOther =
+                browser
+                    .text("#rates .legend")
+                    .lines()
+                    .filter(line -> line.startsWith(nameOf(3) + " "));
+            return ofOther.filter(line -> line.matches("\\S+ [\\d.,]*[1-9][\\d.,]*")).count() == 4;
           });
     }
     page.looksRight("cluster");
+  }
+
+  @Test
+  void nodeReportsTheEarlierRequestsOfAnother() {
+    try (var asked = Node.at(cluster.addresses().getFirst());
+        var other = QuorateClient.connect(cluster.addresses().get(1))) {
+      IntStream.range(0, 7).forEach(i -> other.delete("missing"));
+      var name = nameOf(2);
+      long id =
+          client.membership().list().stream()
+              .filter(member -> member.name().equals(name))
+              .findFirst()
+              .orElseThrow()
+              .nodeId();
+      await()
+          .atMost(Cluster.PATIENCE)
+          .until(() ->
+              GroupsGrpc.newBlockingStub(asked.channel())
+                      .activity(ActivityRequest.getDefaultInstance())
+                      .getNodesList()
+                      .stream()
+                      .filter(node -> node.getId() == id)
+                      .flatMap(node -> node.getSamplesList().stream())
+                      .mapToInt(sample -> sample.getWrites().getCount())
+                      .sum()
+                  >= 7);
+    }
+  }
+
+  /// The two names differ only in case, so one snapshot needs a suffix.
+  @Test
+  void groupIsCreatedAndABackupIsSaved(@TempDir Path folder) throws Exception {
+    page.open("cluster");
+    browser.click("#groups button", "Create group");
+    browser.type("dialog input", "Default");
+    page.confirm("quorate group create Default --protocol raft", "is created");
+    client.inGroup("Default").put("large", "x".repeat(1_000_000));
+
+    browser.click("#groups button", "Save backup");
+    var archive = page.download("--all-groups");
+    Cluster.run(
+            List.of(
+                "tar", "-xf", archive.toString(), "-C", folder.toString(), "--strip-components=1"))
+        .success();
+    assertThat(Cluster.run(Cluster.quorate("snapshot", "status", folder.toString())).success())
+        .contains("default", "Default", "orders");
+    assertThat(folder.resolve("Default~1.db")).exists();
+    client.groups().delete("Default");
   }
 
   /// One of the two moves starts at a leader that is not the console's node.
@@ -124,6 +189,7 @@ class ConsoleIT {
     page.looksRight("dialog");
     page.confirm("quorate protocol switch zab --group orders", "uses Zab now");
     page.awaitRow("#groups", "orders", "Zab");
+    page.awaitRow("#events", "is the leader in epoch", "switched from Multi-Paxos to Zab");
     assertThat(orders().protocol()).isEqualTo("zab");
   }
 
@@ -220,7 +286,9 @@ class ConsoleIT {
     cluster.stop(3);
     browser.awaitText("#problems", third + " does not answer");
     browser.awaitText("#problems", "quorate member replace " + third);
+    browser.awaitText("#problems", "One more failure stops the cluster");
     page.awaitRow("#nodes", third, "no answer", "unknown");
+    page.looksRight("one-down");
 
     cluster.stop(2);
     browser.awaitText("#trouble", "No quorum");

@@ -2,6 +2,7 @@ package io.quorate.system.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyRange;
 import io.quorate.client.KeyValue;
@@ -12,6 +13,9 @@ import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Transaction;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.system.ByteCounter;
+import io.quorate.system.Cluster;
+import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -93,6 +97,13 @@ class ConsoleKeysIT {
     browser.type("#search input", "users/0999");
     browser.press("Enter");
     browser.awaitText("#listing .pager", "10 keys in all");
+
+    browser.type("#search input", "99");
+    browser.press("Enter");
+    browser.awaitText("#matches", "100 matches");
+    browser.click("#matches button", "Search further");
+    browser.click("#matches button", "Search further");
+    browser.awaitText("#matches", "80 matches. 10,001 keys searched.");
   }
 
   @Test
@@ -121,6 +132,71 @@ class ConsoleKeysIT {
     browser.click("#key button", "Delete key");
     page.awaitRow("#feed", "app/config", "deleted");
     assertThat(client.get("app/config")).isEmpty();
+  }
+
+  @Test
+  void jsonIsFoundFormattedComparedAndRestored() throws Exception {
+    var first = "{\"id\":9223372036854775807,\"text\":\"a, {\\\"b\",\"percent\":10}";
+    client.put("config/Flags.json", first);
+    client.put("config/Flags.json", first.replace(":10", ":15"));
+    page.open("keys");
+    browser.type("#search input", "flags");
+    browser.press("Enter");
+    browser.click("#matches a", "config/Flags.json");
+    browser.awaitText("#value", "{\n  \"id\": 9223372036854775807,\n  \"text\": \"a, {\\\"b\",\n");
+    browser.awaitText("#history li:first-child ins", "+   \"percent\": 15");
+    assertThat(browser.text("#history mark")).isEqualTo("10\n15");
+    page.looksRight("json");
+
+    browser.click("#history button", "Restore… version 1");
+    client.put("config/Flags.json", "theirs");
+    page.confirm("quorate get --rev=", "The key has changed");
+    browser.awaitText("#history", "Version 3");
+    browser.click("#history button", "Restore… version 1");
+    page.confirm("quorate put config/Flags.json", "Restored");
+    assertThat(valueOf("config/Flags.json")).isEqualTo(first);
+  }
+
+  @Test
+  void folderIsListedWithValuesExportedAndDeleted() throws Exception {
+    for (int i = 0; i < 30; i++) {
+      client.put("-old/" + i, "<b>größe</b> " + i);
+    }
+    client.put(Put.of(ByteSequence.of("-old/binary"), bytes("ff00")));
+    client.put("-old0", "follows the folder");
+    page.open("keys?prefix=-old/");
+    page.awaitRow("#listing", "<b>größe</b> 17", "17 B");
+
+    browser.click("#listing button", "Export");
+    var file = page.download("-- -old/");
+    var command =
+        Cluster.quorate(
+            "get",
+            "--prefix",
+            "-o=json",
+            "--endpoints=" + cluster.addresses().getFirst(),
+            "--",
+            "-old/");
+    assertThat(JsonParser.parseString(Files.readString(file)))
+        .isEqualTo(JsonParser.parseString(Cluster.run(command).success()));
+
+    browser.click("#listing button", "Delete folder");
+    page.confirm("quorate del --prefix", "Deleted 31 keys");
+    assertThat(client.get(Query.of(KeyRange.prefix("-old"))).count()).isEqualTo(1);
+  }
+
+  @Test
+  void machineIsShownDuringAnUpgrade() throws Exception {
+    try (var older = client.replicate("sums", "raft", ByteCounter.type(1));
+        var newer = client.replicate("sums", "raft", ByteCounter.type(2))) {
+      page.open("keys?group=sums&prefix=quorate/machine/");
+      page.awaitRow("#machine", "byte-counter", "0 commands", "1 of version 1", "1 of version 2");
+      page.looksRight("machine");
+      ByteCounter.causeSnapshot(older);
+      page.awaitRow("#machine", ByteCounter.COMMANDS_PER_SNAPSHOT + " commands, 8 B");
+      assertThat(browser.text("#machine [data-label=Version]")).isEqualTo("" + newer.version());
+    }
+    page.awaitRow("#machine", "1 or higher", "none");
   }
 
   @Test

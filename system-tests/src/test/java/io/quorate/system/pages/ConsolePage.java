@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonPrimitive;
 import io.quorate.embedded.EmbeddedCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 /// The console of a cluster's first node, in a browser.
@@ -34,6 +35,23 @@ record ConsolePage(Browser browser, String origin) {
     browser.awaitText("dialog [role=status]", outcome);
     browser.click("dialog .close");
     browser.awaitTrue("!document.querySelector('dialog')");
+  }
+
+  /// Confirms the open dialog, which then closes by itself.
+  void confirm(String command) {
+    browser.awaitText("dialog .command", command);
+    browser.click("dialog .primary");
+    browser.awaitTrue("!document.querySelector('dialog')");
+  }
+
+  /// Confirms the open dialog, and returns the file that its outcome names first.
+  Path download(String command) {
+    browser.awaitText("dialog .command", command);
+    browser.click("dialog .primary");
+    browser.awaitText("dialog .good", " has ");
+    var name = browser.text("dialog .good").split(" ", 2)[0];
+    browser.click("dialog .close");
+    return browser.awaitDownload(name);
   }
 
   /// Checks that the view fits a wide and a narrow window, and saves a screenshot of each.

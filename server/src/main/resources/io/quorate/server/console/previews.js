@@ -1,0 +1,56 @@
+// The beginnings of the values in a list. The store sends only whole values, so each is read once.
+
+import { range } from './api.js';
+import { bytesOf, escaped, toText } from './bytes.js';
+import { size } from './format.js';
+
+/** @typedef {{ version: string, text: string, size: string }} Preview */
+
+const SHOWN_BYTES = 60;
+const AT_ONCE = 3;
+
+/** One load reads no further value after this many bytes. The next one continues. */
+const BUDGET = 2_000_000;
+
+/** @param {string} bytes */
+function beginningOf(bytes) {
+  const compact = bytes.slice(0, 10 * SHOWN_BYTES).replace(/\n[\t\n ]*/g, ' ');
+  const isCut = compact.length > SHOWN_BYTES || bytes.length > 10 * SHOWN_BYTES;
+  // The cut may have split a character.
+  const start = isCut ? compact.slice(0, SHOWN_BYTES).replace(/[\xc2-\xf4][\x80-\xbf]*$/, '') : compact;
+  return (toText(start) ?? escaped(bytes.slice(0, SHOWN_BYTES / 3))) + (isCut ? '…' : '');
+}
+
+/** @param {import('./api.js').KeyValue} kv @param {number | undefined} group its number */
+function versionOf(kv, group) {
+  return `${group} ${kv.mod_revision}`;
+}
+
+/**
+ * @param {import('./listing.js').Listing} listing
+ * @param {Map<string, Preview> | undefined} known the last result
+ * @param {import('./api.js').Options} options
+ * @returns {Promise<Map<string, Preview>>} by the key in base64. It lacks outdated previews
+ */
+export async function previewsOf({ entries, groupNumber }, known, options) {
+  /** @type {Map<string, Preview>} */
+  const previews = new Map();
+  const missing = [];
+  for (const kv of entries.flatMap((entry) => entry.kv ?? [])) {
+    const preview = known?.get(kv.key);
+    if (preview?.version === versionOf(kv, groupNumber)) previews.set(kv.key, preview);
+    else missing.push(kv);
+  }
+  // Keys that change all the time come last, so that they cannot use up the budget of each load.
+  missing.sort((a, b) => Number(a.mod_revision) - Number(b.mod_revision));
+  for (let spent = 0; missing.length > 0 && spent < BUDGET;) {
+    for (const { header, kvs } of await Promise.all(missing.splice(0, AT_ONCE).map(({ key }) => range({ key }, options)))) {
+      for (const kv of kvs ?? []) {
+        const bytes = bytesOf(kv.value);
+        previews.set(kv.key, { version: versionOf(kv, header.group), text: beginningOf(bytes), size: size(bytes.length) });
+        spent += bytes.length;
+      }
+    }
+  }
+  return previews;
+}

@@ -1,0 +1,150 @@
+// The actions that change users and roles.
+
+import { call } from './api.js';
+import { below, bytesOf, endOf, fromText, shortened, toText } from './bytes.js';
+import { confirm } from './dialog.js';
+import { commandAt } from './format.js';
+
+/** @typedef {{ permType?: string, key?: string, range_end?: string }} Permission */
+
+/** @type {Record<string, string>} */
+export const ACCESS = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
+
+const NAME = { label: 'Name' };
+const PASSWORD = { label: 'Password', attributes: { type: 'password', autocomplete: 'new-password' } };
+
+/** @param {string} path below `/v3/auth/` @param {object} request @param {string} [group] */
+async function change(path, request, group) {
+  await call(`/v3/auth/${path}`, request, { group, millis: 30_000 });
+  return undefined;
+}
+
+/** @param {string[]} words @param {string[]} names @param {string} [group] */
+function command(words, names, group) {
+  return commandAt([...words, '--', ...names], group);
+}
+
+export function addUser() {
+  confirm({
+    title: 'Add a user',
+    effect: 'The user has no rights until you grant a role.',
+    verb: 'Add user',
+    fields: { name: NAME, password: PASSWORD },
+    // Without the option, the command takes the text after a colon as the password.
+    command: ({ name }) => command(['user', 'add', ...(name.includes(':') ? ['--new-user-password=PASSWORD'] : [])], [name || 'NAME']),
+    run: ({ name, password }) => change('user/add', { name, password }),
+  });
+}
+
+/** @param {string} name */
+export function changePassword(name) {
+  confirm({
+    title: `Change the password of ${name}`,
+    effect: 'All logins of this user end.',
+    verb: 'Change password',
+    fields: { password: PASSWORD },
+    command: () => command(['user', 'passwd'], [name]),
+    run: ({ password }) => change('user/changepw', { name, password }).then(() => 'The password is changed.'),
+  });
+}
+
+/** @param {string} name */
+export function deleteUser(name) {
+  confirm({
+    title: `Delete the user ${name}`,
+    effect: 'All logins and watches of this user end.',
+    verb: 'Delete user',
+    command: () => command(['user', 'delete'], [name]),
+    run: () => change('user/delete', { name }),
+  });
+}
+
+/** @param {string} user @param {string[]} roles */
+export function grantRole(user, roles) {
+  confirm({
+    title: `Grant a role to ${user}`,
+    effect: 'The user gets its permissions in all groups. The role root may do everything.',
+    verb: 'Grant role',
+    fields: { role: { label: 'Role', options: roles.map((role) => ({ value: role, text: role })) } },
+    command: ({ role }) => command(['user', 'grant-role'], [user, role]),
+    run: ({ role }) => change('user/grant', { user, role }),
+  });
+}
+
+/** @param {string} name @param {string} role */
+export function revokeRole(name, role) {
+  confirm({
+    title: `Revoke the role ${role} from ${name}`,
+    effect: 'The user loses its permissions at once.',
+    verb: 'Revoke role',
+    command: () => command(['user', 'revoke-role'], [name, role]),
+    run: () => change('user/revoke', { name, role }),
+  });
+}
+
+export function addRole() {
+  confirm({
+    title: 'Add a role',
+    effect: 'The role begins without permissions.',
+    verb: 'Add role',
+    fields: { name: NAME },
+    command: ({ name }) => command(['role', 'add'], [name || 'NAME']),
+    run: ({ name }) => change('role/add', { name }),
+  });
+}
+
+/** @param {string} role */
+export function deleteRole(role) {
+  confirm({
+    title: `Delete the role ${role}`,
+    effect: 'Its users lose its permissions in all groups.',
+    verb: 'Delete role',
+    command: () => command(['role', 'delete'], [role]),
+    run: () => change('role/delete', { role }),
+  });
+}
+
+/** @param {string} role @param {string} group */
+export function grantPermission(role, group) {
+  confirm({
+    title: `Grant a permission to the role ${role}`,
+    effect: `It applies in the group ${group}, and replaces one for the same keys. An empty prefix covers all keys.`,
+    verb: 'Grant permission',
+    fields: {
+      access: { label: 'Access', options: Object.entries(ACCESS).map(([value, text]) => ({ value, text })) },
+      extent: { label: 'Keys', options: [{ value: 'prefix', text: 'all with a prefix' }, { value: 'key', text: 'one key' }] },
+      key: { label: 'Prefix or key, as plain text', attributes: { required: false } },
+    },
+    command: ({ access, extent, key }) =>
+      command(['role', 'grant-permission', ...(extent === 'prefix' ? ['--prefix'] : [])], [role, access.toLowerCase(), key], group),
+    run: async ({ access, extent, key }) => {
+      if (extent === 'key' && !key) throw new Error('enter the key');
+      const keys = extent === 'prefix' ? below(fromText(key)) : { key: btoa(fromText(key)) };
+      return change('role/grant', { name: role, perm: { permType: access, ...keys } }, group);
+    },
+  });
+}
+
+/** The keys of a permission, for people and for a command. @param {Permission} permission */
+export function keysOf(permission) {
+  const [key, end] = [bytesOf(permission.key), bytesOf(permission.range_end)];
+  const name = shortened(key);
+  if (!end) return { text: `the key ${name}`, flags: [], keys: [key] };
+  if (end === '\0' && key <= '\0') return { text: 'all keys', flags: ['--prefix'], keys: [''] };
+  if (end === '\0') return { text: `the keys from ${name}`, flags: ['--from-key'], keys: [key] };
+  if (end === endOf(key)) return { text: `the prefix ${name}`, flags: ['--prefix'], keys: [key] };
+  return { text: `the keys from ${name} to before ${shortened(end)}`, flags: [], keys: [key, end] };
+}
+
+/** @param {string} role @param {string} group @param {Permission} permission */
+export function revokePermission(role, group, permission) {
+  const { text, flags, keys } = keysOf(permission);
+  const words = keys.flatMap((key) => toText(key) ?? []);
+  confirm({
+    title: `Revoke a permission of the role ${role}`,
+    effect: `The role loses its access to ${text} in the group ${group}.`,
+    verb: 'Revoke permission',
+    command: () => (words.length < keys.length ? undefined : command(['role', 'revoke-permission', ...flags], [role, ...words], group)),
+    run: () => change('role/revoke', { role, key: permission.key, range_end: permission.range_end }, group),
+  });
+}
