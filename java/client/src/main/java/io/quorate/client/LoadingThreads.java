@@ -8,17 +8,23 @@ import java.util.concurrent.TimeUnit;
 /// Lets one thread of the program at a time load a key, so that the others need no place in the
 /// cluster's queue.
 final class LoadingThreads {
-  private final ConcurrentMap<String, CountDownLatch> loads = new ConcurrentHashMap<>();
+  private record Load(Thread thread, CountDownLatch end) {}
+
+  private final ConcurrentMap<String, Load> loads = new ConcurrentHashMap<>();
 
   /// Returns true if no thread loads the key. The caller must then call [#leave]. Otherwise it
   /// waits for that thread, and returns false. An interrupt ends the wait, and stays set.
   boolean enterOrAwait(String key, long nanos) {
-    var running = loads.putIfAbsent(key, new CountDownLatch(1));
+    var running = loads.putIfAbsent(key, new Load(Thread.currentThread(), new CountDownLatch(1)));
     if (running == null) {
       return true;
+    } else if (running.thread.equals(Thread.currentThread())) {
+      throw new IllegalStateException(
+          "the loader of the key \"%s\" asks the cache for the same key, so it would wait for itself"
+              .formatted(key));
     }
     try {
-      running.await(nanos, TimeUnit.NANOSECONDS);
+      running.end.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -28,7 +34,7 @@ final class LoadingThreads {
   void leave(String key) {
     var ended = loads.remove(key);
     if (ended != null) {
-      ended.countDown();
+      ended.end.countDown();
     }
   }
 }

@@ -32,7 +32,7 @@ public final class MachineType<M extends Machine<C, A>, C, A extends @Nullable O
   /// @param factory returns a new machine in its initial state
   public static <M extends Machine<C, A>, C, A extends @Nullable Object> MachineType<M, C, A> of(
       String name, Supplier<M> factory, Codec<C> commands) {
-    if (!NAME.matcher(name).matches()) {
+    if (!NAME.matcher(requireNonNull(name, "the name is null")).matches()) {
       throw new IllegalArgumentException(
           "a type's name has 1 to 100 letters, digits, dots, hyphens and underscores, not \"%s\""
               .formatted(name));

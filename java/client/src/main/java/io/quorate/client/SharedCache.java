@@ -214,7 +214,9 @@ public final class SharedCache<V> implements AutoCloseable {
     requireValid(key);
     ByteString bytes;
     try {
-      bytes = ByteString.copyFrom(codec.encode(value));
+      bytes =
+          ByteString.copyFrom(
+              codec.encode(Objects.requireNonNull(value, "the value is null: use evict")));
     } catch (RuntimeException e) {
       evict(key); // the old value is outdated all the same
       throw e;
@@ -276,7 +278,8 @@ public final class SharedCache<V> implements AutoCloseable {
   }
 
   private static void requireValid(String key) {
-    ByteSequence.of(key); // refuses a key that UTF-8 cannot encode
+    ByteSequence.of(
+        Objects.requireNonNull(key, "the key is null")); // refuses a key that UTF-8 cannot encode
   }
 
   private void requireOpen() {

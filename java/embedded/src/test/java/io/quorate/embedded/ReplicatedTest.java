@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,34 @@ class ReplicatedTest {
     assertThat(loaded.isLoaded).isTrue();
     assertThat(loaded.isClosed).isTrue();
     assertThat(loaded.bytes.toByteArray()).isEqualTo(expected.toByteArray());
+  }
+
+  @Test
+  void aLoadThatLeavesBytesUnreadStopsTheCopy() {
+    class Forgetful implements Machine<byte[], Integer> {
+      @Override
+      public Integer apply(byte[] command, Context context) {
+        return 0;
+      }
+
+      @Override
+      public void save(DataOutputStream out) throws IOException {
+        out.writeLong(1);
+      }
+
+      @Override
+      public void load(DataInputStream in) throws IOException {
+        in.readInt();
+        in.close();
+      }
+    }
+    var type = MachineType.of("forgetful", Forgetful::new, Codec.BYTES);
+    try (var copy = client.replicate("unread", type)) {
+      IntStream.range(0, 10).forEach(_ -> copy.apply(new byte[500_000]));
+    }
+
+    assertThatThrownBy(() -> client.replicate("unread", type))
+        .hasMessageContaining("load has left 4 bytes unread");
   }
 
   @Test

@@ -77,6 +77,16 @@ class SharedCacheTest {
   }
 
   @Test
+  void aLoaderDoesNotWaitForItself() {
+    var cache = cache(first).build();
+
+    assertThatThrownBy(
+            () -> cache.getLoadingOnce("tea", key -> cache.getLoadingOnce(key, _ -> "inner")))
+        .hasMessageContaining("would wait for itself");
+    assertThat(cache.getLoadingOnce("tea", _ -> "later")).isEqualTo("later");
+  }
+
+  @Test
   void callerLoadsByItselfIfAnotherTakesTooLong() {
     var north = cache(first).loadWait(Duration.ofMillis(200)).build();
     var south = cache(second).loadWait(Duration.ofMillis(200)).build();

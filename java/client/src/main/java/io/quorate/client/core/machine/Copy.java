@@ -1,5 +1,7 @@
 package io.quorate.client.core.machine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
 import io.quorate.client.core.CallError;
@@ -92,7 +94,10 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   ///
   /// @throws IllegalArgumentException if the command would stop all copies, or is too large
   public static <C> byte[] encode(MachineType<?, C, ?> type, C command) {
-    var bytes = type.commands().encode(command);
+    var bytes =
+        requireNonNull(
+            type.commands().encode(requireNonNull(command, "the command is null")),
+            "the codec has returned null");
     if (bytes.length > MAX_BYTES) {
       throw new IllegalArgumentException(
           "the command has %s bytes, but the limit is %s: split it"

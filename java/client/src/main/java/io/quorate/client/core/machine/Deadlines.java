@@ -91,7 +91,8 @@ final class Deadlines {
       return "the command is in the log, but this copy has not applied it in time";
     }
     return trouble == null
-        ? "the copy has not answered in time: its machine is busy, or the cluster is slow"
+        ? "the copy has not answered in time: its machine is busy, the cluster is slow, or it has"
+            + " not reached the position that the read asks for"
         : "the copy has not answered in time: " + trouble.explained().getDescription();
   }
 }

@@ -13,6 +13,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -145,14 +146,29 @@ final class Runner<M extends Machine<C, A>, C, A extends @Nullable Object> {
           machine = created;
           created.onVersion(place.version());
           if (snapshot != null) {
-            created.load(
-                new DataInputStream(new BufferedInputStream(snapshot.input(), BUFFER_BYTES)));
+            loadWhole(created, snapshot);
           }
           position = place.position();
           version = place.version();
           return Done.DONE;
         },
         true);
+  }
+
+  /// Unread bytes are a part of the state that this copy would lack.
+  private void loadWhole(M into, CopyThread.TemporaryFile snapshot) throws IOException {
+    var in =
+        new BufferedInputStream(snapshot.input(), BUFFER_BYTES) {
+          @Override
+          public void close() {} // `load` may close its stream, but the check must still read it
+        };
+    into.load(new DataInputStream(in));
+    long unread = in.transferTo(OutputStream.nullOutputStream());
+    if (unread > 0) {
+      throw new IOException(
+          "load has left %s bytes unread, but it must read all that save has written"
+              .formatted(unread));
+    }
   }
 
   /// Saves the machine after all bundles that were passed to [#apply].
