@@ -6,7 +6,9 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
+import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
+import io.quorate.store.command.GroupEntry;
 import java.util.List;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -58,12 +60,13 @@ public final class AlarmCommand extends CommandGroup {
     public Integer call() {
       try (QuorateClient client = cluster.connect()) {
         var raised = GroupAlarm.raised(cluster, client);
-        var own = raised.stream().filter(each -> each.group().equals(cluster.groupName())).toList();
+        var group = raised.isEmpty() ? cluster.groupName() : meantGroup(client, raised);
+        var own = raised.stream().filter(each -> each.group().equals(group)).toList();
         own.forEach(each -> client.maintenance().disarm(each.alarm()));
         int code = print(output, own, "no alarm was raised");
         var others = new TreeSet<String>();
         raised.forEach(each -> others.add(each.group()));
-        others.remove(cluster.groupName());
+        others.remove(group);
         if (others.size() == 1) {
           output.note(
               "Group %s still has an alarm. To end it, run quorate alarm disarm --group %s."
@@ -75,6 +78,19 @@ public final class AlarmCommand extends CommandGroup {
         }
         return code;
       }
+    }
+
+    /// For an owner, `default` means its home. That is the only group in its list.
+    private String meantGroup(QuorateClient client, List<GroupAlarm> raised) {
+      var named = cluster.groupName();
+      if (!named.equals(GroupEntry.DEFAULT)
+          || raised.stream().anyMatch(each -> each.group().equals(named))) {
+        return named;
+      }
+      return client.groups().listSerializable().stream()
+          .map(GroupStatus::name)
+          .findFirst()
+          .orElse(named);
     }
   }
 }

@@ -65,7 +65,12 @@ final class GroupSettingOptions {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "none" -> -1;
       case BY_FLAGS -> 0;
-      default -> Quantities.bytes("quota", text, 1, Long.MAX_VALUE);
+      default -> {
+        if (text.matches("-.*|0+")) {
+          throw UsageException.mustBe("quota", "a size such as 512MiB, none or default", text);
+        }
+        yield Quantities.bytes("quota", text, 1, Long.MAX_VALUE);
+      }
     };
   }
 

@@ -35,10 +35,12 @@ class GroupHealthTest {
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
                 + " refused. Delete keys, then run quorate compact REVISION --group big, quorate"
-                + " defrag --group big and quorate alarm disarm --group big",
+                + " defrag --group big and quorate alarm disarm --group big. Or raise the quota"
+                + " with quorate group set, which is the only way for a machine",
             "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Delete"
                 + " keys, then run quorate compact REVISION, quorate defrag and quorate alarm"
-                + " disarm");
+                + " disarm. Or raise the quota with quorate group set, which is the only way for a"
+                + " machine");
   }
 
   @Test

@@ -17,7 +17,7 @@ public final class UsageException extends RuntimeException {
     return sentence;
   }
 
-  static UsageException mustBe(String flag, String expected, String text) {
+  public static UsageException mustBe(String flag, String expected, String text) {
     return new UsageException("--%s must be %s, not \"%s\"".formatted(flag, expected, text));
   }
 }

@@ -70,6 +70,12 @@ class HomeIT {
           .asString()
           .matches("shop +raft +n1 +2 .* 64.0 MiB +1h30m +\\d+ +bob *");
 
+      as(cluster, "root", "group", "set", "home-ann", "--quota=1KiB").success();
+      assertThat(as(cluster, "ann", "put", "large", "x".repeat(2_000)).err())
+          .contains("space exceeded");
+      as(cluster, "root", "group", "set", "home-ann", "--quota=default").success();
+      assertThat(as(cluster, "ann", "alarm", "disarm").success()).contains("NOSPACE");
+
       try (var ann = Homes.connect(cluster, "ann")) {
         ann.atomically(keys -> {
           keys.put("copy", keys.get("color").orElseThrow().value().toString());

@@ -29,8 +29,11 @@ public final class Rights {
   Rights(int home) {
     this.isRoot = false;
     this.home = home;
-    this.readable = home == User.LOST_HOME ? Map.of() : Map.of(home, ALL_KEYS);
+    this.readable = new TreeMap<>();
     this.writable = readable;
+    if (home != User.LOST_HOME) {
+      readable.put(home, ALL_KEYS);
+    }
   }
 
   Rights(boolean isRoot, List<Permission> permissions) {
