@@ -19,6 +19,7 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.SnapshotRequest;
 import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
+import io.quorate.api.WatchRequest;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
@@ -26,8 +27,10 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.simulation.workloads.ServedCall;
 import io.quorate.store.request.Failure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -272,6 +275,26 @@ class HomeTest extends AuthFixture {
     ann.puts("key");
     world.run(3 * SECOND);
     assertThat(ann.tries(KV + "Range", first.setRevision(3))).isEqualTo(ALLOWED);
+  }
+
+  @Test
+  void anOwnerHasALimitOfWatchesOnANode() {
+    var ann = ann();
+    var request = WatchRequest.newBuilder();
+    request.getCreateRequestBuilder().setKey(copyFromUtf8("key"));
+    var encoded = Bytes.of(request.build().toByteArray());
+    var call = new ServedCall("etcdserverpb.Watch/Watch", ann.metadata, _ -> {}, _ -> {});
+    for (int i = 0; i < 10_000; i++) {
+      world.host(0).onLoop(() -> call.onRequest(scenario.services(world.host(0)), encoded));
+    }
+    world.run(SECOND);
+
+    assertThat(ann.watch("a", "z").cancelReasons())
+        .singleElement()
+        .asString()
+        .contains("10000 watches");
+    assertThat(ann.at(1).watch("a", "z").cancelReasons()).isEmpty();
+    assertThat(root.in(OTHER).watch("a", "z").cancelReasons()).isEmpty();
   }
 
   @Test

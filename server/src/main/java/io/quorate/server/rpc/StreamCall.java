@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.auth.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   private boolean hasAskedForRequest;
   private boolean hasSentHeaders;
   private boolean over;
+  private int home = User.NO_HOME;
 
   /// Bytes sent since the client fell behind.
   private long unreadBytes;
@@ -130,15 +132,15 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   }
 
   private void taken() {
-    unread.remove(unreadBytes);
+    unread.remove(home, unreadBytes);
     unreadBytes = 0;
   }
 
   @Override
   public boolean isReady() {
     boolean ready = call.isReady();
-    if (ready && unread.isFull()) {
-      unread.await(this);
+    if (ready && unread.isFull(home)) {
+      unread.await(home, this);
       return false;
     }
     return ready;
@@ -151,10 +153,15 @@ final class StreamCall extends ServerCall.Listener<InputStream>
       call.sendMessage(Response.of(response));
       if (!call.isReady()) {
         unreadBytes += response.length();
-        unread.addPart(response.length());
+        unread.addPart(home, response.length());
       }
       counter.countSent(response.length());
     }
+  }
+
+  @Override
+  public void chargeTo(int group) {
+    home = group;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.store.auth.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -28,6 +29,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
 
   private @Nullable Bytes request;
   private boolean over;
+  private int home = User.NO_HOME;
   private volatile boolean isCancelled;
   private int unreadBytes;
   private @Nullable Metadata trailers;
@@ -95,7 +97,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   }
 
   private void taken() {
-    unread.remove(unreadBytes);
+    unread.remove(home, unreadBytes);
     unreadBytes = 0;
   }
 
@@ -135,6 +137,11 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   }
 
   @Override
+  public void chargeTo(int group) {
+    home = group;
+  }
+
+  @Override
   public void metadata(String key, String value) {
     var added = trailers == null ? new Metadata() : trailers;
     added.put(MetadataKeys.named(key), value);
@@ -152,7 +159,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
       return;
     }
     var response = new Response(head, body);
-    if (!unread.add(response.length())) {
+    if (!unread.add(home, response.length())) {
       trailers = null; // they belong to the response
       close(Status.RESOURCE_EXHAUSTED.withDescription(TOO_MUCH_UNREAD));
       return;

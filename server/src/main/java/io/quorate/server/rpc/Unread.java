@@ -1,12 +1,15 @@
 package io.quorate.server.rpc;
 
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import io.quorate.store.auth.User;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /// Limits the memory of responses that clients have not read. They are in direct memory. Used only
 /// on the node's loop.
+///
+/// The owner of a group gets no more than stays free for the others. `home` is as in [User#home].
 final class Unread {
   /// Smaller responses are always sent, because the number of requests limits them.
   private static final int SMALL = 64 << 10;
@@ -23,7 +26,8 @@ final class Unread {
 
   private final long limit;
   private final Executor later;
-  private final Set<Waiter> waiting = new LinkedHashSet<>();
+  private final Map<Waiter, Integer> waiting = new LinkedHashMap<>();
+  private final Map<Integer, Long> bytesOfHomes = new HashMap<>();
   private long bytes;
 
   /// @param limit number of unread bytes from which large responses are refused
@@ -36,37 +40,56 @@ final class Unread {
   /// Counts a response before it is sent.
   ///
   /// @return false if the response must be refused because the limit is reached
-  boolean add(int length) {
-    if (length > SMALL && bytes + length > limit) {
+  boolean add(int home, int length) {
+    long own = bytesOf(home);
+    if ((length > SMALL && bytes + length > limit)
+        || (own > SMALL && own + length > limit - bytes - length)) {
       return false;
     }
-    bytes += length;
+    change(home, length);
     return true;
   }
 
   /// Counts a part of a response. It is always sent: producers must check [#isFull] first.
-  void addPart(int length) {
-    bytes += length;
+  void addPart(int home, int length) {
+    change(home, length);
   }
 
   /// A client has read a response or has disconnected.
-  void remove(long length) {
-    bytes -= length;
-    if (!isFull() && !waiting.isEmpty()) {
-      var all = List.copyOf(waiting);
-      waiting.clear();
-      later.execute(() -> all.forEach(Waiter::roomAgain));
+  void remove(int home, long length) {
+    change(home, -length);
+    if (length > 0 && bytes <= limit && !waiting.isEmpty()) {
+      var ready =
+          waiting.entrySet().stream()
+              .filter(each -> !isFull(each.getValue()))
+              .map(Map.Entry::getKey)
+              .toList();
+      if (!ready.isEmpty()) {
+        ready.forEach(waiting::remove);
+        later.execute(() -> ready.forEach(Waiter::roomAgain));
+      }
+    }
+  }
+
+  private long bytesOf(int home) {
+    return home == User.NO_HOME ? 0 : bytesOfHomes.getOrDefault(home, 0L);
+  }
+
+  private void change(int home, long by) {
+    bytes += by;
+    if (home != User.NO_HOME && bytesOfHomes.merge(home, by, Long::sum) == 0) {
+      bytesOfHomes.remove(home);
     }
   }
 
   /// Whether the limit is reached, so that no large response may be produced.
-  boolean isFull() {
-    return bytes > limit;
+  boolean isFull(int home) {
+    return bytes + bytesOf(home) > limit;
   }
 
   /// Runs a callback on the loop when there is room again. Must be called only while it is full.
-  void await(Waiter waiter) {
-    waiting.add(waiter);
+  void await(int home, Waiter waiter) {
+    waiting.put(waiter, home);
   }
 
   void forget(Waiter waiter) {

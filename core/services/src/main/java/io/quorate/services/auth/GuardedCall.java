@@ -71,6 +71,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
 
   private void run() {
     caller.onRouted();
+    reply.chargeTo(caller.home());
     rpc.call(metadata.by(caller), request, this);
   }
 

@@ -111,6 +111,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
   private void open() {
     caller.onRouted();
+    client.chargeTo(caller.home());
     allowedIn = caller.permit().version();
     gate.add(this);
     service = rpc.open(metadata.by(caller), new Responses());

@@ -58,7 +58,8 @@ final class LoginService {
     } else if (hash == null) {
       reply.fail(Failure.USER_WITHOUT_PASSWORD);
     } else {
-      queue.submit(
+      queue.submitFor(
+          user,
           metadata,
           reply,
           () -> ports.passwords().matches(password, hash),

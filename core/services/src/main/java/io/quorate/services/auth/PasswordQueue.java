@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.node.CallFailure;
 import io.quorate.replica.Worker;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.store.auth.User;
 import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -14,7 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs slow hashes off the loop, one at a time. The addresses of the callers take turns, so a
-/// flood of logins from one address delays others by only one hash each.
+/// flood of logins from one address delays others by only one hash each. The logins of a group's
+/// owner count as those of another address, because owners often share a host or a gateway.
 ///
 /// If many jobs of an address wait, the newest runs first. The callers of the oldest are about to
 /// give up, so nobody would get an answer in time.
@@ -58,7 +60,17 @@ final class PasswordQueue {
 
   /// @param reply fails if too many jobs wait, or if the call is cancelled before its turn
   <T> void submit(Rpc.Metadata metadata, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
+    submit(metadata.credentials().address(), reply, work, then);
+  }
+
+  /// The same for the login of a user who exists.
+  <T> void submitFor(
+      User user, Rpc.Metadata metadata, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
     var address = metadata.credentials().address();
+    submit(user.isOwner() ? address + " " + user.id() : address, reply, work, then);
+  }
+
+  private <T> void submit(String address, Rpc.Reply reply, Supplier<T> work, Consumer<T> then) {
     var own = waiting.getOrDefault(address, new ArrayDeque<>());
     if (count >= MAX_WAITING || own.size() >= MAX_PER_ADDRESS) {
       reply.fail(Failure.TOO_MANY_REQUESTS);

@@ -21,6 +21,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
@@ -78,6 +79,9 @@ final class LeaseService {
     }
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
+    } else if (metadata.caller().home() != User.NO_HOME
+        && served.store().leases().size() >= OwnerLimits.MAX_LEASES) {
+      OwnerLimits.TOO_MANY_LEASES.sendTo(reply);
     } else {
       grant(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()), asked.id(), metadata, reply);
     }

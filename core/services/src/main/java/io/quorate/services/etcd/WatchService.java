@@ -11,6 +11,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupEntry;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,11 +68,13 @@ final class WatchService {
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
-    return leaderless.open(metadata, responses, () -> open(responses));
+    return leaderless.open(
+        metadata, responses, () -> open(metadata.caller().home() != User.NO_HOME, responses));
   }
 
-  private WatchStream open(StreamRpc.Responses responses) {
-    var stream = new WatchStream(served, hub, responses, fragmentBytes, TICKS, this::onClosed);
+  private WatchStream open(boolean isOfOwner, StreamRpc.Responses responses) {
+    var stream =
+        new WatchStream(served, isOfOwner, hub, responses, fragmentBytes, TICKS, this::onClosed);
     streams.add(stream);
     responses.requestNext();
     tick();

@@ -48,6 +48,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   }
 
   private final ServedGroup served;
+  private final boolean isOfOwner;
   private final WatchHub hub;
   private final StreamRpc.Responses responses;
   private final int fragmentBytes;
@@ -72,11 +73,13 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// @param closed called when the stream has ended
   WatchStream(
       ServedGroup served,
+      boolean isOfOwner,
       WatchHub hub,
       StreamRpc.Responses responses,
       int fragmentBytes,
       int ticks,
       BiConsumer<WatchStream, StreamRpc.Responses> closed) {
+    this.isOfOwner = isOfOwner;
     this.served = served;
     this.hub = hub;
     this.responses = responses;
@@ -189,6 +192,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
       refuse(
           "quorate: more than %s watchers on one stream: open another stream"
               .formatted(MAX_WATCHERS));
+    } else if (isOfOwner && hub.watchers() >= OwnerLimits.MAX_WATCHERS) {
+      refuse(OwnerLimits.TOO_MANY_WATCHERS);
     } else if (hub.isFull()) {
       refuse(
           "quorate: the watches of this group take up too much memory on this node: cancel some, or"

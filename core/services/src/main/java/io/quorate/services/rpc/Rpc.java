@@ -98,7 +98,7 @@ public interface Rpc {
 
   /// Takes the answer, once, in the node's loop. It is dropped if the client has cancelled the
   /// call.
-  interface Reply {
+  interface Reply extends Chargeable {
     /// Adds metadata to the response. Call it before [#complete].
     default void metadata(String key, String value) {}
 

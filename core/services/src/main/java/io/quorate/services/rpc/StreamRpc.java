@@ -40,7 +40,7 @@ public interface StreamRpc {
   }
 
   /// The node's side of a call. Responses are dropped after the call has ended.
-  interface Responses {
+  interface Responses extends Chargeable {
     /// Allows one more request.
     void requestNext();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.store.auth.User;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,19 @@ class PasswordQueueTest implements Rpc.Reply {
     assertThat(done).containsExactly(0, 199, 198);
     run(394);
     assertThat(done).hasSize(200).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void anOwnerDoesNotWaitForAnotherAtItsAddress() {
+    var flooder = new User("flooder", 1, null, 1, List.of(), 2);
+    var neighbour = new User("neighbour", 2, null, 2, List.of(), 3);
+    IntStream.range(0, 257)
+        .forEach(
+            number -> queue.submitFor(flooder, Rpc.Metadata.NONE, this, () -> number, done::add));
+    queue.submitFor(neighbour, Rpc.Metadata.NONE, this, () -> -1, done::add);
+
+    run(3);
+    assertThat(done).contains(-1);
   }
 
   @Override
