@@ -37,8 +37,10 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but small,"
-              + " bulk and large).")
-  Set<Scene> scenes = EnumSet.complementOf(EnumSet.of(Scene.SMALL, Scene.BULK, Scene.LARGE));
+              + " neighbours, owners, bulk and large).")
+  Set<Scene> scenes =
+      EnumSet.complementOf(
+          EnumSet.of(Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK, Scene.LARGE));
 
   @Option(
       names = "--once",
@@ -101,6 +103,13 @@ final class Options {
   int megabytes;
 
   @Option(
+      names = "--etcds",
+      paramLabel = "N",
+      description =
+          "Clusters of etcd in the scene owners. Each needs 400 MB of disk (default: 30).")
+  int etcds = 30;
+
+  @Option(
       names = "--only",
       paramLabel = "SYSTEM",
       description = "Measure only this system: quorate, etcd, zookeeper or baseline.")
@@ -144,6 +153,7 @@ final class Options {
         "--keys must be at least " + Application.MIN_KEYS);
     require(!systems().isEmpty(), "these options do not measure " + only + ": change --only");
     require(scenes.containsAll(once), "--once may only name scenes of --scenes");
+    require(etcds > 0, "--etcds must be at least 1");
     require(column != Column.NONE, "--column must be first or warm");
     require(warmUp().isPositive(), "--warm-up must be at least 1");
     if (scenes.contains(Scene.LARGE)) {

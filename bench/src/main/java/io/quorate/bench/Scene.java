@@ -30,6 +30,10 @@ enum Scene {
   MEMBERS,
   /// Puts and gets with mutual TLS and a user, beside the same without.
   SECURITY,
+  /// The latency of one owner while another floods the cluster. In etcd they have two prefixes.
+  NEIGHBOURS,
+  /// The memory and CPU time of a hundred owners, beside many clusters of etcd.
+  OWNERS,
   /// The first minute of a new cluster.
   START,
   /// The memory of a new cluster with a million keys.

@@ -119,6 +119,16 @@ final class Turn {
     if (scenes.contains(Scene.SECURITY) && system != Product.BASELINE) {
       security();
     }
+    if (scenes.contains(Scene.NEIGHBOURS) && system != Product.BASELINE) {
+      try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
+        new Neighbours(contender, table, options.rows)
+            .measure(options.warmUp(), Duration.ofSeconds(options.secondsOr(10)));
+      }
+    }
+    if (scenes.contains(Scene.OWNERS) && system != Product.BASELINE) {
+      new ManyOwners(system, options.program(system), table)
+          .measure(options.etcds, options.warmUp(), Duration.ofSeconds(options.secondsOr(20)));
+    }
     if (scenes.contains(Scene.START)) {
       ClientWarmUp.run();
       long start = System.nanoTime();
