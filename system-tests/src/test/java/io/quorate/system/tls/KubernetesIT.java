@@ -1,23 +1,20 @@
 package io.quorate.system.tls;
 
+import static io.quorate.system.tls.ApiServer.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.local.NodeProcess;
-import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Programs;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,45 +29,46 @@ class KubernetesIT {
   private final Path directory = Path.of("target", "it", "kubernetes").toAbsolutePath();
   private final List<Kubeadm> machines = new ArrayList<>();
   private final NodeProcess etcd = new NodeProcess(directory.resolve("etcd.log"));
-  private final NodeProcess apiServer = new NodeProcess(directory.resolve("apiserver.log"));
   private final NodeProcess watch = new NodeProcess(directory.resolve("watch.log"));
-  private Path programs = Path.of("");
-  private int apiPort;
+  private @Nullable ApiServer running;
 
   @AfterEach
   void stop() {
-    List.of(watch, apiServer, etcd).forEach(NodeProcess::kill);
+    List.of(watch, etcd).forEach(NodeProcess::kill);
+    if (running != null) {
+      running.close();
+    }
   }
 
   @Test
   @Timeout(1_800)
   void objectsMoveFromEtcdAndSurviveTheLossOfTheLeader() throws Exception {
-    programs =
-        Programs.fromCondaForge(
-            "kubernetes-server=" + Kubeadm.VERSION, "kubernetes-client=" + Kubeadm.VERSION);
-    apiPort = FreePorts.next();
+    var programs = ApiServer.programs();
     try (var cluster = Cluster.of(3, "kubernetes")) {
       while (machines.size() < cluster.size()) {
         machines.add(new Kubeadm(programs, directory, machines));
       }
       var first = machines.getFirst();
+      var api = new ApiServer(programs, first, directory);
+      running = api;
       etcd.start(List.of(EtcdTools.etcd().toString()), List.of(first.flags("etcd")));
-      startApiServer(first.clientUrl());
-      kubectl("create", "configmap", "before", "--from-literal=color=blue");
-      var before = kubectl("get", "configmap", "before", FACTS);
+      api.start(first.clientUrl());
+      api.kubectl("create", "configmap", "before", "--from-literal=color=blue");
+      var before = api.kubectl("get", "configmap", "before", FACTS);
 
+      api.close();
       moveToQuorate(cluster);
-      startApiServer(machines.stream().map(Kubeadm::clientUrl).collect(Collectors.joining(",")));
-      assertThat(kubectl("get", "configmap", "before", FACTS)).isEqualTo(before);
-      watch.start(kubectlCommand("get", "configmap", "--watch", "--output=name"), List.of());
+      api.start(machines.stream().map(Kubeadm::clientUrl).collect(Collectors.joining(",")));
+      assertThat(api.kubectl("get", "configmap", "before", FACTS)).isEqualTo(before);
+      watch.start(api.command("get", "configmap", "--watch", "--output=name"), List.of());
 
       join(cluster, 2);
       join(cluster, 3);
-      kubectl("create", "configmap", "grown");
+      api.kubectl("create", "configmap", "grown");
       cluster.kill(leader());
-      eventually(() -> kubectl("label", "--overwrite", "configmap", "before", "survived=yes"));
-      kubectl("create", "configmap", "after");
-      assertThat(kubectl("get", "configmap", "--selector=survived=yes", "--output=name"))
+      eventually(() -> api.kubectl("label", "--overwrite", "configmap", "before", "survived=yes"));
+      api.kubectl("create", "configmap", "after");
+      assertThat(api.kubectl("get", "configmap", "--selector=survived=yes", "--output=name"))
           .isEqualTo("configmap/before");
       eventually(() -> assertThat(watch.log()).contains("configmap/grown", "configmap/after"));
     }
@@ -79,7 +77,6 @@ class KubernetesIT {
   private void moveToQuorate(Cluster cluster) throws Exception {
     var first = machines.getFirst();
     var snapshot = directory.resolve("etcd.db").toString();
-    apiServer.kill();
     etcdctl(first, "snapshot", "save", snapshot);
     etcd.kill();
     Files.move(first.data(), directory.resolve("data-of-etcd"));
@@ -143,43 +140,5 @@ class KubernetesIT {
     command.command().add("--cert=" + first.file("pki/etcd/healthcheck-client.crt"));
     command.command().add("--key=" + first.file("pki/etcd/healthcheck-client.key"));
     return Cluster.run(command).success();
-  }
-
-  private void startApiServer(String etcdServers) throws IOException {
-    var flags =
-        machines
-            .getFirst()
-            .flags(
-                "kube-apiserver",
-                "--bind-address=127.0.0.1",
-                "--secure-port=" + apiPort,
-                "--etcd-servers=" + etcdServers);
-    apiServer.start(List.of(programs.resolve("kube-apiserver").toString()), List.of(flags));
-    eventually(() -> kubectl("get", "--raw=/readyz"));
-    eventually(() -> kubectl("get", "namespace", "default"));
-  }
-
-  private List<String> kubectlCommand(String... arguments) {
-    var command =
-        new ArrayList<>(
-            List.of(
-                programs.resolve("kubectl").toString(),
-                "--kubeconfig=" + machines.getFirst().file("super-admin.conf"),
-                "--cache-dir=" + directory.resolve("cache"),
-                "--server=https://127.0.0.1:" + apiPort,
-                "--tls-server-name=kubernetes"));
-    command.addAll(List.of(arguments));
-    return command;
-  }
-
-  private String kubectl(String... arguments) throws IOException, InterruptedException {
-    return Cluster.run(kubectlCommand(arguments)).success();
-  }
-
-  private static void eventually(ThrowingRunnable check) {
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(check);
   }
 }
