@@ -64,16 +64,18 @@ function groupTable(overview, filter) {
   return h(PagedTable, {
     key: filter,
     size: 15,
-    headings: ['Group', 'Protocol', 'Leader', 'Lag in entries', 'Revision', 'Size and quota', ''],
+    headings: ['Group', 'Protocol', 'Leader', 'Lag in entries', 'Revision', 'Size and quota', 'Calls/s here', ''],
     rows: groups.map((group) => ({
       key: group.name,
       cells: [
-        [h('a', { href: href({ view: 'keys', group: group.name }) }, group.name), group.alarms && [' ', badge('bad', 'alarm')]],
+        [h('a', { href: href({ view: 'keys', group: group.name }) }, group.name), group.alarms && [' ', badge('bad', 'alarm')],
+          group.settings?.owner && h('div', { class: 'hint' }, `owner: ${group.settings.owner}`)],
         [PROTOCOLS[group.protocol] ?? group.protocol, group.options && h('span', { class: 'hint' }, ` ${group.options}`)],
         group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),
         [...(lags.get(group.name) ?? []), ...silent].join(', ') || 'none',
         group.revision ?? '0',
         sizeAndQuota(group),
+        number(Math.round(group.calls_per_second ?? 0)),
         [
           group.leader_node_id && successors(overview, group).length > 0
             && button('Move leader…', () => moveLeader(overview, group), `of ${group.name}`),

@@ -6,7 +6,7 @@ import { hex } from './format.js';
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_on_disk?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
- *   settings?: { quota_bytes?: string } }} Group
+ *   calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string } }} Group
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
  *   lags?: { group: string, entries: string }[] }} Report
  * @typedef {{ ID: string, clientURLs?: string[], isLearner?: boolean }} Member
