@@ -20,12 +20,11 @@ import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.cache.VersionCacheLoader;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.GroupDeletion;
-import io.quorate.store.command.GroupEntry;
-import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.Lessorship;
+import io.quorate.store.command.LoadPart;
 import io.quorate.store.command.Notice;
+import io.quorate.store.command.RestoreStep;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.commit.SeenRange;
@@ -94,6 +93,8 @@ final class KvState {
   private final Sessions sessions;
   private final Policy policy;
   private final Guard guard;
+  private final GroupChanges groupChanges;
+  private final GroupLoader loader;
   private final Transactions transactions;
   private final Alarms alarms;
   private final long origin;
@@ -140,6 +141,8 @@ final class KvState {
     this.keys = new LayeredKeys(memtables, cache, new EngineKeys(stored));
     this.policy = new Policy(stored, memtables::active);
     this.guard = new Guard(stored, policy, sessions, keys, memtables::active);
+    this.groupChanges = new GroupChanges(cluster, policy);
+    this.loader = new GroupLoader(stored, memtables, keys, leases);
     var spans = new Spans(revisions.newest());
     this.flusher =
         new MemtableFlusher(
@@ -234,6 +237,10 @@ final class KvState {
 
   Directory cluster() {
     return cluster;
+  }
+
+  Meta.LoadProgress loadProgress() {
+    return loader.progress();
   }
 
   ApplyGate gate() {
@@ -363,9 +370,12 @@ final class KvState {
       case Action.CreateDirectory(var nodes) -> doneUnless(cluster.create(nodes));
       case Action.Publish(var publication) -> doneUnless(cluster.publish(publication));
       case Action.RaiseLevel(long level) -> raiseLevel(level);
-      case Action.CreateGroup(var group, var setup) -> doneUnless(createGroup(group, setup));
-      case Action.SetUpGroup(var name, var setup) -> doneUnless(setUpGroup(name, setup));
-      case Action.DeleteGroup(var deletion) -> deleteGroup(deletion);
+      case Action.CreateGroup(var group, var setup) ->
+          doneUnless(groupChanges.create(group, setup));
+      case Action.SetUpGroup(var name, var setup) -> doneUnless(groupChanges.setUp(name, setup));
+      case Action.DeleteGroup(var deletion) -> doneUnless(groupChanges.delete(deletion));
+      case Action.RestoreGroup(var step) -> restore(step);
+      case Action.Load(var part) -> load(part);
       case Action.ChangePlan(var change) -> doneUnless(cluster.change(change, featureLevel));
       case TransactionCommands.Prepare asked ->
           isLate(asked.id())
@@ -553,37 +563,28 @@ final class KvState {
     return doneUnless(failure);
   }
 
-  /// The group and its setup take effect together.
-  private @Nullable Failure createGroup(GroupEntry group, GroupSetup setup) {
-    var owner = setup.owner();
-    var failure = cluster.refusalToCreate(group);
-    if (failure == null && owner != null) {
-      failure = policy.refusalToOwn(owner, cluster.groups().lastNumber() + 1);
-    }
-    if (failure != null) {
-      return failure;
-    }
-    cluster.createGroup(group);
-    return setUpGroup(group.name(), setup);
+  /// The response is the number of the newest group (8 bytes).
+  private Outcome restore(RestoreStep step) {
+    var failure = groupChanges.restore(step);
+    return failure == null
+        ? Outcome.Done.ofPosition(revisions.newest(), cluster.groups().lastNumber())
+        : new Outcome.Failed(failure);
   }
 
-  private @Nullable Failure setUpGroup(String name, GroupSetup setup) {
-    var number = cluster.groups().numberOf(name);
-    if (number.isEmpty()) {
-      return Failure.GROUP_NOT_FOUND;
+  /// The group cannot raise its feature level in the usual way before it is served. All nodes
+  /// support this level, or `default` would not have begun the restore.
+  private Outcome load(LoadPart part) {
+    if (loader.has(part)) {
+      return done();
+    } else if (!loader.isNext(part, revisions.newest())) {
+      return new Outcome.Failed(Failure.PART_OUT_OF_ORDER);
     }
-    var owner = setup.owner();
-    var failure = owner == null ? null : policy.setOwner(owner, number.getAsInt());
-    if (failure == null) {
-      cluster.limit(number.getAsInt(), setup);
+    if (!FeatureLevel.HOMES.isReachedAt(featureLevel)) {
+      featureLevel = FeatureLevel.HOMES.number();
+      memtables.active().putFeatureLevel(featureLevel);
     }
-    return failure;
-  }
-
-  private Outcome deleteGroup(GroupDeletion deletion) {
-    var failure = cluster.deleteGroup(deletion);
-    policy.keepGroups(cluster.groups()::exists);
-    return doneUnless(failure);
+    revisions = loader.load(part, revisions);
+    return done();
   }
 
   /// Checks the directory again: a node may have returned to an earlier version since the command

@@ -21,6 +21,7 @@ import io.quorate.store.engine.Readers;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.lease.LeaseObserver;
+import io.quorate.store.mvcc.Meta;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
 import io.quorate.store.request.Failure;
@@ -570,6 +571,11 @@ public final class KvStore implements StateMachine<Outcome> {
   /// The groups of the cluster.
   public GroupDirectory groups() {
     return state.cluster().groups();
+  }
+
+  /// How much of a snapshot the store of a restored group has got.
+  public Meta.LoadProgress loadProgress() {
+    return state.loadProgress();
   }
 
   /// The members, protocols and options that the cluster should have.

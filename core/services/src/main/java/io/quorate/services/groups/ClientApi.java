@@ -20,6 +20,7 @@ public final class ClientApi {
       List.of(
           GroupService.METHODS,
           GroupListService.METHODS,
+          RestoreService.METHODS,
           OverviewService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,

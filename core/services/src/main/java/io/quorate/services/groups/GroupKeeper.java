@@ -17,9 +17,9 @@ import io.quorate.store.request.Outcome;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +38,18 @@ public final class GroupKeeper {
   private final Node<Outcome> node;
   private final GroupServices ofDefault;
   private final KvStore store;
+  private final KvStores stores;
   private final Starter starter;
+  private final Consumer<LoadingReplica> onLoading;
 
   /// The groups that are open here, by number, with `default` as the first one.
   private final Map<Integer, GroupServices> served = new TreeMap<>();
 
   /// The same by name.
   private final Map<String, GroupServices> byName = new TreeMap<>();
+
+  /// The replicas of restored groups that are not served yet, by number.
+  private final Map<Integer, LoadingReplica> loading = new TreeMap<>();
 
   /// The directory that [#served] follows.
   private GroupDirectory directory = GroupDirectory.EMPTY;
@@ -55,7 +60,15 @@ public final class GroupKeeper {
   /// Run when the limits of a group may have changed, by its number.
   private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
 
-  GroupKeeper(Node<Outcome> node, GroupServices ofDefault, Starter starter) {
+  /// @param onLoading takes each replica of a restored group when it is opened
+  GroupKeeper(
+      Node<Outcome> node,
+      GroupServices ofDefault,
+      KvStores stores,
+      Starter starter,
+      Consumer<LoadingReplica> onLoading) {
+    this.stores = stores;
+    this.onLoading = onLoading;
     this.node = node;
     this.ofDefault = ofDefault;
     this.store = ofDefault.store();
@@ -138,7 +151,7 @@ public final class GroupKeeper {
         ended.add(group.number());
       }
     }
-    for (var entry : directory.groups()) {
+    for (var entry : directory.withReplicas()) {
       var before = served.get(entry.number());
       if (keep(entry)) {
         ended.remove(entry.number());
@@ -149,6 +162,8 @@ public final class GroupKeeper {
     if (!ended.isEmpty()) {
       for (int number : ended) {
         limitListeners.remove(number);
+        loading.remove(number);
+        stores.forget(number);
         var gone = served.remove(number);
         if (gone != null) {
           byName.remove(gone.name(), gone);
@@ -187,9 +202,42 @@ public final class GroupKeeper {
   }
 
   private void serveIfBegun(GroupEntry entry, Group<Outcome> group) {
-    if (group.replica().hasBegun() && !served.containsKey(entry.number())) {
+    int number = entry.number();
+    if (!group.replica().hasBegun() || served.containsKey(number)) {
+      return;
+    }
+    if (directory.restores().contains(number) && !loading.containsKey(number)) {
+      follow(new LoadingReplica(entry, group, stores.unserved(number)));
+    }
+    if (!loading.containsKey(number) || isLoaded(number)) {
+      loading.remove(number);
       serve(starter.start(entry.name(), group));
     }
+  }
+
+  private void follow(LoadingReplica replica) {
+    var group = replica.group();
+    loading.put(group.number(), replica);
+    group.onProgress(() -> {
+      if (isLoaded(group.number())) {
+        node.after(group, 0, () -> serveIfBegun(replica.entry(), group));
+      }
+    });
+    onLoading.accept(replica);
+  }
+
+  /// Whether a loading replica may be served now. The name alone does not suffice, because this
+  /// replica may lag behind the quorum.
+  private boolean isLoaded(int number) {
+    var replica = loading.get(number);
+    return replica != null
+        && directory.restores().finished().contains(number)
+        && replica.isComplete();
+  }
+
+  /// The replica of a restored group; null if there is none here, or if it is served.
+  @Nullable LoadingReplica loading(int number) {
+    return loading.get(number);
   }
 
   /// Whether this node serves all groups of its directory.
@@ -268,7 +316,7 @@ public final class GroupKeeper {
   /// @param then takes the group; null if there is none with this name
   public void find(
       String name, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
-    find(() -> named(name), () -> directory.named(name) != null, failed, then);
+    find(() -> named(name), () -> directory.numberOf(name), failed, then);
   }
 
   /// The same by the number of a group that exists or existed.
@@ -276,12 +324,16 @@ public final class GroupKeeper {
   /// @param then takes the group; null if it is deleted
   public void find(
       int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
-    find(() -> numbered(number), () -> exists(number), failed, then);
+    find(
+        () -> numbered(number),
+        () -> exists(number) ? OptionalInt.of(number) : OptionalInt.empty(),
+        failed,
+        then);
   }
 
   private void find(
       Supplier<@Nullable GroupServices> look,
-      BooleanSupplier exists,
+      Supplier<OptionalInt> listed,
       Consumer<CallFailure> failed,
       Consumer<@Nullable GroupServices> then) {
     var known = look.get();
@@ -296,12 +348,38 @@ public final class GroupKeeper {
                 _ ->
                     whenCurrent(() -> {
                       var found = look.get();
-                      if (found == null && exists.getAsBoolean()) {
-                        failed.accept(CallFailure.NO_REPLICA);
+                      var number = listed.get();
+                      if (found == null && number.isPresent()) {
+                        awaitLoading(number.getAsInt(), failed, then);
                       } else {
                         then.accept(found);
                       }
                     }),
                 failed));
+  }
+
+  /// Waits until the replica of a restored group has caught up. Fails if there is no such replica.
+  private void awaitLoading(
+      int number, Consumer<CallFailure> failed, Consumer<@Nullable GroupServices> then) {
+    var replica = loading.get(number);
+    if (replica == null) {
+      failed.accept(CallFailure.NO_REPLICA);
+      return;
+    }
+    Runnable look =
+        () -> {
+          if (isLoaded(number)) {
+            serveIfBegun(replica.entry(), replica.group());
+          }
+          var found = numbered(number);
+          if (found == null) {
+            failed.accept(CallFailure.NO_REPLICA);
+          } else {
+            then.accept(found);
+          }
+        };
+    replica
+        .group()
+        .barrier(Callback.of(_ -> whenCurrent(look), _ -> failed.accept(CallFailure.NO_REPLICA)));
   }
 }

@@ -10,9 +10,6 @@ import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.consensus.Era;
-import io.quorate.consensus.ReplicaId;
-import io.quorate.node.Protocols;
 import io.quorate.services.auth.Floors;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
@@ -27,7 +24,6 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupSetup;
-import io.quorate.store.directory.Target;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
@@ -65,31 +61,14 @@ final class GroupService {
   }
 
   private void create(Rpc.Metadata metadata, CreateGroupRequest request, Rpc.Reply reply) {
-    var own = served.group().replica().era();
-    var voters = staying(own.voters());
-    // The removal of another node would wait forever for a group without a quorum.
-    if (served.store().plan().hasBegun()
-        && voters.stream().filter(voter -> served.node().isReachable(voter.node())).count()
-            <= voters.size() / 2) {
-      reply.fail(Failure.MEMBERS_CHANGED);
-      return;
-    }
-    Era era;
-    GroupSetup setup;
-    try {
-      setup = GroupSettingsMessages.setupOf(request.getSettings());
-      era = firstEra(request.getProtocol(), own, voters);
-    } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+    var creation = new NewGroups(served).of(request, reply);
+    if (creation == null) {
       return;
     }
     propose(
         metadata.caller(),
-        Command.of(
-            Command.Type.CREATE_GROUP,
-            Action.CreateGroup.CODEC.encode(
-                new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup))),
-        !setup.equals(GroupSetup.NOTHING),
+        Command.of(Command.Type.CREATE_GROUP, Action.CreateGroup.CODEC.encode(creation)),
+        !creation.setup().equals(GroupSetup.NOTHING),
         header ->
             reply.complete(
                 CreateGroupResponse.newBuilder()
@@ -122,43 +101,6 @@ final class GroupService {
           }
         },
         reply);
-  }
-
-  /// The members are those of the group `default`. The named voter leads without an election.
-  ///
-  /// @param protocol empty for that of the group `default`, with the same options
-  private Era firstEra(String protocol, Era own, List<ReplicaId> voters) {
-    boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
-    var era =
-        new Era(
-            1,
-            isSame ? own.protocol() : Protocols.named(protocol).name(),
-            0,
-            voters,
-            staying(own.learners()),
-            firstLeader(voters),
-            1,
-            0,
-            isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
-    Protocols.named(era.protocol()).requireMayBegin(era);
-    return era;
-  }
-
-  /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads
-  /// two groups more than another, which would cause a hand-over a few seconds later.
-  private ReplicaId firstLeader(List<ReplicaId> voters) {
-    var leader = served.group().leadership().leader();
-    int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));
-    return voters.get(Math.floorMod(place + served.store().groups().lastNumber(), voters.size()));
-  }
-
-  /// The first replicas of a new group on those nodes that are not leaving.
-  private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
-    var plan = served.store().plan();
-    return ofDefault.stream()
-        .filter(each -> !plan.hasBegun() || plan.isMember(each.node()))
-        .map(each -> new ReplicaId(each.node(), 1))
-        .toList();
   }
 
   private void delete(Rpc.Metadata metadata, DeleteGroupRequest request, Rpc.Reply reply) {

@@ -74,7 +74,19 @@ public final class KvStores implements Node.StateMachines<Outcome> {
 
   /// Hands the store of a group over to its services.
   KvStore take(int group) {
-    var store = unserved.remove(group);
+    var store = unserved(group);
+    forget(group);
+    return store;
+  }
+
+  /// No services will ask for the store of this group.
+  void forget(int group) {
+    unserved.remove(group);
+  }
+
+  /// The store of a group that has no services yet.
+  KvStore unserved(int group) {
+    var store = unserved.get(group);
     if (store == null) {
       throw new IllegalStateException(
           "group %s is not open, or is served already".formatted(group));

@@ -90,7 +90,8 @@ public final class ServedGroups {
     this.settings = settings;
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
-    this.keeper = new GroupKeeper(node, ofDefault.services(), this::start);
+    this.keeper =
+        new GroupKeeper(node, ofDefault.services(), stores, this::start, this::startLoading);
     this.floors = new Floors(ofDefault.services().served(), keeper);
     this.members =
         new MemberServices(
@@ -111,6 +112,7 @@ public final class ServedGroups {
 
     served.offer(GroupService.METHODS, new GroupService(served, keeper, floors));
     served.offer(GroupListService.METHODS, new GroupListService(served, keeper, settings.limits()));
+    served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
     served.offer(OverviewService.METHODS, new OverviewService(served, history));
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
     served.offer(
@@ -126,6 +128,11 @@ public final class ServedGroups {
     var services = serve(name, group).services();
     complete(services);
     return services;
+  }
+
+  private void startLoading(LoadingReplica replica) {
+    members.steer(replica.group());
+    new RestoreTimeout(node, ofDefault.store(), replica).checkLater();
   }
 
   /// Starts those parts of a group that need other groups.

@@ -1,6 +1,7 @@
 package io.quorate.services.members;
 
 import io.quorate.journal.DiskId;
+import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Roster;
@@ -74,12 +75,17 @@ public final class MemberServices {
             ClusterService.METHODS,
             new ClusterService(
                 services.served(), ofDefault, planner, settings.maxLearners(), () -> isRemoved));
-    services.group().onLeadership(now -> steering.onChange());
     services
         .group()
         .onEra(era ->
             info.accept(
                 GroupEntry.logLine(services.name(), EraWords.beginning(era, node.members()))));
+    steer(services.group());
+  }
+
+  /// Steers a group whenever this node leads it.
+  public void steer(Group<?> group) {
+    group.onLeadership(_ -> steering.onChange());
     steering.onChange();
   }
 

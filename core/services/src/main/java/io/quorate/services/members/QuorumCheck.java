@@ -43,6 +43,11 @@ record QuorumCheck(
           "the cluster has no quorum, because %s did not answer: start what is down, and try again; only if their data are lost, see --force-new-cluster in docs/operations.md"
               .formatted(down));
     }
+    if (groups.restores().pending().containsKey(number)) {
+      return unhealthy(
+          "a group that is being restored has no quorum, because %s did not answer: try again in a minute"
+              .formatted(down));
+    }
     var name =
         groups.groups().stream()
             .filter(each -> each.number() == number)

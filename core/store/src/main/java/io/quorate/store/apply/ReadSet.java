@@ -101,6 +101,11 @@ public final class ReadSet implements Action.Reads {
   }
 
   @Override
+  public void versionOf(Bytes key) {
+    key(key, false);
+  }
+
+  @Override
   public void part(TransactionPart part) {
     if (part.check(Integer.MAX_VALUE) != null) {
       return; // The command will fail without reading anything.

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 /// What a [Command] asks for: its decoded request. An action states its keys and leases. The checks
 /// of rights, the waits for locks and backups, and the fetching of keys rely on that alone.
 ///
-/// Each record implements one of four kinds: [Writing], [OfPart], [Naming] or [Keyless].
+/// Each record but [Load] implements one of four kinds: [Writing], [OfPart], [Naming] or [Keyless].
 public sealed interface Action {
   /// Reports the keys that are read when it is applied.
   void declareReads(Reads reads);
@@ -51,6 +51,9 @@ public sealed interface Action {
     void part(TransactionPart part);
 
     void keysOf(long lease);
+
+    /// The live version of a key, without its value.
+    void versionOf(Bytes key);
   }
 
   /// Changes keys at once. So it waits while a backup pauses writes.
@@ -146,6 +149,22 @@ public sealed interface Action {
     }
   }
 
+  /// Fills a restored group, which has no clients, locks or backups yet.
+  record Load(LoadPart part) implements Action {
+    @Override
+    public void declareReads(Reads reads) {
+      part.changes().forEach(change -> reads.versionOf(change.key()));
+    }
+
+    @Override
+    public void declareLeases(Set<Long> leases) {}
+
+    @Override
+    public Footprint footprint() {
+      throw new IllegalArgumentException("no lock stops the loading of a group");
+    }
+  }
+
   record Compact(Request.Compact request) implements Keyless {}
 
   record Grant(Request.LeaseGrant request) implements Keyless {}
@@ -186,6 +205,12 @@ public sealed interface Action {
   }
 
   record DeleteGroup(GroupDeletion deletion) implements Keyless {}
+
+  record RestoreGroup(RestoreStep step) implements Keyless {
+    public Command command() {
+      return Command.of(Command.Type.RESTORE_GROUP, RestoreStep.CODEC.encode(step));
+    }
+  }
 
   record FinishTransaction(Finish finish) implements Keyless {}
 
@@ -248,6 +273,8 @@ public sealed interface Action {
       case CREATE_GROUP -> CreateGroup.CODEC.decode(bytes);
       case SET_UP_GROUP -> SetUpGroup.CODEC.decode(bytes);
       case DELETE_GROUP -> new DeleteGroup(GroupDeletion.CODEC.decode(bytes));
+      case RESTORE_GROUP -> new RestoreGroup(RestoreStep.CODEC.decode(bytes));
+      case LOAD_PART -> new Load(LoadPart.CODEC.decode(bytes));
       case TXN_PREPARE -> Prepare.CODEC.decode(bytes);
       case TXN_DECIDE -> Decide.CODEC.decode(bytes);
       case TXN_FINISH -> new FinishTransaction(Finish.CODEC.decode(bytes));

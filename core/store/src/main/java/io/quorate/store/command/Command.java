@@ -59,6 +59,9 @@ public record Command(
     NOTICE(27, "Notice", Sender.NODE, Action.Announce.class),
     CHANGE_PLAN(28, "ChangePlan", Sender.CLIENT, Action.ChangePlan.class),
     SET_UP_GROUP(29, "SetUpGroup", Sender.CLIENT, Action.SetUpGroup.class),
+    RESTORE_GROUP(30, "RestoreGroup", Sender.CLIENT, Action.RestoreGroup.class),
+    /// Needs no authority, because no client sees its effect before a [#RESTORE_GROUP].
+    LOAD_PART(31, "LoadPart", Sender.NODE, Action.Load.class),
     /// The package `auth` describes these commands, which concern users and roles.
     CHANGE_POLICY(32, "ChangePolicy", Sender.CLIENT, Action.ChangePolicy.class),
     RAISE_FLOOR(33, "RaiseFloor", Sender.NODE, Action.RaiseFloor.class),

@@ -7,6 +7,7 @@ import io.quorate.store.auth.Permission;
 import io.quorate.store.auth.User;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -18,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// The groups of the cluster beside `default`, which holds this directory.
 ///
 /// @param lastNumber the highest number that a group has ever had
-/// @param groups by number
+/// @param groups those that have a name, by number
 /// @param limits by number, for the groups that have limits of their own. `default` may have some
 public record GroupDirectory(
-    int lastNumber, List<GroupEntry> groups, SortedMap<Integer, GroupLimits> limits) {
+    int lastNumber,
+    List<GroupEntry> groups,
+    SortedMap<Integer, GroupLimits> limits,
+    Restores restores) {
   /// `default` has number 1.
   public static final GroupDirectory EMPTY = new GroupDirectory(1, List.of());
 
@@ -31,7 +35,14 @@ public record GroupDirectory(
   }
 
   public GroupDirectory(int lastNumber, List<GroupEntry> groups) {
-    this(lastNumber, groups, new TreeMap<>());
+    this(lastNumber, groups, new TreeMap<>(), Restores.NONE);
+  }
+
+  /// All groups that have replicas, also those that are being restored.
+  public List<GroupEntry> withReplicas() {
+    var all = new ArrayList<>(groups);
+    restores.pending().values().forEach(begun -> all.add(begun.group()));
+    return all;
   }
 
   /// The name of a group; null if it does not exist.
@@ -71,16 +82,20 @@ public record GroupDirectory(
     var all = new TreeMap<>(limits);
     all.put(number, its);
     all.values().removeIf(GroupLimits.OF_NODE::equals);
-    return new GroupDirectory(lastNumber, groups, all);
+    return new GroupDirectory(lastNumber, groups, all, restores);
   }
 
-  /// Replaces the entries. The groups that remain keep their limits.
+  /// The directory of a new cluster with these entries. The groups that remain keep their limits.
   public GroupDirectory withEntries(List<GroupEntry> entries) {
+    return withEntries(entries, Restores.NONE);
+  }
+
+  private GroupDirectory withEntries(List<GroupEntry> entries, Restores itsRestores) {
     var numbers = new TreeSet<>(List.of(Permission.DEFAULT_GROUP));
     entries.forEach(entry -> numbers.add(entry.number()));
     var kept = new TreeMap<>(limits);
     kept.keySet().retainAll(numbers);
-    return new GroupDirectory(lastNumber, entries, kept);
+    return new GroupDirectory(lastNumber, entries, kept, itsRestores);
   }
 
   public @Nullable GroupEntry named(String name) {
@@ -96,19 +111,36 @@ public record GroupDirectory(
   public GroupDirectory with(GroupEntry added) {
     var all = new ArrayList<>(groups);
     all.add(new GroupEntry(lastNumber + 1, added.name(), added.firstEra()));
-    return new GroupDirectory(lastNumber + 1, all, limits);
+    return new GroupDirectory(lastNumber + 1, all, limits, restores);
+  }
+
+  /// Adds a group with the next number, but without a name.
+  public GroupDirectory withPending(RestoreStep.Begin asked) {
+    var entry = new GroupEntry(lastNumber + 1, asked.group().name(), asked.group().firstEra());
+    var begun = new RestoreStep.Begin(entry, asked.setup(), asked.replaces());
+    return new GroupDirectory(lastNumber + 1, groups, limits, restores.withPending(begun));
+  }
+
+  /// Gives a pending group its name.
+  public GroupDirectory withRestored(GroupEntry restored) {
+    var all = new ArrayList<>(groups);
+    all.add(restored);
+    all.sort(Comparator.comparingInt(GroupEntry::number));
+    return withEntries(all, restores.withFinished(restored.number()));
   }
 
   public GroupDirectory without(GroupEntry removed) {
-    return withEntries(groups.stream().filter(group -> !group.equals(removed)).toList());
+    return withEntries(
+        groups.stream().filter(group -> !group.equals(removed)).toList(),
+        restores.without(removed.number()));
   }
 
-  /// A directory with limits begins with 0, which is no group's number. It needs
+  /// A directory with limits or restores begins with 0, which is no group's number. It needs
   /// [FeatureLevel#HOMES].
   public static final Codec<GroupDirectory> CODEC =
       Codec.of(
           (directory, out) -> {
-            if (!directory.limits.isEmpty()) {
+            if (!directory.limits.isEmpty() || !directory.restores.equals(Restores.NONE)) {
               out.varint(0);
               out.list(
                   directory.limits.entrySet(),
@@ -116,24 +148,27 @@ public record GroupDirectory(
                     to.u32(its.getKey());
                     GroupLimits.CODEC.write(its.getValue(), to);
                   });
+              Restores.CODEC.write(directory.restores, out);
             }
             out.varint(directory.lastNumber);
             out.list(directory.groups, GroupEntry.CODEC::write);
           },
           in -> {
             var limits = new TreeMap<Integer, GroupLimits>();
+            var restores = Restores.NONE;
             long lastNumber = in.count();
             if (lastNumber == 0) {
               for (int left = in.size(Integer.BYTES); left > 0; left--) {
                 limits.put(in.u32(), GroupLimits.CODEC.read(in));
               }
+              restores = Restores.CODEC.read(in);
               lastNumber = in.count();
             }
             var groups = in.list(1, GroupEntry.CODEC::read);
             if (lastNumber > Integer.MAX_VALUE) {
               throw new MalformedException("group number " + lastNumber);
             }
-            return new GroupDirectory((int) lastNumber, groups, limits);
+            return new GroupDirectory((int) lastNumber, groups, limits, restores);
           });
 
   /// Whether a group exists, which `default` always does.

@@ -43,7 +43,9 @@ public record ClusterPlan(
     }
     var groups = new TreeMap<Integer, GroupPlan>();
     groups.put(DEFAULT_GROUP, GroupPlan.of(ofDefault));
-    others.groups().forEach(entry -> groups.put(entry.number(), GroupPlan.of(entry.firstEra())));
+    others
+        .withReplicas()
+        .forEach(entry -> groups.put(entry.number(), GroupPlan.of(entry.firstEra())));
     return new ClusterPlan(seats, new TreeSet<>(), groups);
   }
 

@@ -11,6 +11,7 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
+import io.quorate.store.command.RestoreStep;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.Meta;
@@ -96,14 +97,16 @@ public final class Directory {
   // Groups
 
   /// Why a group cannot be created; null if it can.
-  public @Nullable Failure refusalToCreate(GroupEntry proposed) {
+  ///
+  /// @param replaces whether it may take the name of another group
+  public @Nullable Failure refusalToCreate(GroupEntry proposed, boolean replaces) {
     var name = proposed.name();
     var era = proposed.firstEra();
     if (!GroupEntry.isName(name)) {
       return Failure.INVALID_GROUP_NAME;
-    } else if (name.equals(GroupEntry.DEFAULT) || groups.named(name) != null) {
+    } else if (name.equals(GroupEntry.DEFAULT) || (groups.named(name) != null && !replaces)) {
       return Failure.GROUP_EXISTS;
-    } else if (groups.groups().size() >= WriteLimits.MAX_GROUPS) {
+    } else if (groups.withReplicas().size() >= WriteLimits.MAX_GROUPS) {
       return Failure.TOO_MANY_GROUPS;
     } else if (plan.hasBegun()
         && !era.members().stream().allMatch(each -> plan.isMember(each.node()))) {
@@ -115,9 +118,24 @@ public final class Directory {
   /// @param proposed has passed [#refusalToCreate]
   public void createGroup(GroupEntry proposed) {
     put(groups.with(proposed));
+    planLastGroup(proposed.firstEra());
+  }
+
+  /// @param asked has passed [#refusalToCreate]
+  public void beginRestore(RestoreStep.Begin asked) {
+    put(groups.withPending(asked));
+    planLastGroup(asked.group().firstEra());
+  }
+
+  private void planLastGroup(Era first) {
     if (plan.hasBegun()) {
-      put(plan.withGroups(all -> all.put(groups.lastNumber(), GroupPlan.of(proposed.firstEra()))));
+      put(plan.withGroups(all -> all.put(groups.lastNumber(), GroupPlan.of(first))));
     }
+  }
+
+  /// @param pending a group that is being restored, and whose name is free
+  public void finishRestore(GroupEntry pending) {
+    put(groups.withRestored(pending));
   }
 
   /// Changes the limits of a group that exists.
@@ -136,11 +154,16 @@ public final class Directory {
     } else if (entry == null) {
       return Failure.GROUP_NOT_FOUND;
     }
+    delete(entry);
+    return null;
+  }
+
+  /// Deletes a group that exists, or is being restored.
+  public void delete(GroupEntry entry) {
     put(groups.without(entry));
     if (plan.hasBegun()) {
       put(plan.withGroups(all -> all.remove(entry.number())));
     }
-    return null;
   }
 
   private void put(GroupDirectory now) {

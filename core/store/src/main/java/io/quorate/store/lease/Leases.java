@@ -62,6 +62,18 @@ public final class Leases {
     return null;
   }
 
+  /// Sets a lease of a snapshot. A store has no observer while it is loaded.
+  ///
+  /// @param ttlSeconds 0 deletes the lease
+  public void load(long id, long ttlSeconds, Memtable memtable) {
+    if (ttlSeconds == 0) {
+      remove(id, false, memtable);
+    } else {
+      ttls.put(id, ttlSeconds);
+      memtable.putLease(id, ttlSeconds);
+    }
+  }
+
   /// Deletes a lease, but not its keys.
   public void remove(long id, boolean expired, Memtable memtable) {
     ttls.remove(id);

@@ -65,6 +65,7 @@ public final class Memtable {
   private @Nullable Lessorship lessorship;
   private @Nullable GroupDirectory groups;
   private @Nullable ClusterPlan plan;
+  private Meta.@Nullable LoadProgress loadProgress;
 
   /// The feature level if it was raised; otherwise 0.
   private long featureLevel;
@@ -189,6 +190,10 @@ public final class Memtable {
     plan = now;
   }
 
+  public void putLoadProgress(Meta.LoadProgress now) {
+    loadProgress = now;
+  }
+
   /// The number of changes.
   public int size() {
     return changes.size();
@@ -252,6 +257,9 @@ public final class Memtable {
     }
     if (plan != null) {
       Meta.putPlan(batch, plan);
+    }
+    if (loadProgress != null) {
+      Meta.putLoadProgress(batch, loadProgress);
     }
     if (featureLevel > 0) {
       Meta.putFeatureLevel(batch, featureLevel);

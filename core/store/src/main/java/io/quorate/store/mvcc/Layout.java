@@ -81,6 +81,7 @@ public final class Layout {
   private static final Bytes META_PENDING_DELETES = META_AUTH_END;
   static final Bytes META_VALUE_FILES = Bytes.of(new byte[] {18});
   static final Bytes META_VALUE_FILES_END = Bytes.of(new byte[] {19});
+  static final Bytes META_LOAD_PROGRESS = META_VALUE_FILES_END;
 
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;

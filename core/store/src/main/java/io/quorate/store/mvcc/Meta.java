@@ -70,6 +70,24 @@ public final class Meta {
             in -> new PurgeProgress(in.varint(), in.varint(), in.count(), (int) in.count()));
   }
 
+  /// How much of a snapshot the store of a restored group has got.
+  ///
+  /// @param parts the number of parts so far
+  /// @param lastSub the position of the last change within its revision
+  public record LoadProgress(long parts, int lastSub, boolean isComplete) {
+    /// No change follows at revision 1.
+    public static final LoadProgress NOTHING = new LoadProgress(0, Integer.MAX_VALUE, false);
+
+    public static final Codec<LoadProgress> CODEC =
+        Codec.of(
+            (progress, out) -> {
+              out.varint(progress.parts);
+              out.varint(progress.lastSub);
+              out.bool(progress.isComplete);
+            },
+            in -> new LoadProgress(in.count(), (int) in.count(), in.bool()));
+  }
+
   public static final Codec<Durable> APPLIED_CODEC =
       Codec.of(
           (applied, out) -> {
@@ -109,6 +127,11 @@ public final class Meta {
         view.get(Family.META, Layout.META_PURGE_PROGRESS),
         PurgeProgress.CODEC,
         PurgeProgress.NOTHING);
+  }
+
+  public static LoadProgress loadProgress(EngineView view) {
+    return read(
+        view.get(Family.META, Layout.META_LOAD_PROGRESS), LoadProgress.CODEC, LoadProgress.NOTHING);
   }
 
   public static Durable applied(EngineView view) {
@@ -341,6 +364,12 @@ public final class Meta {
 
   public static void putGroups(Batch batch, GroupDirectory groups) {
     batch.put(Family.META, Layout.META_GROUPS, GroupDirectory.CODEC.encode(groups));
+  }
+
+  public static void putLoadProgress(Batch batch, LoadProgress progress) {
+    if (!progress.equals(LoadProgress.NOTHING)) {
+      batch.put(Family.META, Layout.META_LOAD_PROGRESS, LoadProgress.CODEC.encode(progress));
+    }
   }
 
   public static void putPlan(Batch batch, ClusterPlan plan) {

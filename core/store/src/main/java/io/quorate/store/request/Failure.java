@@ -113,6 +113,14 @@ public enum Failure {
   GROUP_EXISTS(Code.ALREADY_EXISTS, "quorate", "a group with this name exists"),
   GROUP_NOT_FOUND(
       Code.NOT_FOUND, "quorate", "there is no group with this name: see quorate group list"),
+  RESTORE_NOT_FOUND(
+      Code.NOT_FOUND,
+      "quorate",
+      "the restore was cancelled, or has paused for too long: restore the snapshot again"),
+  PART_OUT_OF_ORDER(
+      Code.INVALID_ARGUMENT, "quorate", "this part of the snapshot does not follow the last one"),
+  PARTS_MISSING(
+      Code.FAILED_PRECONDITION, "quorate", "the group lacks the last part of the snapshot"),
   TOO_MANY_GROUPS(
       Code.RESOURCE_EXHAUSTED,
       "quorate",
@@ -203,6 +211,11 @@ public enum Failure {
       "quorate",
       "the cluster supports owners and limits of groups once all nodes have started with a version"
           + " that does"),
+  /// Some nodes run an earlier version.
+  NO_RESTORES_YET(
+      Code.UNAVAILABLE,
+      "quorate",
+      "the cluster can restore a group once all nodes have started with a version that does"),
   DEFAULT_AS_HOME(
       Code.INVALID_ARGUMENT,
       "quorate",

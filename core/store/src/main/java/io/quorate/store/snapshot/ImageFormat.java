@@ -53,7 +53,8 @@ final class ImageFormat {
       long origin,
       long featureLevel,
       GroupDirectory groups,
-      ClusterPlan plan) {
+      ClusterPlan plan,
+      Meta.LoadProgress loadProgress) {
     static final Codec<Head> CODEC =
         new Codec<>() {
           @Override
@@ -73,6 +74,9 @@ final class ImageFormat {
             }
             if (FeatureLevel.CHANGES.isReachedAt(head.featureLevel)) {
               ClusterPlan.CODEC.write(head.plan, out);
+            }
+            if (FeatureLevel.HOMES.isReachedAt(head.featureLevel)) {
+              Meta.LoadProgress.CODEC.write(head.loadProgress, out);
             }
           }
 
@@ -103,7 +107,10 @@ final class ImageFormat {
                     : GroupDirectory.EMPTY,
                 FeatureLevel.CHANGES.isReachedAt(level)
                     ? ClusterPlan.CODEC.read(in)
-                    : ClusterPlan.NONE);
+                    : ClusterPlan.NONE,
+                FeatureLevel.HOMES.isReachedAt(level)
+                    ? Meta.LoadProgress.CODEC.read(in)
+                    : Meta.LoadProgress.NOTHING);
           }
         };
   }

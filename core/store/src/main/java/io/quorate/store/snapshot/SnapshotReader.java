@@ -65,8 +65,13 @@ public final class SnapshotReader {
 
   /// Only validates.
   public SnapshotReader() {
+    this(NOBODY);
+  }
+
+  /// Validates, and passes the content on.
+  SnapshotReader(ImageReader.Sink content) {
     filled = null;
-    pieces = new ImageReader(NOBODY);
+    pieces = new ImageReader(content);
   }
 
   /// Validates and restores.

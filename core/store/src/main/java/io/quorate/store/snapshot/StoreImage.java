@@ -53,7 +53,8 @@ public final class StoreImage implements Image {
             Meta.origin(snapshot),
             Meta.featureLevel(snapshot),
             Meta.groups(snapshot),
-            Meta.plan(snapshot));
+            Meta.plan(snapshot),
+            Meta.loadProgress(snapshot));
     require(
         head.at().appliedCommands() == 0, "the engine contains a part of an entry: %s", head.at());
     this.leases = new StoredLeases(snapshot);

@@ -141,6 +141,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     head.alarms().forEach(alarm -> Meta.putAlarm(batch, alarm, true));
     head.nodes().forEach(node -> Meta.putNode(batch, node.id(), node));
     Meta.putPlan(batch, head.plan());
+    Meta.putLoadProgress(batch, head.loadProgress());
     finish(head, head.revisions(), batch);
     return head.at();
   }

@@ -4,6 +4,7 @@
 /// client's call arrives. It is read twice: once to measure the file, and once to send it in parts,
 /// as fast as the client reads. `quorate snapshot restore` turns the file into the data directory
 /// of a member of a new cluster: see `docs/decisions/0004-a-restored-cluster-is-a-new-one.md`.
+/// `quorate group restore` cuts it into commands instead, with [PartWriter].
 @NullMarked
 package io.quorate.store.snapshot;
 

@@ -35,14 +35,15 @@ class ActionTest {
     assertThat(numbersOf(type -> type.is(Action.Writing.class))).containsExactly(1, 2, 3, 6, 9);
     assertThat(numbersOf(type -> type.is(Action.OfPart.class))).containsExactly(21, 22);
     assertThat(numbersOf(type -> !type.mayComeFromClients()))
-        .containsExactly(7, 9, 16, 17, 18, 23, 24, 27, 33, 34, 35);
+        .containsExactly(7, 9, 16, 17, 18, 23, 24, 27, 31, 33, 34, 35);
   }
 
   /// Another direct subtype would escape the pause for backups without saying so.
   @Test
   void everyActionHasAKind() {
     assertThat(Action.class.getPermittedSubclasses())
-        .containsExactlyInAnyOrder(Action.Writing.class, Action.OfPart.class, Action.Naming.class);
+        .containsExactlyInAnyOrder(
+            Action.Writing.class, Action.OfPart.class, Action.Naming.class, Action.Load.class);
   }
 
   @ParameterizedTest

@@ -1,0 +1,83 @@
+package io.quorate.services.groups;
+
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Protocols;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.Target;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a request for a new group, and chooses the group's first era.
+final class NewGroups {
+  private final ServedGroup served;
+
+  /// @param served that of the group `default`
+  NewGroups(ServedGroup served) {
+    this.served = served;
+  }
+
+  /// Returns null after it has failed the call.
+  Action.@Nullable CreateGroup of(CreateGroupRequest request, Rpc.Reply reply) {
+    var own = served.group().replica().era();
+    var voters = staying(own.voters());
+    // The removal of another node would wait forever for a group without a quorum.
+    if (served.store().plan().hasBegun()
+        && voters.stream().filter(voter -> served.node().isReachable(voter.node())).count()
+            <= voters.size() / 2) {
+      reply.fail(Failure.MEMBERS_CHANGED);
+      return null;
+    }
+    try {
+      var setup = GroupSettingsMessages.setupOf(request.getSettings());
+      var era = firstEra(request.getProtocol(), own, voters);
+      return new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      return null;
+    }
+  }
+
+  /// The members are those of the group `default`. The named voter leads without an election.
+  ///
+  /// @param protocol empty for that of the group `default`, with the same options
+  private Era firstEra(String protocol, Era own, List<ReplicaId> voters) {
+    boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
+    var era =
+        new Era(
+            1,
+            isSame ? own.protocol() : Protocols.named(protocol).name(),
+            0,
+            voters,
+            staying(own.learners()),
+            firstLeader(voters),
+            1,
+            0,
+            isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
+    Protocols.named(era.protocol()).requireMayBegin(era);
+    return era;
+  }
+
+  /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads
+  /// two groups more than another, which would cause a hand-over a few seconds later.
+  private ReplicaId firstLeader(List<ReplicaId> voters) {
+    var leader = served.group().leadership().leader();
+    int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));
+    return voters.get(Math.floorMod(place + served.store().groups().lastNumber(), voters.size()));
+  }
+
+  /// The first replicas of a new group on those nodes that are not leaving.
+  private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
+    var plan = served.store().plan();
+    return ofDefault.stream()
+        .filter(each -> !plan.hasBegun() || plan.isMember(each.node()))
+        .map(each -> new ReplicaId(each.node(), 1))
+        .toList();
+  }
+}

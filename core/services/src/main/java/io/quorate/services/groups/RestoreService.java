@@ -1,0 +1,186 @@
+package io.quorate.services.groups;
+
+import io.quorate.api.quorate.BeginRestoreRequest;
+import io.quorate.api.quorate.BeginRestoreResponse;
+import io.quorate.api.quorate.ContinueRestoreRequest;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.EndRestoreRequest;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.RestoreResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.RestoreStep;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Restores a group from a snapshot while the cluster runs. The snapshot passes through the log of
+/// a group without a name, so this service keeps no state. See
+/// `docs/decisions/0011-a-restore-goes-through-the-log.md`.
+final class RestoreService {
+  static final MethodTable<RestoreService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getBeginRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getGroup().getName()))
+              .auditTarget((request, _) -> request.getGroup().getSettings().getOwner())
+              .unary(RestoreService::begin),
+          ApiMethod.of(GroupsGrpc.getContinueRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .unary(RestoreService::load),
+          ApiMethod.of(GroupsGrpc.getFinishRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .unary(RestoreService::finish),
+          ApiMethod.of(GroupsGrpc.getCancelRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .unary(RestoreService::cancel));
+
+  private final ServedGroup served;
+  private final GroupKeeper groups;
+
+  /// @param served that of the group `default`
+  RestoreService(ServedGroup served, GroupKeeper groups) {
+    this.served = served;
+    this.groups = groups;
+  }
+
+  private static List<String> nameOf(int number, GroupDirectory directory) {
+    return directory.withReplicas().stream()
+        .filter(entry -> entry.number() == number)
+        .map(GroupEntry::name)
+        .toList();
+  }
+
+  private void begin(Rpc.Metadata metadata, BeginRestoreRequest request, Rpc.Reply reply) {
+    served.afterBarrier(
+        reply,
+        () -> {
+          var creation = new NewGroups(served).of(withProtocol(request.getGroup()), reply);
+          if (creation != null) {
+            propose(
+                metadata.caller(),
+                new RestoreStep.Begin(creation.group(), creation.setup(), request.getReplace()),
+                reply,
+                done ->
+                    reply.complete(
+                        BeginRestoreResponse.newBuilder()
+                            .setHeader(served.header(done.revision()))
+                            .setId((int) done.position())));
+          }
+        });
+  }
+
+  /// By default, a group has the protocol of the one that it replaces.
+  private CreateGroupRequest withProtocol(CreateGroupRequest request) {
+    var replaced = served.store().groups().named(request.getName());
+    return replaced == null || !request.getProtocol().isEmpty()
+        ? request
+        : request.toBuilder()
+            .setProtocol(served.store().plan().confirmed(replaced).protocol())
+            .build();
+  }
+
+  private void load(Rpc.Metadata metadata, ContinueRestoreRequest request, Rpc.Reply reply) {
+    var command = Command.of(Command.Type.LOAD_PART, Bytes.of(request.getPart().toByteArray()));
+    findReplica(
+        request.getId(),
+        reply,
+        replica -> replica.group().propose(command.encode(), whenDone(reply, _ -> answer(reply))));
+  }
+
+  /// A replica applies only decided entries. So if this one is complete, a quorum has all parts on
+  /// disk.
+  private void finish(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
+    var step = new RestoreStep.Finish(request.getId());
+    findReplica(
+        request.getId(),
+        reply,
+        replica ->
+            replica
+                .group()
+                .barrier(
+                    Callback.of(
+                        _ -> {
+                          if (replica.isComplete()) {
+                            end(metadata.caller(), step, reply);
+                          } else {
+                            reply.fail(Failure.PARTS_MISSING);
+                          }
+                        },
+                        reply::fail)));
+  }
+
+  private void cancel(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
+    end(metadata.caller(), new RestoreStep.Cancel(request.getId()), reply);
+  }
+
+  private void end(Caller caller, RestoreStep step, Rpc.Reply reply) {
+    propose(caller, step, reply, _ -> groups.whenCurrent(() -> answer(reply)));
+  }
+
+  /// Finds the replica of a restore that this node may not have heard of yet. If the restore is
+  /// finished, the call is a repetition, and succeeds.
+  private void findReplica(int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
+    var known = groups.loading(number);
+    if (known != null) {
+      then.accept(known);
+      return;
+    }
+    served.afterBarrier(
+        reply,
+        () ->
+            groups.whenCurrent(() -> {
+              var restores = served.store().groups().restores();
+              var found = groups.loading(number);
+              if (found != null) {
+                then.accept(found);
+              } else if (restores.finished().contains(number)) {
+                answer(reply);
+              } else if (restores.contains(number)) {
+                reply.fail(CallFailure.NO_REPLICA);
+              } else {
+                reply.fail(Failure.RESTORE_NOT_FOUND);
+              }
+            }));
+  }
+
+  private void propose(
+      Caller caller, RestoreStep step, Rpc.Reply reply, Consumer<Outcome.Done> then) {
+    var call = whenDone(reply, then);
+    served.whenSupported(
+        FeatureLevel.HOMES,
+        Failure.NO_RESTORES_YET,
+        call,
+        () -> served.propose(caller, new Action.RestoreGroup(step).command(), call));
+  }
+
+  private Callback<Outcome> whenDone(Rpc.Reply reply, Consumer<Outcome.Done> then) {
+    return ServedGroup.replyTo(
+        reply,
+        outcome -> {
+          if (outcome instanceof Outcome.Done done) {
+            then.accept(done);
+          } else {
+            served.answer(outcome, reply);
+          }
+        });
+  }
+
+  private void answer(Rpc.Reply reply) {
+    reply.complete(
+        RestoreResponse.newBuilder().setHeader(served.header(served.store().revision())));
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.services.groups;
+
+import io.quorate.node.Node;
+import io.quorate.services.commit.TransactionEnd;
+import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.RestoreStep;
+import io.quorate.store.request.Outcome;
+
+/// Cancels a restore whose command has stopped sending, so that its group does not stay forever.
+///
+/// The group's leader decides, because a follower may merely lag. If the group has no leader, that
+/// of `default` does.
+final class RestoreTimeout {
+  private static final long INTERVAL_NANOS = 2_000_000_000;
+  private static final long PATIENCE_NANOS = 30_000_000_000L;
+
+  private final Node<Outcome> node;
+  private final KvStore ofDefault;
+  private final LoadingReplica replica;
+  private long parts;
+  private long idleNanos;
+
+  RestoreTimeout(Node<Outcome> node, KvStore ofDefault, LoadingReplica replica) {
+    this.node = node;
+    this.ofDefault = ofDefault;
+    this.replica = replica;
+  }
+
+  /// Repeats until the restore has ended.
+  void checkLater() {
+    node.after(replica.group(), INTERVAL_NANOS, this::check);
+  }
+
+  private void check() {
+    int number = replica.group().number();
+    if (!ofDefault.groups().restores().pending().containsKey(number)) {
+      return;
+    }
+    long before = parts;
+    parts = replica.store().loadProgress().parts();
+    idleNanos = parts == before && isInCharge() ? idleNanos + INTERVAL_NANOS : 0;
+    if (idleNanos >= PATIENCE_NANOS) {
+      node.log(
+          GroupEntry.logLine(replica.entry().name(), "cancelling a restore that gets no data"));
+      var cancel = new Action.RestoreGroup(new RestoreStep.Cancel(number)).command();
+      node.group().propose(cancel.by(Authority.NODE).encode(), TransactionEnd.UNOBSERVED);
+    }
+    checkLater();
+  }
+
+  private boolean isInCharge() {
+    var group = replica.group();
+    return group.leadership().leader() == null ? node.group().isLeader() : group.isLeader();
+  }
+}
