@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     description = {
-      "Creates, lists, changes or deletes groups.",
+      "Creates, lists, changes, restores or deletes groups.",
       "Each group has data of its own, replicated by a protocol of its own. Other commands use it"
           + " with --group NAME."
     },
@@ -24,10 +24,11 @@ import picocli.CommandLine.Parameters;
       GroupListCommand.class,
       GroupCommand.Configure.class,
       GroupCommand.Describe.class,
+      GroupRestoreCommand.class,
       GroupCommand.Delete.class
     })
 public final class GroupCommand extends CommandGroup {
-  private static void requireName(String name) {
+  static void requireName(String name) {
     if (!GroupEntry.isName(name)) {
       throw new UsageException(
           "\"%s\" is not a valid name: %s".formatted(name, GroupEntry.NAME_RULE));

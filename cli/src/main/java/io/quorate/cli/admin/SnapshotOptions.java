@@ -1,8 +1,11 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.output.Output;
+import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.Progress;
+import io.quorate.server.restore.SnapshotFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -11,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /// The arguments of the commands that read a snapshot.
 final class SnapshotOptions {
-  @Parameters(index = "0", paramLabel = "FILE")
+  @Parameters(index = "+", paramLabel = "FILE")
   Path file = Path.of("");
 
   @Option(
@@ -23,6 +26,14 @@ final class SnapshotOptions {
   /// @param output shows the progress on stderr
   ClusterSnapshot snapshot(Output output) {
     return new ClusterSnapshot(file, skipHashCheck, new ProgressLines(output));
+  }
+
+  /// The same for a command that takes only a single file.
+  SnapshotFile singleFile(Output output) {
+    if (Files.isDirectory(file)) {
+      throw new UsageException("%s is a directory: name the file of one group".formatted(file));
+    }
+    return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
   }
 
   /// Prints nothing for a small file.

@@ -3,7 +3,6 @@ package io.quorate.cli.admin;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.Output;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.Restore;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,29 +59,13 @@ final class SnapshotRestoreCommand extends BaseCommand {
       description = "Peer URLs of this member.")
   String peerUrls = "";
 
-  @Option(
-      names = "--bump-revision",
-      paramLabel = "N",
-      description =
-          "Add this number to the revision, so that clients of the old cluster never see a"
-              + " revision twice. Needs --mark-compacted.")
-  long bump;
-
-  @Option(
-      names = "--mark-compacted",
-      description =
-          "Mark the restored history as compacted, which ends old clients' watches. Needs"
-              + " --bump-revision.")
-  boolean markCompacted;
+  @Mixin RevisionOptions revisions = new RevisionOptions();
 
   @Override
   public Integer call() {
-    if (bump < 0 || (bump > 0) != markCompacted) {
-      throw new UsageException(
-          "--mark-compacted and a --bump-revision above 0 need each other: use both or none");
-    }
+    revisions.check();
     var snapshot = source.snapshot(output);
-    var restored = new Restore(config(), bump, markCompacted).from(snapshot);
+    var restored = new Restore(config(), revisions.bump, revisions.markCompacted).from(snapshot);
     SnapshotStatusCommand.print(output, snapshot.coversAllGroups(), restored);
     return 0;
   }

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.Status;
+import io.quorate.api.quorate.BeginRestoreRequest;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
@@ -38,12 +39,9 @@ public final class Groups {
   ///
   /// @param protocol empty for that of the group `default`
   public void create(String name, String protocol, GroupOptions options) {
-    var request =
-        CreateGroupRequest.newBuilder()
-            .setName(name)
-            .setProtocol(protocol)
-            .setSettings(options.settings);
-    if (!calls.write(GroupsGrpc.getCreateMethod(), request.build()).getHasSettings()) {
+    if (!calls
+        .write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options))
+        .getHasSettings()) {
       throw QuorateException.of(
           CallError.refused(
                   Status.UNIMPLEMENTED,
@@ -51,6 +49,29 @@ public final class Groups {
                       .formatted(name))
               .with(CallError.Effect.APPLIED));
     }
+  }
+
+  private static CreateGroupRequest creation(String name, String protocol, GroupOptions options) {
+    return CreateGroupRequest.newBuilder()
+        .setName(name)
+        .setProtocol(protocol)
+        .setSettings(options.settings)
+        .build();
+  }
+
+  /// Begins to restore a group from a snapshot. Refused like [#create(String,String,GroupOptions)].
+  ///
+  /// @param replace whether the new group takes the place of one with this name. It then keeps the
+  ///   protocol, the owner and the limits of that group, unless others are given
+  public GroupRestore beginRestore(
+      String name, String protocol, GroupOptions options, boolean replace) {
+    var request =
+        BeginRestoreRequest.newBuilder()
+            .setGroup(creation(name, protocol, options))
+            .setReplace(replace)
+            .build();
+    return new GroupRestore(
+        calls, calls.write(GroupsGrpc.getBeginRestoreMethod(), request).getId());
   }
 
   /// Changes the owner or the limits of a group. A former owner has lost its rights at all nodes

@@ -53,9 +53,6 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
   private static final Set<String> REMAINS =
       Set.of(DirectoryLock.FILE, WarmUp.DIRECTORY, BUILDING, "lost+found");
 
-  /// Half of all possible revisions.
-  private static final long MOST_REVISION = Long.MAX_VALUE / 2;
-
   /// @return what the new cluster contains, by the name of the group, with `default` first. The
   ///   revisions include the removal of the sessions
   /// @throws UsageException if the restore is impossible; then no directory is created
@@ -68,7 +65,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
           "the new cluster would have the same id as the old one, %x: use another --initial-cluster-token"
               .formatted(members.cluster()));
     }
-    found.values().forEach(each -> requireRoomFor(each.summary().head().newest()));
+    found.values().forEach(each -> each.requireRoomFor(bump));
     long self = members.named(config.name()).id();
     var place = config.dataDir().toAbsolutePath();
     try {
@@ -86,14 +83,6 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       throw new UsageException("cannot write %s: %s".formatted(place, e));
     } catch (DiskException | EngineException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private void requireRoomFor(long revision) {
-    if (bump > MOST_REVISION - revision) {
-      throw new UsageException(
-          "--bump-revision %s is too large for a snapshot at revision %s"
-              .formatted(bump, revision));
     }
   }
 

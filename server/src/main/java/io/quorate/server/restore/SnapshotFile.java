@@ -5,7 +5,9 @@ import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.LoadPart;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.snapshot.PartWriter;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.SnapshotReader;
 import io.quorate.store.snapshot.StoreImport;
@@ -25,6 +27,7 @@ import java.util.HexFormat;
 public final class SnapshotFile {
   private static final int BUFFER = 1 << 16;
   private static final String WRONG_CHECKSUM = "its SHA-256 checksum does not match";
+  private static final String CHANGED = "it has changed during the restore";
 
   private final Path path;
   private final boolean skipHashCheck;
@@ -35,7 +38,7 @@ public final class SnapshotFile {
   }
 
   /// @param skipHashCheck whether a file of etcd may have a wrong SHA-256, or none
-  SnapshotFile(Path path, boolean skipHashCheck, Progress progress) {
+  public SnapshotFile(Path path, boolean skipHashCheck, Progress progress) {
     this.path = path;
     this.skipHashCheck = skipHashCheck;
     this.progress = progress;
@@ -49,6 +52,16 @@ public final class SnapshotFile {
     /// Whether etcd wrote the file. Such a file does not contain the id of its cluster.
     public boolean isOfEtcd() {
       return summary.head().cluster() == 0;
+    }
+
+    /// @throws UsageException if the revisions cannot be increased by this number
+    public void requireRoomFor(long bump) {
+      long revision = summary.head().newest();
+      if (bump > LoadPart.MAX_REVISION - revision) {
+        throw new UsageException(
+            "--bump-revision %s is too large for a snapshot at revision %s"
+                .formatted(bump, revision));
+      }
     }
 
     /// The same with the cluster and the revisions after a restore.
@@ -94,6 +107,18 @@ public final class SnapshotFile {
     return HexFormat.of().formatHex(checksum.toArray());
   }
 
+  /// Passes the content on, in either format. The caller has to finish the writer.
+  ///
+  /// @param checked the result of [#check]
+  /// @throws UsageException if the file has changed since then
+  public void readInto(PartWriter parts, Status checked) {
+    if (checked.isOfEtcd()) {
+      importInto(parts, checked);
+    } else if (!hex(readInto(parts.reader())).equals(checked.sha256())) {
+      throw damaged(CHANGED);
+    }
+  }
+
   /// Passes the content of a file of etcd on.
   ///
   /// @param checked the result of [#check]
@@ -103,7 +128,7 @@ public final class SnapshotFile {
       var content = new EtcdSnapshot(file).readInto(sink, progress, Progress.Step.RESTORING);
       if (content.changes() != checked.summary().changes()
           || content.revisions().newest() != checked.summary().head().newest()) {
-        throw new MalformedException("it has changed during the restore");
+        throw new MalformedException(CHANGED);
       }
       return content;
     });
