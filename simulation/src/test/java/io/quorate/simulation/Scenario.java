@@ -103,6 +103,11 @@ final class Scenario {
     return machines.storage(host, group);
   }
 
+  /// Whether a running node stores data of a group beside `default`.
+  boolean hasData(SimulatedHost host, int group) {
+    return machines.hasData(host, group);
+  }
+
   /// Starts all nodes and waits for a leader.
   void begin() {
     world.startAll();

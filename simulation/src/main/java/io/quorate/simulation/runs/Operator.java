@@ -11,10 +11,12 @@ import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.AdminCalls;
 import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.GroupUpload;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.Site.Use;
 import io.quorate.simulation.world.World;
+import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +33,7 @@ final class Operator {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
   private static final String TEMPORARY = "temporary";
+  private static final String RESTORED = "restored";
 
   /// After this time without faults, no change may be left.
   private static final long REPAIR = 60 * SECOND;
@@ -68,6 +71,7 @@ final class Operator {
 
   private boolean areFoundersUntouched = true;
   private int openCalls;
+  private @Nullable GroupUpload upload;
 
   /// Whether the changes have finished once. From then on, removed nodes stay off.
   private boolean isOver;
@@ -89,6 +93,7 @@ final class Operator {
     offer(0.3, this::move);
     offer(0.3, this::createGroup);
     offer(0.2, this::deleteGroup);
+    offer(0.2, this::restoreGroup);
     offer(habits.quorums ? 0 : 0.7, this::loseDisk);
     commands.add(this::switchGroup);
   }
@@ -126,6 +131,7 @@ final class Operator {
     return openCalls == 0
         && unreplaced.isEmpty()
         && moving == null
+        && (upload == null || (upload.isOver() && !isRestorePending()))
         && cluster.sites(Use.BROKEN).isEmpty();
   }
 
@@ -351,6 +357,34 @@ final class Operator {
   private void deleteGroup() {
     cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
     whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
+  }
+
+  /// Reads the restored group, and restores it again. Some commands are killed on the way.
+  private void restoreGroup() {
+    boolean mustExist = upload != null && upload.isRestored();
+    var read = calls.readAll(anyMember(), RESTORED);
+    whenOver(
+        "restored group read",
+        read,
+        () ->
+            check(
+                read.isDone()
+                    ? GroupUpload.isComplete(read.response())
+                    : !mustExist || !read.error().contains("there is no group"),
+                "N6",
+                "a restored group is incomplete or missing: %s",
+                read));
+    if (upload == null || upload.isOver()) {
+      cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+      int steps = draw.chance(0.8) ? GroupUpload.STEPS : 1 + draw.below(GroupUpload.STEPS - 1);
+      upload = new GroupUpload(cluster, RESTORED, this::anyMember, steps);
+      upload.begin(draw.pick(Protocols.names()));
+    }
+  }
+
+  private boolean isRestorePending() {
+    return cluster.stores(GroupEntry.DEFAULT).stream()
+        .anyMatch(store -> !store.groups().restores().pending().isEmpty());
   }
 
   // Machines

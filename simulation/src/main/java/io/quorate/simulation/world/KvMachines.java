@@ -43,6 +43,7 @@ public final class KvMachines {
 
   private final Map<Long, HeapEngines> engines = new TreeMap<>();
   private final Map<Long, HeapEngines> groupEngines = new TreeMap<>();
+  private final Map<Long, GroupEngines> openGroupEngines = new TreeMap<>();
   private final Map<Long, KvStores> openers = new TreeMap<>();
 
   /// The stores of each host by the number of their group.
@@ -106,7 +107,9 @@ public final class KvMachines {
             host.readers(),
             null,
             PointerCache.small());
-    var opener = new KvStores(ports, storageOfOthers(host), limits, opened::put);
+    var ofOthers = storageOfOthers(host);
+    openGroupEngines.put(host.id(), ofOthers);
+    var opener = new KvStores(ports, ofOthers, limits, opened::put);
     openers.put(host.id(), opener);
     return opener;
   }
@@ -116,6 +119,11 @@ public final class KvMachines {
     return number == Node.DEFAULT_GROUP
         ? engines.computeIfAbsent(host.id(), id -> new HeapEngines(mediumOf(host)))
         : storageOfOthers(host).of(number);
+  }
+
+  /// Whether a running node stores data of a group beside `default`.
+  public boolean hasData(SimulatedHost host, int number) {
+    return !requireNonNull(openGroupEngines.get(host.id())).of(number).list().isEmpty();
   }
 
   private GroupEngines storageOfOthers(SimulatedHost host) {

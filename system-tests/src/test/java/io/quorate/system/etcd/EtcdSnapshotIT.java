@@ -59,6 +59,21 @@ class EtcdSnapshotIT {
   }
 
   @Test
+  void groupRestoredOnARunningClusterAnswersAsEtcd() throws Exception {
+    try (var etcd = new Etcd("import-group-etcd");
+        var cluster = Cluster.of(3, "import-group").startAll();
+        var original = Node.at(etcd.endpoint())) {
+      long compacted = fill(original, new Random(4));
+
+      cluster.command("group", "restore", "moved", save(etcd, cluster).toString()).success();
+
+      try (var restored = Node.at(cluster.endpoint(2), "moved")) {
+        compareAndContinue(original, restored, compacted);
+      }
+    }
+  }
+
+  @Test
   void copyOfTheDatabaseNeedsAFlagAndDamageIsRefused() throws Exception {
     try (var etcd = new Etcd("import-copy-etcd");
         var cluster = Cluster.of(1, "import-copy");
