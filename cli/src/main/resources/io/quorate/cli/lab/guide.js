@@ -10,6 +10,8 @@ import { isSaved } from './session.js';
 /** Notes of several runs that are closer than this many microseconds are one stop. */
 const SAME_MOMENT = 1_000;
 
+const PAUSED = { stage: 'Paused', text: 'Time stands still. Press “Play” or “Step” to see what follows.' };
+
 /**
  * @param {Recording} recording
  * @param {number} time
@@ -89,9 +91,14 @@ export class Guide {
     return { stage: note.kind === 'LESSON' ? 'Lesson' : '', text: note.text };
   }
 
-  /** @param {number} time */
-  draw(time) {
-    const { stage, text } = this.textAt(time);
+  /**
+   * @param {number} time
+   * @param {boolean} isPlaying
+   */
+  draw(time, isPlaying) {
+    const { scene, actions = [] } = this.show.request;
+    const isHeld = scene === 'free' && actions.length > 0 && !isPlaying;
+    const { stage, text } = isHeld ? PAUSED : this.textAt(time);
     setText(element('stage'), stage);
     setText(element('note'), text);
     element('guide').classList.toggle('lesson', stage === 'Lesson');

@@ -7,7 +7,7 @@ import { fill, setText } from './dom.js';
 import { Guide } from './guide.js';
 import { Panel } from './panel.js';
 import { Player } from './player.js';
-import { seconds } from './recording.js';
+import { markWrongAnswers, seconds } from './recording.js';
 import { isSaved, run, save } from './session.js';
 
 /** @import { Action, RunRequest, Show } from './types.js' */
@@ -68,7 +68,7 @@ function showStatus() {
 
 function draw() {
   if (!show) return;
-  guide?.draw(player.time);
+  guide?.draw(player.time, player.isPlaying);
   panels.forEach((panel) => {
     panel.remark = guide?.remarkOn(panel.recording, player.time) ?? '';
     panel.draw(player.time);
@@ -112,8 +112,31 @@ async function load(request) {
   const loaded = await run(request);
   if (!show || loaded.request.scene !== show.request.scene) view = loaded.view;
   show = loaded;
+  if (show.captions.length > 0) markWrongAnswers(show.recordings);
   showChoices(show, choose);
   arrange();
+}
+
+/**
+ * Begins a scene, and adds it to the browser's history.
+ * @param {string} scene
+ */
+function visit(scene) {
+  history.pushState(null, '', `#${scene}`);
+  begin({ scene });
+}
+
+/** Begins the scene of the address. If there is no such scene, the lab begins as it was started. */
+function followAddress() {
+  player.pause();
+  enqueue(async () => {
+    const scene = location.hash.slice(1);
+    const isKnown = () => !isSaved && show?.scenes.some(({ id }) => id === scene);
+    // The first run brings the list of scenes.
+    if (!isKnown()) await load({});
+    if (isKnown()) await load({ scene });
+    player.seek(player.from);
+  });
 }
 
 /** @param {RunRequest} request */
@@ -215,7 +238,7 @@ function nextMoment() {
   const scene = guide?.nextScene;
   if (player.destination !== undefined) player.seek(player.destination);
   else if (stop !== undefined) player.travel(stop);
-  else if (scene && waiting === 0) begin({ scene: scene.id });
+  else if (scene && waiting === 0) visit(scene.id);
 }
 
 function previousMoment() {
@@ -230,7 +253,7 @@ function startOver() {
   begin({ scene, seed: input('seed').valueAsNumber, ...size });
 }
 
-element('scene').addEventListener('change', () => begin({ scene: select('scene').value }));
+element('scene').addEventListener('change', () => visit(select('scene').value));
 element('next').addEventListener('click', nextMoment);
 element('previous').addEventListener('click', previousMoment);
 for (const id of ['nodes', 'seed']) element(id).addEventListener('change', startOver);
@@ -261,4 +284,5 @@ connectKeys({
   PageDown: () => goToMark(true),
   PageUp: () => goToMark(false),
 });
-begin({});
+addEventListener('popstate', followAddress);
+followAddress();

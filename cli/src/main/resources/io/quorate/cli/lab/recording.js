@@ -65,7 +65,18 @@ export const isNote = ({ kind }) => kind === 'NOTE' || kind === 'LESSON';
  */
 export function outcomeOf(call, time) {
   if (call.ends < 0 || call.ends > time) return { kind: 'waiting', text: 'waiting…' };
+  if (call.isWrong) return { kind: 'failed', text: `wrong: ${call.answer}` };
   return call.isOk ? { kind: 'ok', text: call.answer } : { kind: 'failed', text: `✕ ${call.answer}` };
+}
+
+/**
+ * Marks the successful answers of a mutant that the real code does not give.
+ * @param {Recording[]} recordings the real run, and that of the mutant
+ */
+export function markWrongAnswers([real, broken]) {
+  broken?.calls.forEach((call, position) => {
+    call.isWrong = call.isOk && call.answer !== real?.calls[position]?.answer;
+  });
 }
 
 /** How long a quorum stays in the picture once it is reached, in microseconds. */

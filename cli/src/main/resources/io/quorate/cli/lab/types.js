@@ -9,7 +9,7 @@
  * @typedef {{id: number, at: number, ends: number, due: number, isLost: boolean, from: number, to: number,
  *   messages: string[], heartbeats: number}} Packet
  * @typedef {{at: number, ends: number, client: string, node: number, request: string, answer: string,
- *   isOk: boolean}} Call
+ *   isOk: boolean, isWrong?: boolean}} Call
  * @typedef {{at: number, node: number, group: number, due: number}} Timer
  * @typedef {{at: number, node: number, group: number, subject: string, members: number[], needed: number}} Quorum
  * @typedef {{at: number, node: number, group: number, pairs: string[]}} Data

@@ -174,7 +174,7 @@ final class Clients {
           request.metadata,
           request.message,
           call,
-          () -> call.end("connection lost, so the outcome is unknown", false));
+          () -> call.end("connection lost, outcome unknown", false));
     } else {
       call.end("connection refused", false);
     }

@@ -84,8 +84,9 @@ final class LockScript {
         .at(1_300)
         .until(() -> queue().equals(List.of(first, second)))
         .note(
-            "A freezes, as in a long garbage collection, and does not renew its lease. B asks for"
-                + " the lock, and waits.")
+            "A freezes, as in a long garbage collection, and does not renew its lease. B"
+                + " asks for the lock with a lease of 60 seconds, which outlasts the scene, and"
+                + " waits.")
         .until(() -> second.token > 0)
         .note(() ->
             "The lease has expired, and the lock has passed to B with the higher token %s. A is frozen, and does not notice."
@@ -124,8 +125,9 @@ final class LockScript {
         .at(2_600)
         .until(() -> stage.allHave(KEY + "=B"))
         .note(
-            "A has frozen, and its lease has expired. B holds the lock, and has written. So far the"
-                + " runs are the same. Now A wakes up, and writes with its old token.")
+            "A has frozen, and its lease of 2 s has expired. B holds the lock, and has"
+                + " written. It chose a lease of 60 s, which outlasts the scene. So far the runs"
+                + " are the same. Now A wakes up, and writes with its old token.")
         .at(2_610)
         .then(this::resumeFirst)
         .at(2_700)

@@ -49,15 +49,21 @@ final class PaxosScripts {
         .until(() -> stage.sends(N1, PREPARE))
         .midFlight()
         .note(() ->
-            "A wants x=red, so n1 acts as a proposer. It numbers its attempt: %s. In phase 1, it asks all nodes, the acceptors, to promise that they will accept nothing with a lower ballot."
+            "A wants x=red, so n1 acts as a proposer. It numbers its attempt: %s, where the 1 after the dot stands for n1. In phase 1, it asks all nodes, the acceptors, to promise that they will accept nothing with a lower ballot."
                 .formatted(stage.termOf(N1)))
         .until(() -> stage.sends(N2, PROMISE))
         .then(() -> delayProposal(stage, 100))
         .until(() -> stage.leads(N1) && stage.holds(N1, RED))
-        .after(20)
+        .midFlight()
         .note(
-            "n2 has promised, and so has n1 itself. That is a quorum. In phase 2, n1 asks the nodes"
-                + " to accept red for the next place in the log, a slot. But its message is slow.")
+            "n2 has promised, and so has n1 itself. That is a quorum. These nodes run"
+                + " Multi-Paxos, which now calls n1 a leader ★. Here, read the star as “a"
+                + " proposer that has finished phase 1”. Two nodes can have one at once.")
+        .after(15)
+        .note(
+            "In phase 2, n1 asks the nodes to accept red for the next place in the log, a"
+                + " slot. But its message is slow. The label of a message names its phase: 1a"
+                + " and 2a are the requests, and 1b and 2b the answers.")
         .then(() -> challenge(stage))
         .until(() -> stage.sends(N3, PREPARE))
         .until(() -> stage.sends(N2, PROMISE))
@@ -118,8 +124,9 @@ final class PaxosScripts {
         .at(122)
         .note(() ->
             clients.isServed("A") && clients.isServed("B")
-                ? "n2 has then accepted blue too. n1 and n3 each count a quorum for the same slot,"
-                    + " and both clients hear “stored”."
+                ? "n2 has then accepted blue too. n1 and n3 each count a quorum for the same"
+                    + " slot, and both clients hear “stored”. n1 keeps its star, because nobody has"
+                    + " refused it."
                 : "Only blue has a quorum. B hears “stored”, and A still waits.")
         .at(125)
         .note(() ->

@@ -84,12 +84,13 @@ final class ProtocolScripts {
         .note(() ->
             clients.isServed("B")
                 ? "The cluster works, without any repair of the network."
-                : "B’s write has failed. No data are lost, but writes need another link.")
+                : "B’s write has failed. No data are lost, but no write succeeds until the"
+                    + " network is repaired.")
         .at(11_900)
         .lesson(
-            "Take Raft, the default, unless you have a reason. Multi-Paxos keeps working as long as"
-                + " any node reaches a quorum. Zab paused least in most measured cases in which a"
-                + " leader loses only some links. A group can switch later.");
+            "Take Raft, the default: it is as safe and fast as the others, and only it"
+                + " offers a leader lease for faster reads. Take Multi-Paxos to survive a cut"
+                + " like this one, or Zab for short pauses when a leader loses only some links.");
   }
 
   static void change(Stage stage) {

@@ -67,8 +67,9 @@ final class ReadScript {
                 + " level forbids.")
         .after(10)
         .lesson(
-            "A weaker level answers sooner and survives a cut, but may be out of date. Read"
-                + " linearizably when a decision depends on the value. Take sequential to see your"
-                + " own writes, bounded for caches, and eventual for monitoring.");
+            "A weaker level answers sooner, but may be out of date. Only eventual still"
+                + " answers however long a cut lasts. Take linearizable for decisions,"
+                + " sequential to see your own writes, bounded for caches, and eventual for"
+                + " monitoring.");
   }
 }

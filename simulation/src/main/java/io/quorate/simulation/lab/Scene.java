@@ -65,14 +65,16 @@ public enum Scene {
           "One machine can fail, so we keep the data on three: the nodes n1, n2 and n3. Each copy"
               + " is a replica. Why is it hard to keep the replicas equal?";
       case PAXOS ->
-          "There is no leader, and two clients want different values in the same place of the log."
-              + " n1 and n3 cannot even reach each other. How do the nodes agree on one value?";
+          "There is no leader yet, and two clients want different values in the same"
+              + " place of the log. n1 and n3 cannot even reach each other. How do the nodes"
+              + " agree on one value?";
       case PROMISE ->
           "The same race runs twice. On the right, one check is removed from the code: an acceptor"
               + " forgets its promise when a proposal arrives. What can go wrong?";
       case MULTI_PAXOS ->
-          "Paxos needs two round trips to choose one value, and a log has millions of values. Does"
-              + " each of them need both phases?";
+          "Each phase of Paxos takes a round trip: a message to the other nodes, and"
+              + " their answer. A log has millions of values. Does each of them need both"
+              + " phases?";
       case ELECTION ->
           "Only a leader may add entries to the log. Its machine can fail without a word. How do"
               + " the others notice that, and who leads next?";
@@ -98,8 +100,9 @@ public enum Scene {
           "The paused lock holder runs twice. On the right, the check of the token is removed from"
               + " the code. Is the lock alone not enough?";
       case TRANSACTION ->
-          "Data can be split into groups, each with a log of its own. An order must change the"
-              + " groups default and stock, both or neither. What if a node dies halfway?";
+          "Data can be split into groups, each with its own log. Here one is named"
+              + " “default”, and one “stock”. Client A sends two transactions, T1 and T2. Each"
+              + " must change both groups or neither. What if a node dies halfway?";
       case COMPARE ->
           "Raft, Multi-Paxos and Zab get the same network, the same requests and the same crash."
               + " Is one of them faster?";

@@ -62,23 +62,24 @@ final class TransactionScript {
         .then(this::killDriver)
         .until(() -> isDecided(STOCK_NUMBER, "prepare T1"))
         .note(() ->
-            "A sends T1 to %s, which runs a two-phase commit. First the group stock prepares: it locks the key a, and promises to write it if told to. Then %s dies."
+            "A sends T1 to %s, which runs a two-phase commit. First the group “stock” prepares: it locks the key a, and promises to write it if told to. Then %s dies."
                 .formatted(Names.of(driver), Names.of(driver)))
         .at(600)
         .then(() -> read("a"))
         .at(900)
         .until(() -> clients.answerTo("B").equals(MISSING) && clients.answerTo("C").isEmpty())
         .note(
-            "The group stock cannot know whether T1 was decided, so it may neither commit nor abort"
-                + " by itself. Its key stays locked, and C’s read waits.")
+            "The group “stock” cannot know whether T1 was decided, so it may neither"
+                + " commit nor abort by itself. Its key stays locked, and C’s read waits.")
         .until(() -> isDecided(COORDINATOR, "abort T1"))
         .note(
-            "After a while, stock asks the coordinator, the group default. That group has a new"
-                + " leader, and its log has no decision for T1. So it records one: abort.")
+            "After a while, “stock” asks the group that decides, the coordinator. That is"
+                + " “default”. It has a new leader, and its log has no decision for T1. So it"
+                + " records one: abort.")
         .until(() -> clients.answerTo("C").equals(MISSING))
         .note(
-            "Now stock aborts T1 too, and frees the key. Both readers find nothing: T1 has changed"
-                + " neither group.")
+            "Now “stock” aborts T1 too, and frees the key. Both readers find nothing: T1"
+                + " has changed neither group.")
         .at(6_500)
         .then(() -> stage.perform(new Action.Heal()))
         .at(8_000)
@@ -87,20 +88,20 @@ final class TransactionScript {
         .then(this::killDriver)
         .until(() -> isDecided(COORDINATOR, "decide T2") && !isDecided(STOCK_NUMBER, "commit T2"))
         .note(() ->
-            "The node is back, and T2 gets further: stock has prepared, and the coordinator has logged the decision to commit. %s dies before it can tell stock or A."
+            "The node is back, and A sends its second transaction. T2 gets further: “stock” has prepared, and the coordinator has logged the decision to commit, “decide T2”. %s dies before it can tell “stock” or A."
                 .formatted(Names.of(driver)))
         .at(8_600)
         .then(() -> read("b"))
         .until(() -> isDecided(STOCK_NUMBER, "commit T2"))
         .note(
-            "The decision has survived, because it is in a replicated log. The group stock gets it"
-                + " from the coordinator’s new leader, and commits.")
+            "The decision has survived, because it is in a replicated log. The group"
+                + " “stock” gets it from the coordinator’s new leader, and commits.")
         .until(() -> clients.answerTo("B").equals(WRITTEN) && clients.answerTo("C").equals(WRITTEN))
         .after(20)
         .lesson(
-            "One entry in the coordinator’s log decides a transaction. T1 had none, and was aborted"
-                + " in both groups. T2 had one, and was committed in both. The death of a node only"
-                + " delays the outcome.");
+            "One entry in the coordinator’s log decides for both groups. A crash before"
+                + " that entry aborted T1. A crash after it only delayed the commit of T2."
+                + " Neither transaction was left half done.");
   }
 
   /// Whether a majority of the nodes hold an entry with this text.

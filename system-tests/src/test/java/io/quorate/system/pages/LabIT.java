@@ -48,7 +48,7 @@ class LabIT {
               .filter((other) => overlap(one.box, other.box))
               .map((other) => name(one) + ' overlaps ' + name(other))),
           ...all('.packet text').filter(isOnNode).map((each) => name(each) + ' covers a node'),
-          ...all('#guide, .panel').filter(({box}) => box.right > innerWidth || box.bottom > innerHeight)
+          ...all('#guide, .panel, #actions').filter(({box}) => box.right > innerWidth || box.bottom > innerHeight)
               .map((each) => name(each) + ' is outside of the window'),
           ...all('#note, .sentence, .logs td, .board div, .holder')
               .filter(({element}) => element.scrollHeight > element.clientHeight + 1
@@ -139,6 +139,7 @@ class LabIT {
   void stepsForwardsAndBackThroughAWrite() {
     write("k", "v");
     browser.awaitText(".sentence", "You ask n1: put k=v.");
+    browser.awaitText("#stage", "Paused");
     click("#step");
     browser.awaitText(".sentence", "replicates entry");
     browser.awaitText(".logs .open", "k=v");
@@ -249,6 +250,22 @@ class LabIT {
   }
 
   @Test
+  void addressKeepsTheScene() throws IOException {
+    set("scene", "write");
+    set("scene", "zab");
+    browser.eval("history.back()");
+    browser.awaitText("#title", "Raft: a write");
+    var address = browser.eval("location.href").getAsString();
+    assertThat(address).endsWith("#write");
+    browser.eval("history.back()");
+    browser.awaitText("#title", "Free play");
+    open(address);
+    assertThat(browser.text("#title")).contains("Raft: a write");
+    open(urlOf(lab) + "#unknown");
+    assertThat(browser.text("#title")).isEqualTo("Free play");
+  }
+
+  @Test
   void checkOfTheLayoutFindsAFormAboveTheSentence() {
     browser.resize(1366, 600);
     browser.eval("document.getElementById('actions').style.cssText = 'position: fixed; bottom: 0'");
@@ -301,6 +318,7 @@ class LabIT {
     assertThat(browser.text(".panel:first-child .refused")).contains("owner=A2");
     assertThat(browser.text(".panel:last-child td.data")).contains("owner=A2");
     assertThat(browser.text(".panel:last-child .remark")).contains("has overwritten");
+    assertThat(browser.text(".panel:last-child .card.failed")).contains("wrong: stored");
     assertThat(browser.count(".diagram [role=button], #actions:not([hidden])")).isZero();
   }
 
