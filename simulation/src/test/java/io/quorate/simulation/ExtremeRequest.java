@@ -104,7 +104,7 @@ final class ExtremeRequest {
     return switch (field.getName()) {
       case "key" ->
           message.equals("SeenRange") ? "unused" + element : KEY + (element == 0 ? "" : element);
-      case "name" -> message.equals("SwitchGroupRequest") ? GROUP : NAME;
+      case "name" -> message.matches("(Switch|Configure)GroupRequest") ? GROUP : NAME;
       case "user", "role" -> NAME;
       case "value" -> field.getName();
       case "protocol" -> message.equals("SwitchGroupRequest") ? "raft" : "";

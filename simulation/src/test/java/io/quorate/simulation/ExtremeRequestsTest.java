@@ -75,7 +75,6 @@ class ExtremeRequestsTest {
           "Authenticate",
           "MoveLeader",
           "Downgrade",
-          "Configure",
           "Delete",
           "ContinueRestore",
           "FinishRestore",
@@ -105,9 +104,10 @@ class ExtremeRequestsTest {
   @MethodSource("methods")
   void unchangedRequestIsValid(MethodDescriptor method) {
     var answer = new Cluster(1, new Random(SEED)).check(method, List.of());
+    boolean isOnlyInDev = method.getService().getName().equals("Dev");
     assertThat(answer.response == null)
         .as("fails: %s", answer.error)
-        .isEqualTo(NEVER_SUCCEED.contains(method.getName()));
+        .isEqualTo(NEVER_SUCCEED.contains(method.getName()) || isOnlyInDev);
   }
 
   @ParameterizedTest
