@@ -51,10 +51,21 @@ export function createGroup() {
     title: 'Create a group',
     effect: 'It has keys and a leader of its own, and a replica on each node.',
     verb: 'Create group',
-    fields: { name: { label: 'Name' }, protocol: { label: 'Protocol', options: CHOICES } },
-    command: ({ name, protocol }) => commandAt(['group', 'create', name || 'NAME', '--protocol', protocol]),
-    run: async ({ name, protocol }) => {
-      await call('/quorate/v1/Groups/Create', { name, protocol }, PATIENT);
+    fields: {
+      name: { label: 'Name' },
+      protocol: { label: 'Protocol', options: CHOICES },
+      owner: { label: 'Owner (optional)', attributes: { required: false, placeholder: 'a user without roles' } },
+      quota: {
+        label: 'Quota in MiB (optional)',
+        attributes: { required: false, placeholder: 'that of the nodes', inputMode: 'numeric', pattern: '[1-9][0-9]{0,8}', title: 'A whole number above 0' },
+      },
+    },
+    command: ({ name, protocol, owner, quota }) => commandAt(['group', 'create', name || 'NAME', '--protocol', protocol,
+      ...(owner ? [`--owner=${owner}`] : []), ...(quota ? [`--quota=${quota}MiB`] : [])]),
+    run: async ({ name, protocol, owner, quota }) => {
+      const settings = owner || quota ? { owner: owner || undefined, quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined } : undefined;
+      const { has_settings } = await call('/quorate/v1/Groups/Create', { name, protocol, settings }, PATIENT);
+      if (settings && !has_settings) return `The group ${name} is created, but without an owner or quota. They need version 0.4.0.`;
       return `The group ${name} is created.`;
     },
   });

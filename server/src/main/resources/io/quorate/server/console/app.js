@@ -2,21 +2,32 @@
 
 import { h, render } from './lib/preact.js';
 import { Code, hasCode, session } from './api.js';
+import { visibleName } from './bytes.js';
 import { ClusterView } from './cluster.js';
 import { CoordinationView } from './coordination.js';
+import { forgetDrafts } from './editor.js';
 import { clock, sentence } from './format.js';
 import { KeysView } from './keys.js';
 import { Live } from './live.js';
 import { Login } from './login.js';
-import { confirmQuorum, consoleOf, loadOverview, nameOf } from './overview.js';
-import { currentRoute, go, href } from './route.js';
+import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
+import { claimPlace, currentRoute, forgetPlace, go, href } from './route.js';
 import { UsersView } from './users.js';
-import { badge, button, valueOf } from './widgets.js';
+import { badge, button, empty, valueOf } from './widgets.js';
 
 /** @typedef {import('./route.js').Route} Route */
 
 /** @type {Record<string, string>} */
 const VIEWS = { cluster: 'Cluster', keys: 'Keys', locks: 'Locks and leases', users: 'Users' };
+
+function closeDialog() {
+  document.querySelector('dialog')?.close();
+}
+
+function logOut() {
+  forgetPlace();
+  location.reload();
+}
 
 /** @extends {Live<{}>} */
 class App extends Live {
@@ -27,17 +38,25 @@ class App extends Live {
 
   componentDidMount() {
     session.onRefused = () => {
-      document.querySelector('dialog')?.close();
+      closeDialog();
       this.forceUpdate();
     };
-    addEventListener('hashchange', () => this.forceUpdate());
+    addEventListener('hashchange', () => {
+      closeDialog();
+      if (this.viewer) claimPlace(this.viewer);
+      this.forceUpdate();
+    });
     // Data also become old while nothing happens.
     setInterval(() => this.forceUpdate(), 1000);
     super.componentDidMount();
   }
 
   onLogin() {
-    if (this.viewer !== session.user) this.overview.data = undefined;
+    if (this.viewer !== session.user) {
+      this.overview.data = undefined;
+      forgetDrafts();
+    }
+    claimPlace(session.user);
     this.viewer = session.user;
     this.overview.error = this.quorum.error = undefined;
     this.refresh();
@@ -87,7 +106,11 @@ class App extends Live {
   view(route, isConfirmed) {
     const { group } = route;
     if (route.view === 'cluster') return h(ClusterView, { overview: this.overview, isConfirmed });
-    if (route.view === 'users') return h(UsersView, { key: group, group, groupChoice: this.groupChoice(route) });
+    // The list of groups tells whether the user has a home.
+    if (!this.overview.data && !this.overview.error) return empty('Loading…');
+    if (route.view === 'users') {
+      return h(UsersView, { key: group, group, groups: this.overview.data?.groups ?? [], groupChoice: this.groupChoice(route) });
+    }
     return [
       this.groupChoice(route),
       route.view === 'keys'
@@ -106,12 +129,13 @@ class App extends Live {
       h('span', { id: 'connection' },
         data && h('span', null, nameOf(data, data.self)),
         state,
-        session.user && button(`Log out ${session.user}`, () => location.reload())));
+        session.user && button(`Log out ${visibleName(session.user)}`, logOut)));
   }
 
   render() {
     const route = currentRoute();
     if (!Object.hasOwn(VIEWS, route.view)) route.view = 'cluster';
+    route.group = (this.overview.data && homeOf(this.overview.data)) ?? route.group;
     const trouble = session.needsLogin ? undefined : this.trouble();
     const isConfirmed = !trouble && this.quorum.isCurrent;
     document.title = `${trouble ? `${trouble.state} · ` : ''}${VIEWS[route.view]} · Quorate`;

@@ -77,6 +77,11 @@ export function shortened(bytes) {
   return bytes.length > LONGEST_NAME ? `${escaped(bytes.slice(0, half))}…${escaped(bytes.slice(-half))}` : escaped(bytes);
 }
 
+/** The name of a user or role. A space is written as `\x20` unless it stands alone between words. @param {string} name */
+export function visibleName(name) {
+  return shortened(fromText(name)).replace(/^ +| +$| {2,}/g, (spaces) => '\\x20'.repeat(spaces.length));
+}
+
 /**
  * The reverse of {@link escaped}.
  *

@@ -5,6 +5,7 @@ import { PROTOCOLS, createGroup, moveLeader, successors, switchProtocol } from '
 import { loadActivity } from './activity.js';
 import { call } from './api.js';
 import { saveBackup } from './backup.js';
+import { visibleName } from './bytes.js';
 import { loadDevNodes } from './dev.js';
 import { eventTable } from './events.js';
 import { counted, hex, number, size } from './format.js';
@@ -49,8 +50,8 @@ function sizeAndQuota(group) {
     h('progress', { value: bytes, max: quota, 'aria-hidden': true }), ` ${size(bytes)} of ${size(quota)}`);
 }
 
-/** @param {Overview} overview @param {string} filter */
-function groupTable(overview, filter) {
+/** @param {Overview} overview @param {string} filter @param {boolean} isRoot */
+function groupTable(overview, filter, isRoot) {
   /** @type {Map<string, string[]>} */
   const lags = new Map();
   for (const node of overview.nodes) {
@@ -69,14 +70,14 @@ function groupTable(overview, filter) {
       key: group.name,
       cells: [
         [h('a', { href: href({ view: 'keys', group: group.name }) }, group.name), group.alarms && [' ', badge('bad', 'alarm')],
-          group.settings?.owner && h('div', { class: 'hint' }, `owner: ${group.settings.owner}`)],
+          group.settings?.owner && h('div', { class: 'hint' }, `owner: ${visibleName(group.settings.owner)}`)],
         [PROTOCOLS[group.protocol] ?? group.protocol, group.options && h('span', { class: 'hint' }, ` ${group.options}`)],
         group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),
         [...(lags.get(group.name) ?? []), ...silent].join(', ') || 'none',
         group.revision ?? '0',
         sizeAndQuota(group),
         number(Math.round(group.calls_per_second ?? 0)),
-        [
+        isRoot && [
           group.leader_node_id && successors(overview, group).length > 0
             && button('Move leader…', () => moveLeader(overview, group), `of ${group.name}`),
           button('Switch protocol…', () => switchProtocol(group), `of ${group.name}`),
@@ -126,6 +127,8 @@ export class ClusterView extends Live {
     const { overview, isConfirmed } = this.props;
     const reports = this.activity.data?.reports ?? new Map();
     const devNodes = this.devNodes.data ?? [];
+    // Only the role root gets the changes. This also holds for a client certificate, and without authentication.
+    const isRoot = this.changes.data !== undefined;
     const onInput = (/** @type {Event} */ event) => {
       this.filter = valueOf(event);
       this.forceUpdate();
@@ -133,13 +136,13 @@ export class ClusterView extends Live {
     return [
       section('problems', 'Health',
         shown(overview, (data) => problemList(problemsOf(data, this.status.data ?? {}, reports, devNodes.length > 0), isConfirmed))),
-      section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, this.changes.data?.nodes ?? [], devNodes))),
+      section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, this.changes.data?.nodes ?? [], devNodes, isRoot))),
       section('rates', 'Requests', shown(this.activity, (activity) => h(Rates, { nodes: overview.data?.nodes ?? [], activity }))),
       section('groups', 'Groups', shown(overview, (data) => [
         (data.groups.length > 5 || this.filter)
           && h('label', null, 'Filter by name', h('input', { type: 'search', value: this.filter, onInput })),
-        groupTable(data, this.filter),
-        h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
+        groupTable(data, this.filter, isRoot),
+        isRoot && h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
       ])),
       h('div', { class: 'columns' },
         section('changes', 'Changes under way', shown(this.changes, changeTable, 'Only the role root may see them.')),

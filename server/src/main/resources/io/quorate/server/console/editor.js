@@ -23,6 +23,13 @@ import { button, code, submitting, valueOf } from './widgets.js';
 /** A longer value is shown in full only on request, because the browser takes seconds to lay it out. */
 const SHOWN_CHARACTERS = 10_000;
 
+/** @type {Map<string, Draft>} the edits that are neither saved nor cancelled, by group and key */
+let drafts = new Map();
+
+export function forgetDrafts() {
+  drafts = new Map();
+}
+
 /** @param {import('./api.js').Header} header @param {import('./api.js').Range | undefined} found @returns {KeyValue | undefined} */
 function versionIn(header, found) {
   return found?.kvs && { ...found.kvs[0], group: header.group };
@@ -82,13 +89,15 @@ function valueView(kv) {
 
 /** @extends {Live<{ group: string, path: string, revision: string, changed: string | undefined }>} */
 export class Editor extends Live {
-  /** @type {Draft | undefined} */
-  draft;
+  /** Those of the user who opened this editor, also if a write ends after another has logged in. */
+  drafts = drafts;
+  id = JSON.stringify([this.props.group, this.props.path]);
+  draft = this.drafts.get(this.id);
   /** @type {KeyValue | undefined} the last version that was seen, also after a deletion */
   last;
   /** @type {import('./widgets.js').Children} that of `last`, drawn once because it can be large */
   view;
-  message = '';
+  message = this.draft ? 'This is your earlier edit. It is not saved yet.' : '';
   isSaving = false;
 
   current = this.poll(2000, async (signal) => {
@@ -128,6 +137,8 @@ export class Editor extends Live {
 
   /** @param {Draft | undefined} draft @param {string} [message] */
   edit(draft, message = '') {
+    if (!draft) this.drafts.delete(this.id);
+    else if (this.drafts.has(this.id)) this.drafts.set(this.id, draft);
     this.draft = draft;
     this.message = message;
     this.forceUpdate(() => this.focus(draft ? 'form :is(textarea, .cancel)' : 'h2'));
@@ -185,7 +196,10 @@ export class Editor extends Live {
 
   /** @param {Draft} draft @param {KeyValue | undefined} kv */
   form(draft, kv) {
-    const onInput = (/** @type {Event} */ event) => (draft.text = valueOf(event));
+    const onInput = (/** @type {Event} */ event) => {
+      draft.text = valueOf(event);
+      this.drafts.set(this.id, draft);
+    };
     return h('form', { onSubmit: submitting(() => this.save(draft, draft.base)) },
       draft.isDeletion ? [h('p', null, 'Delete this key?'), equivalent(keyCommand(['del'], this.props.path, this.props.group))] : [
         h('label', { class: 'stacked' }, 'Value', h('textarea', { rows: 10, spellcheck: false, value: draft.text, onInput })),

@@ -50,8 +50,9 @@ function resourcesOf(report) {
  * @param {Map<string, Report>} reports
  * @param {{ id: string, version?: string }[]} members they also know the versions of nodes that do not report
  * @param {import('./dev.js').DevNode[]} devNodes
+ * @param {boolean} isRoot
  */
-export function nodeTable(overview, reports, members, devNodes) {
+export function nodeTable(overview, reports, members, devNodes, isRoot) {
   const rows = overview.nodes.map((node) => {
     const isSelf = node.id === overview.self;
     const link = !isSelf && consoleOf(node);
@@ -67,7 +68,7 @@ export function nodeTable(overview, reports, members, devNodes) {
         lagOf(overview, node),
         ...resourcesOf(report),
         report?.version ?? members.find((each) => each.id === node.id)?.version ?? '–',
-        [devButton(overview, devNodes, node.name), button('Replace…', () => replaceMember(node), node.name)],
+        [devButton(overview, devNodes, node.name), isRoot && button('Replace…', () => replaceMember(node), node.name)],
       ],
     };
   });

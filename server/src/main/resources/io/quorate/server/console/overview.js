@@ -48,6 +48,12 @@ export function nameOf(overview, id) {
   return overview.nodes.find((node) => node.id === id)?.name ?? hex(id);
 }
 
+/** The group that the user owns. With a client certificate, the user's name is not known. @param {Overview} overview */
+export function homeOf({ groups }) {
+  const owner = groups.length === 1 && groups[0].settings?.owner;
+  return owner && (!session.user || owner === session.user) ? groups[0].name : undefined;
+}
+
 /** The storage quota at this node, in bytes; Infinity for none. @param {Group} group */
 export function quotaOf({ settings }) {
   const bytes = Number(settings?.quota_bytes ?? 0);

@@ -45,3 +45,18 @@ export function href({ view = 'cluster', ...rest }) {
 export function go(route) {
   location.hash = href(route);
 }
+
+/** Keeps the view, and drops the group, prefix and key. */
+export function forgetPlace() {
+  history.replaceState(null, '', href({ view: currentRoute().view }));
+}
+
+/**
+ * Marks this entry of the browser's history as the user's. If it was another user's, its place is dropped.
+ *
+ * @param {string} user
+ */
+export function claimPlace(user) {
+  if (history.state?.user && history.state.user !== user) forgetPlace();
+  history.replaceState({ user }, '');
+}

@@ -1,7 +1,7 @@
 // The actions that change users and roles.
 
 import { call } from './api.js';
-import { below, bytesOf, endOf, fromText, shortened, toText } from './bytes.js';
+import { below, bytesOf, endOf, fromText, shortened, toText, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
 import { commandAt } from './format.js';
 
@@ -39,7 +39,7 @@ export function addUser() {
 /** @param {string} name */
 export function changePassword(name) {
   confirm({
-    title: `Change the password of ${name}`,
+    title: `Change the password of ${visibleName(name)}`,
     effect: 'All logins of this user end.',
     verb: 'Change password',
     fields: { password: PASSWORD },
@@ -48,11 +48,11 @@ export function changePassword(name) {
   });
 }
 
-/** @param {string} name */
-export function deleteUser(name) {
+/** @param {string} name @param {string | undefined} home */
+export function deleteUser(name, home) {
   confirm({
-    title: `Delete the user ${name}`,
-    effect: 'All logins and watches of this user end.',
+    title: `Delete the user ${visibleName(name)}`,
+    effect: `All logins and watches of this user end.${home ? ` Its home, the group ${home}, stays with its keys.` : ''}`,
     verb: 'Delete user',
     command: () => command(['user', 'delete'], [name]),
     run: () => change('user/delete', { name }),
@@ -62,10 +62,10 @@ export function deleteUser(name) {
 /** @param {string} user @param {string[]} roles */
 export function grantRole(user, roles) {
   confirm({
-    title: `Grant a role to ${user}`,
+    title: `Grant a role to ${visibleName(user)}`,
     effect: 'The user gets its permissions in all groups. The role root may do everything.',
     verb: 'Grant role',
-    fields: { role: { label: 'Role', options: roles.map((role) => ({ value: role, text: role })) } },
+    fields: { role: { label: 'Role', options: roles.map((role) => ({ value: role, text: visibleName(role) })) } },
     command: ({ role }) => command(['user', 'grant-role'], [user, role]),
     run: ({ role }) => change('user/grant', { user, role }),
   });
@@ -74,7 +74,7 @@ export function grantRole(user, roles) {
 /** @param {string} name @param {string} role */
 export function revokeRole(name, role) {
   confirm({
-    title: `Revoke the role ${role} from ${name}`,
+    title: `Revoke the role ${visibleName(role)} from ${visibleName(name)}`,
     effect: 'The user loses its permissions at once.',
     verb: 'Revoke role',
     command: () => command(['user', 'revoke-role'], [name, role]),
@@ -96,7 +96,7 @@ export function addRole() {
 /** @param {string} role */
 export function deleteRole(role) {
   confirm({
-    title: `Delete the role ${role}`,
+    title: `Delete the role ${visibleName(role)}`,
     effect: 'Its users lose its permissions in all groups.',
     verb: 'Delete role',
     command: () => command(['role', 'delete'], [role]),
@@ -107,7 +107,7 @@ export function deleteRole(role) {
 /** @param {string} role @param {string} group */
 export function grantPermission(role, group) {
   confirm({
-    title: `Grant a permission to the role ${role}`,
+    title: `Grant a permission to the role ${visibleName(role)}`,
     effect: `It applies in the group ${group}, and replaces one for the same keys. An empty prefix covers all keys.`,
     verb: 'Grant permission',
     fields: {
@@ -141,7 +141,7 @@ export function revokePermission(role, group, permission) {
   const { text, flags, keys } = keysOf(permission);
   const words = keys.flatMap((key) => toText(key) ?? []);
   confirm({
-    title: `Revoke a permission of the role ${role}`,
+    title: `Revoke a permission of the role ${visibleName(role)}`,
     effect: `The role loses its access to ${text} in the group ${group}.`,
     verb: 'Revoke permission',
     command: () => (words.length < keys.length ? undefined : command(['role', 'revoke-permission', ...flags], [role, ...words], group)),

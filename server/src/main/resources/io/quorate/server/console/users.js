@@ -2,9 +2,10 @@
 
 import { h } from './lib/preact.js';
 import { call } from './api.js';
-import { fromText, shortened } from './bytes.js';
+import { visibleName } from './bytes.js';
 import { commandAt } from './format.js';
 import { Live, shown } from './live.js';
+import { href } from './route.js';
 import * as actions from './user-actions.js';
 import { badge, button, code, commandBlock, empty, numberedPager, pageStart, section, table } from './widgets.js';
 
@@ -14,7 +15,7 @@ const DENIED = 'Only the role root may see them.';
 
 /** @param {string} name */
 function nameOf(name) {
-  return code(shortened(fromText(name)));
+  return code(visibleName(name));
 }
 
 /** @param {import('./widgets.js').Children} item @param {string} subject @param {() => void} revoke */
@@ -30,7 +31,7 @@ function authState({ enabled }) {
   ];
 }
 
-/** @extends {Live<{ group: string, groupChoice: import('./widgets.js').Children }>} */
+/** @extends {Live<{ group: string, groups: import('./overview.js').Group[], groupChoice: import('./widgets.js').Children }>} */
 export class UsersView extends Live {
   /** Where the pages of the two lists begin. */
   first = { user: 0, role: 0 };
@@ -67,6 +68,7 @@ export class UsersView extends Live {
 
   /** @param {{ name: string, roles?: string[] }} user */
   userRow({ name, roles = [] }) {
+    const home = this.props.groups.find((group) => group.settings?.owner === name)?.name;
     // The role root can be granted without being added. It comes last, so that it is no default.
     const others = [...(this.roles.data?.names ?? []).filter((role) => role !== ROOT), ROOT].filter((role) => !roles.includes(role));
     const granted = roles.map((role) => this.mustStay(name) && role === ROOT
@@ -76,11 +78,11 @@ export class UsersView extends Live {
       key: name,
       cells: [
         nameOf(name),
-        granted.length ? granted : 'none',
+        home ? h('span', null, 'owner of ', h('a', { href: href({ view: 'keys', group: home }) }, home)) : granted.length ? granted : 'none',
         [
-          others.length > 0 && button('Grant role…', () => actions.grantRole(name, others), `to ${name}`),
+          !home && others.length > 0 && button('Grant role…', () => actions.grantRole(name, others), `to ${name}`),
           button('Change password…', () => actions.changePassword(name), `of ${name}`),
-          !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name), name),
+          !this.mustStay(name) && button('Delete…', () => actions.deleteUser(name, home), name),
         ],
       ],
     };

@@ -221,6 +221,26 @@ class ConsoleKeysIT {
   }
 
   @Test
+  void editIsKeptUntilItIsSavedOrCancelled() {
+    client.put("drafts/one", "first");
+    client.put("drafts/two", "second");
+    page.open("keys?prefix=drafts/&key=drafts/one");
+    browser.click("#key button", "Edit");
+    browser.type("#key textarea", "mine");
+    browser.click("#listing a", "two");
+    browser.awaitText("#value", "second");
+    browser.eval("history.back()");
+    browser.awaitText("#key [role=status]", "not saved yet");
+    browser.awaitTrue("document.querySelector('textarea').value === 'mine'");
+
+    browser.click("#key button", "Cancel");
+    browser.click("#listing a", "two");
+    browser.awaitText("#value", "second");
+    browser.click("#listing a", "one");
+    browser.awaitText("#value", "first");
+  }
+
+  @Test
   void groupThatIsCreatedAgainIsNotTakenForTheOldOne() {
     client.groups().create("again");
     client.inGroup("again").put("h", "old");
@@ -326,8 +346,7 @@ class ConsoleKeysIT {
       own.awaitRow("#events", "default");
       browser.awaitText("#changes", "Only the role root");
       assertThat(browser.text("main")).doesNotContain("hidden");
-      browser.click("#groups button", "Switch protocol");
-      own.confirm("--user ann", "Permission denied");
+      assertThat(browser.count("#nodes button, #groups button")).isZero();
 
       browser.click("header a", "Keys");
       browser.awaitText("#listing", "Enter a prefix that your roles allow");
