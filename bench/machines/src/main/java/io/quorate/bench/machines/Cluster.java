@@ -1,13 +1,13 @@
 package io.quorate.bench.machines;
 
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.time.Duration;
-import java.io.File;
-import java.nio.file.Files;
-import java.io.IOException;
 import java.util.List;
-import java.nio.file.Path;
 
 /// The three processes of one system.
 final class Cluster implements AutoCloseable {
@@ -56,7 +56,8 @@ final class Cluster implements AutoCloseable {
   }
 
   /// Waits until some of the processes give an answer, and returns them.
-  private List<Process> await(int count, String request, Object answer) throws IOException, InterruptedException {
+  private List<Process> await(int count, String request, Object answer)
+      throws IOException, InterruptedException {
     for (long start = System.nanoTime(); System.nanoTime() - start < PATIENCE.toNanos(); ) {
       var found = new ArrayList<Process>();
       for (var process : processes) {
@@ -69,7 +70,8 @@ final class Cluster implements AutoCloseable {
       }
       Thread.sleep(100);
     }
-    throw new IOException("%s replicas should answer \"%s\" with %s".formatted(count, request, answer));
+    throw new IOException(
+        "%s replicas should answer \"%s\" with %s".formatted(count, request, answer));
   }
 
   /// Returns the commands per second at the leader.

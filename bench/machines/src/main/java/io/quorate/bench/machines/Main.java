@@ -1,24 +1,26 @@
 package io.quorate.bench.machines;
 
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.HashMap;
 import java.io.IOException;
-import java.util.stream.IntStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.nio.file.Path;
-
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+
 /// Starts the systems in turn, several times, and prints their rates and ratios.
 @Command(
     name = "bench/machines/run",
-    description = "Measures a replicated counter on Quorate, SOFAJRaft and Ratis: three processes each, with real fsync.",
+    description =
+        "Measures a replicated counter on Quorate, SOFAJRaft and Ratis: three processes each, with"
+            + " real fsync.",
     showDefaultValues = true,
     mixinStandardHelpOptions = true)
 public final class Main implements Callable<Integer> {
@@ -49,7 +51,8 @@ public final class Main implements Callable<Integer> {
   private final Map<Row, List<Double>> rates = new HashMap<>();
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new Main()).setCaseInsensitiveEnumValuesAllowed(true).execute(arguments));
+    System.exit(
+        new CommandLine(new Main()).setCaseInsensitiveEnumValuesAllowed(true).execute(arguments));
   }
 
   @Override
@@ -85,30 +88,42 @@ public final class Main implements Callable<Integer> {
 
   private List<Double> ratios(Product peer, int inFlight) {
     var own = rates(Product.QUORATE, inFlight);
-    return IntStream.range(0, own.size()).mapToObj(round -> own.get(round) / rates(peer, inFlight).get(round)).toList();
+    return IntStream.range(0, own.size())
+        .mapToObj(round -> own.get(round) / rates(peer, inFlight).get(round))
+        .toList();
   }
 
   private void print() {
-    printRow("commands per second", inFlight -> String.format(Locale.ROOT, "%,d in flight", inFlight));
+    printRow(
+        "commands per second", inFlight -> String.format(Locale.ROOT, "%,d in flight", inFlight));
     printRow("---", _ -> "---:");
     for (var product : systems) {
-      printRow(product.label, inFlight -> cell(rates(product, inFlight), value -> String.format(Locale.ROOT, "%,.0f", value)));
+      printRow(
+          product.label,
+          inFlight ->
+              cell(rates(product, inFlight), value -> String.format(Locale.ROOT, "%,.0f", value)));
     }
     for (var peer : systems) {
       if (peer != Product.QUORATE && systems.contains(Product.QUORATE)) {
-        printRow("Quorate / " + peer.label, inFlight -> cell(ratios(peer, inFlight), value -> String.format(Locale.ROOT, "%.2f", value)));
+        printRow(
+            "Quorate / " + peer.label,
+            inFlight ->
+                cell(ratios(peer, inFlight), value -> String.format(Locale.ROOT, "%.2f", value)));
       }
     }
   }
 
   private static void printRow(String label, Function<Integer, String> cells) {
-    System.out.println("| " + label + " | " + String.join(" | ", IN_FLIGHT.stream().map(cells).toList()) + " |");
+    System.out.println(
+        "| " + label + " | " + String.join(" | ", IN_FLIGHT.stream().map(cells).toList()) + " |");
   }
 
   /// The median of the rounds, and their range.
   private static String cell(List<Double> values, Function<Double, String> format) {
     var sorted = values.stream().sorted().toList();
     double median = (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
-    return "%s (%s-%s)".formatted(format.apply(median), format.apply(sorted.getFirst()), format.apply(sorted.getLast()));
+    return "%s (%s-%s)"
+        .formatted(
+            format.apply(median), format.apply(sorted.getFirst()), format.apply(sorted.getLast()));
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.bench.machines;
 
-import java.util.stream.IntStream;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Where a replica runs. Each replica has two ports on loopback: one for peers, and the next one

@@ -1,18 +1,18 @@
 package io.quorate.bench.machines;
 
 import io.quorate.client.Codec;
-import java.util.concurrent.CompletableFuture;
 import io.quorate.client.Consistency;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.time.Duration;
-import io.quorate.embedded.EmbeddedNode;
-import java.io.IOException;
+import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Replicated;
+import io.quorate.embedded.EmbeddedNode;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
-import io.quorate.client.Machine;
 /// A machine on an embedded node, with the default settings.
 final class QuorateCounter implements Counter {
   private static final String GROUP = "counter";
@@ -61,8 +61,13 @@ final class QuorateCounter implements Counter {
   @Override
   public boolean leads() {
     long leader =
-        quorate.groups().list().stream().filter(each -> each.name().equals(GROUP)).findFirst().orElseThrow().leaderNodeId();
-    return quorate.membership().list().stream().anyMatch(each -> each.nodeId() == leader && each.name().equals(name));
+        quorate.groups().list().stream()
+            .filter(each -> each.name().equals(GROUP))
+            .findFirst()
+            .orElseThrow()
+            .leaderNodeId();
+    return quorate.membership().list().stream()
+        .anyMatch(each -> each.nodeId() == leader && each.name().equals(name));
   }
 
   @Override

@@ -1,16 +1,18 @@
 package io.quorate.bench.machines;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
-
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -22,14 +24,21 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
+
 /// A counter on Ratis. Commands go to the server within the process. It takes no snapshots.
 final class RatisCounter implements Counter {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
-  private static final Message ONE = Message.valueOf(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, 1)));
+  private static final Message ONE =
+      Message.valueOf(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, 1)));
 
   private final AtomicLong value = new AtomicLong();
   private final AtomicLong calls = new AtomicLong();
   private final ClientId client = ClientId.randomId();
+
+  /// The server's method blocks until the entry is appended. With one caller, no entries would
+  /// share a write.
+  private final Executor callers = Executors.newVirtualThreadPerTaskExecutor();
+
   private final RaftServer server;
   private final RaftServer.Division division;
 
@@ -37,7 +46,8 @@ final class RatisCounter implements Counter {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
       var entry = transaction.getLogEntry();
-      value.addAndGet(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer().getLong());
+      value.addAndGet(
+          entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer().getLong());
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
@@ -45,7 +55,11 @@ final class RatisCounter implements Counter {
 
   RatisCounter(Place place) throws IOException {
     var peers =
-        place.all().map(each -> RaftPeer.newBuilder().setId(each.name()).setAddress(each.peerAddress()).build()).toList();
+        place
+            .all()
+            .map(each ->
+                RaftPeer.newBuilder().setId(each.name()).setAddress(each.peerAddress()).build())
+            .toList();
     server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(place.name()))
@@ -63,7 +77,7 @@ final class RatisCounter implements Counter {
     GrpcConfigKeys.Server.setHost(settings, Place.HOST);
     GrpcConfigKeys.Server.setPort(settings, place.peerPort());
     // These two are faster than the defaults, and as durable.
-    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(settings, false);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(settings, false);
     // The others wait this long too. With the default of 150 ms, a busy leader loses its role.
     RaftServerConfigKeys.Rpc.setTimeoutMin(settings, TimeDuration.ONE_SECOND);
@@ -80,6 +94,10 @@ final class RatisCounter implements Counter {
 
   @Override
   public CompletableFuture<?> increment() {
+    return CompletableFuture.completedFuture(ONE).thenComposeAsync(this::submit, callers);
+  }
+
+  private CompletableFuture<RaftClientReply> submit(Message command) {
     var request =
         RaftClientRequest.newBuilder()
             .setClientId(client)
@@ -87,12 +105,15 @@ final class RatisCounter implements Counter {
             .setGroupId(GROUP)
             .setCallId(calls.incrementAndGet())
             .setType(RaftClientRequest.writeRequestType())
-            .setMessage(ONE)
+            .setMessage(command)
             .build();
     try {
-      return server.submitClientRequestAsync(request)
+      return server
+          .submitClientRequestAsync(request)
           .thenCompose(reply ->
-              reply.isSuccess() ? CompletableFuture.completedFuture(reply) : CompletableFuture.failedFuture(reply.getException()));
+              reply.isSuccess()
+                  ? CompletableFuture.completedFuture(reply)
+                  : CompletableFuture.failedFuture(reply.getException()));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }

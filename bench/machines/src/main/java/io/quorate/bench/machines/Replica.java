@@ -1,16 +1,17 @@
 package io.quorate.bench.machines;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.io.BufferedReader;
-import java.time.Duration;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
 /// The process of one replica. It answers each line of its input with one line, and ends with its
 /// input.
 final class Replica {
@@ -21,7 +22,11 @@ final class Replica {
     var answers = System.out;
     System.setOut(System.err); // libraries print too
     try {
-      var place = new Place(Integer.parseInt(arguments[2]), Integer.parseInt(arguments[3]), Path.of(arguments[4]));
+      var place =
+          new Place(
+              Integer.parseInt(arguments[2]),
+              Integer.parseInt(arguments[3]),
+              Path.of(arguments[4]));
       var counter = Product.valueOf(arguments[0]).start(place, arguments[1]);
       var requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line; (line = requests.readLine()) != null; ) {
@@ -45,19 +50,23 @@ final class Replica {
   /// One thread keeps commands in flight.
   ///
   /// @return the number of answers, and the nanoseconds until the last one
-  private static String load(Counter counter, int inFlight, Duration length) throws InterruptedException {
+  private static String load(Counter counter, int inFlight, Duration length)
+      throws InterruptedException {
     var free = new Semaphore(inFlight);
     var failure = new AtomicReference<@Nullable Throwable>();
     long count = 0;
     long start = System.nanoTime();
     for (; System.nanoTime() - start < length.toNanos() && failure.get() == null; count++) {
       free.acquire();
-      var _ = counter.increment().whenComplete((_, why) -> {
-        if (why != null) {
-          failure.set(why);
-        }
-        free.release();
-      });
+      var _ =
+          counter
+              .increment()
+              .whenComplete((_, why) -> {
+                if (why != null) {
+                  failure.set(why);
+                }
+                free.release();
+              });
     }
     free.acquire(inFlight);
     if (failure.get() != null) {
