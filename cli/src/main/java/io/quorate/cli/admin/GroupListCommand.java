@@ -64,7 +64,7 @@ final class GroupListCommand extends ClusterCommand {
               ? Table.bytes(usage.quotaBytes())
               : usage.quotaBytes() < 0 ? "none" : "?",
           usage.quotaBytes() == 0 ? "?" : history(usage),
-          Math.round(usage.callsPerSecond()),
+          usage.callsPerSecond(),
           Text.cell(ByteSequence.of(usage.owner())),
           alarms(group));
     }

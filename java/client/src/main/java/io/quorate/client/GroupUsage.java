@@ -11,11 +11,11 @@ import java.time.Duration;
 ///   revisions, or if there are none
 /// @param retainedRevisions the revisions that automatic compactions keep; 0 if they go by age, or
 ///   if there are none
-/// @param callsPerSecond at this node, in about the last ten seconds
+/// @param callsPerSecond at this node, in about the last ten seconds, rounded up
 public record GroupUsage(
     GroupStatus status,
     String owner,
     long quotaBytes,
     Duration retention,
     long retainedRevisions,
-    double callsPerSecond) {}
+    int callsPerSecond) {}

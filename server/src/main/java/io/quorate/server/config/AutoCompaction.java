@@ -57,7 +57,7 @@ public sealed interface AutoCompaction {
     } catch (IllegalArgumentException e) {
       // Reported below.
     }
-    throw invalid("a duration such as 30m or 48h, or a number of hours", text);
+    throw invalid("a duration such as 30m, or a number of hours", text);
   }
 
   private static long revisions(String text) {

@@ -76,7 +76,7 @@ function groupTable(overview, filter, isRoot) {
         [...(lags.get(group.name) ?? []), ...silent].join(', ') || 'none',
         group.revision ?? '0',
         sizeAndQuota(group),
-        number(Math.round(group.calls_per_second ?? 0)),
+        number(group.calls_per_second ?? 0),
         isRoot && [
           group.leader_node_id && successors(overview, group).length > 0
             && button('Move leader…', () => moveLeader(overview, group), `of ${group.name}`),

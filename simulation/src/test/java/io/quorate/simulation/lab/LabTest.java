@@ -36,7 +36,7 @@ class LabTest {
     assertThat(run(protocol, PUT)).isEqualTo(before);
     assertThat(between(after, 0, 165_000)).isNotEmpty().isEqualTo(between(before, 0, 165_000));
     assertThat(before.calls().getFirst().isOk()).isTrue();
-    assertThat(after.calls().getFirst().answer()).contains("outcome is unknown");
+    assertThat(after.calls().getFirst().answer()).contains("outcome unknown");
   }
 
   @ParameterizedTest

@@ -80,7 +80,7 @@ final class GroupListService {
             .setRevision(store.revision())
             .setSizeOnDisk(store.bytesOnDisk())
             .setApplied(replica.applied())
-            .setCallsPerSecond(here.load().callsPerSecond(served.node().now()));
+            .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
     for (var alarm : store.alarms()) {
       status.addAlarms(
           AlarmMember.newBuilder()

@@ -215,7 +215,7 @@ public enum Failure {
   NO_RESTORES_YET(
       Code.UNAVAILABLE,
       "quorate",
-      "the cluster can restore a group once all nodes have started with a version that does"),
+      "the cluster supports restores once all nodes have started with a version that does"),
   DEFAULT_AS_HOME(
       Code.INVALID_ARGUMENT,
       "quorate",

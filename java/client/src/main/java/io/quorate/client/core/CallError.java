@@ -49,6 +49,7 @@ public record CallError(Status status, Effect effect, boolean isTransient, Strin
           new Rule("auth: ", Effect.NONE, false),
           new Rule("bcrypt: ", Effect.NONE, false),
           new Rule("quorate: users or roles have changed", Effect.NONE, true),
+          new Rule("quorate: this user has got another home", Effect.NONE, true),
           new Rule("quorate: the cluster supports", Effect.NONE, true),
           new Rule("quorate: a transaction across groups has locked", Effect.NONE, true),
           new Rule("quorate: the prepared transactions of the group", Effect.NONE, true),
