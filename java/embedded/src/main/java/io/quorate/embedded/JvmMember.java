@@ -38,12 +38,14 @@ final class JvmMember implements Member {
     } catch (DiskException e) {
       throw new IOException(e.getMessage(), e);
     }
-    server.removed().thenRun(() -> failure.complete("the node was removed from its cluster"));
+    var unusedRemoval =
+        server.removed().thenRun(() -> failure.complete("the node was removed from its cluster"));
     // A broken node must not go on as a member. Its own loop cannot wait for the stop.
-    failure.thenAcceptAsync(why -> {
-      LOG.error("{}; it stops, and the program continues without it", why);
-      close();
-    });
+    var unusedStop =
+        failure.thenAcceptAsync(why -> {
+          LOG.error("{}; it stops, and the program continues without it", why);
+          close();
+        });
   }
 
   @Override
