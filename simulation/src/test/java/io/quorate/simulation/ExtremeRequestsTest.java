@@ -25,6 +25,7 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.OpenSessionRequest;
@@ -278,8 +279,11 @@ class ExtremeRequestsTest {
       scenario.serve();
     }
 
-    /// An alarm that the request has raised is meant to refuse writes, so it is disarmed first.
+    /// An alarm or a quota of the request is meant to refuse writes, so both are removed first.
     private void assertServes() {
+      var unlimited = ConfigureGroupRequest.newBuilder().setName(ExtremeRequest.GROUP);
+      unlimited.getSettingsBuilder().setQuotaBytes(0);
+      succeed("quorate.v1.Groups/Configure", unlimited, Empty.parser());
       var method = "etcdserverpb.Maintenance/Alarm";
       for (var alarm :
           succeed(method, AlarmRequest.newBuilder(), AlarmResponse.parser()).getAlarmsList()) {

@@ -253,6 +253,26 @@ class GroupRestoreTest extends AuthFixture {
   }
 
   @Test
+  void changesOfLeaderDoNotKeepAnAbandonedRestore() throws Exception {
+    int id = upload(restoreOf(COPY), saveHistory());
+    for (int move = 0; move < 3; move++) {
+      world.run(9 * SECOND);
+      for (var host : world.hosts()) {
+        var group = requireNonNull(Scenario.nodeOf(host).table().get(id));
+        var voters = group.replica().voters();
+        if (group.isLeader()) {
+          host.onLoop(() ->
+              group.transferTo(
+                  voters.get((voters.indexOf(group.replica().id()) + 1) % voters.size())));
+        }
+      }
+    }
+    world.run(10 * SECOND);
+
+    assertNoRemains(id);
+  }
+
+  @Test
   void lateRepetitionsChangeNothing() throws Exception {
     var parts = saveHistory();
     int id =

@@ -12,7 +12,7 @@ import io.quorate.store.request.Outcome;
 /// Cancels a restore whose command has stopped sending, so that its group does not stay forever.
 ///
 /// The group's leader decides, because a follower may merely lag. If the group has no leader, that
-/// of `default` does.
+/// of `default` does. All replicas count the time, so that a change of leader does not restart it.
 final class RestoreTimeout {
   private static final long INTERVAL_NANOS = 2_000_000_000;
   private static final long PATIENCE_NANOS = 30_000_000_000L;
@@ -22,6 +22,7 @@ final class RestoreTimeout {
   private final LoadingReplica replica;
   private long parts;
   private long idleNanos;
+  private boolean wasInCharge;
 
   RestoreTimeout(Node<Outcome> node, KvStore ofDefault, LoadingReplica replica) {
     this.node = node;
@@ -41,8 +42,11 @@ final class RestoreTimeout {
     }
     long before = parts;
     parts = replica.store().loadProgress().parts();
-    idleNanos = parts == before && isInCharge() ? idleNanos + INTERVAL_NANOS : 0;
-    if (idleNanos >= PATIENCE_NANOS) {
+    idleNanos = parts == before ? idleNanos + INTERVAL_NANOS : 0;
+    // A new leader gets one interval to apply the parts that it has missed.
+    boolean mayCancel = wasInCharge && isInCharge();
+    wasInCharge = isInCharge();
+    if (mayCancel && idleNanos >= PATIENCE_NANOS) {
       node.log(
           GroupEntry.logLine(replica.entry().name(), "cancelling a restore that gets no data"));
       var cancel = new Action.RestoreGroup(new RestoreStep.Cancel(number)).command();
