@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The properties {@code quorate.cache.*}. Spring's processor reads these comments for IDEs.
+ * The properties {@code spring.cache.quorate.*}. Spring's processor reads these comments for IDEs.
  *
  * @param enabled Whether to create a cache manager whose caches all instances share.
  * @param timeToLive Time after which an entry expires, in whole seconds.
@@ -26,6 +28,7 @@ import org.springframework.util.unit.DataSize;
  *     miss.
  * @param caches Settings of single caches, by name.
  */
+@ConfigurationProperties(prefix = "spring.cache.quorate", ignoreUnknownFields = false)
 public record CacheProperties(
     boolean enabled,
     @DefaultValue("10m") @DurationUnit(ChronoUnit.SECONDS) Duration timeToLive,
@@ -37,18 +40,6 @@ public record CacheProperties(
     boolean failWhenUnavailable,
     @DefaultValue Map<String, Single> caches) {
 
-  static final CacheProperties DISABLED =
-      new CacheProperties(
-          false,
-          Duration.ofMinutes(10),
-          Level.LINEARIZABLE,
-          Duration.ofSeconds(1),
-          DataSize.ofMegabytes(16),
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(30),
-          false,
-          Map.of());
-
   /// The levels of [Consistency].
   public enum Level {
     LINEARIZABLE,
@@ -58,7 +49,8 @@ public record CacheProperties(
   }
 
   /**
-   * The properties {@code quorate.cache.caches.NAME.*}. A missing one has the value for all caches.
+   * The properties {@code spring.cache.quorate.caches.NAME.*}. A missing one has the value for all
+   * caches.
    *
    * @param timeToLive Time after which an entry expires, in whole seconds.
    * @param consistency How old a hit may be.
@@ -96,8 +88,8 @@ public record CacheProperties(
         prefix(name, own.maxLocalSize) + "max-local-size",
         size,
         () -> builder.maxLocalBytes(size.toBytes()));
-    set("cache.lookup-timeout", lookupTimeout, () -> builder.lookupTimeout(lookupTimeout));
-    set("cache.load-wait", loadWait, () -> builder.loadWait(loadWait));
+    set("lookup-timeout", lookupTimeout, () -> builder.lookupTimeout(lookupTimeout));
+    set("load-wait", loadWait, () -> builder.loadWait(loadWait));
     if (Objects.requireNonNullElse(own.failWhenUnavailable, failWhenUnavailable)) {
       builder.failingWhenUnavailable();
     }
@@ -113,14 +105,15 @@ public record CacheProperties(
   }
 
   private static String prefix(String name, @Nullable Object ownValue) {
-    return ownValue == null ? "cache." : "cache.caches." + name + ".";
+    return ownValue == null ? "" : "caches." + name + ".";
   }
 
   private static void set(String property, Object value, Runnable setting) {
     try {
       setting.run();
     } catch (IllegalArgumentException e) {
-      throw QuorateProperties.invalid(property, value, String.valueOf(e.getMessage()));
+      throw new InvalidConfigurationPropertyValueException(
+          "spring.cache.quorate." + property, value, String.valueOf(e.getMessage()));
     }
   }
 }

@@ -96,7 +96,7 @@ final class JsonValues implements Codec<Object> {
     if (fitting.isEmpty()) {
       throw new IllegalArgumentException(
           ("cache \"%s\" does not know the class %s: return it from an annotated method, or add it"
-                  + " to quorate.cache.caches.%s.types")
+                  + " to spring.cache.quorate.caches.%s.types")
               .formatted(cache, value.getClass().getName(), cache));
     } else if (best.size() != 1) {
       throw new IllegalArgumentException(

@@ -5,6 +5,7 @@ import io.quorate.client.QuorateClient;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -13,8 +14,8 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/// Creates a [QuorateCacheManager] if `quorate.cache.enabled` is true. Spring Boot then creates no
-/// cache manager of its own.
+/// Creates a [QuorateCacheManager] if `spring.cache.quorate.enabled` is true. Spring Boot then
+/// creates no cache manager of its own.
 @AutoConfiguration(
     after = QuorateAutoConfiguration.class,
     beforeName = {
@@ -22,6 +23,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
       "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
     })
 @Conditional({UnlessDisabled.class, QuorateCacheAutoConfiguration.IfEnabled.class})
+@EnableConfigurationProperties(CacheProperties.class)
 public final class QuorateCacheAutoConfiguration {
 
   /// Binds the property for the same reason as [UnlessDisabled].
@@ -29,7 +31,7 @@ public final class QuorateCacheAutoConfiguration {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
       var enabled =
-          Binder.get(context.getEnvironment()).bind("quorate.cache.enabled", Boolean.class);
+          Binder.get(context.getEnvironment()).bind("spring.cache.quorate.enabled", Boolean.class);
       return Boolean.TRUE.equals(enabled.orElse(false));
     }
   }
@@ -42,13 +44,13 @@ public final class QuorateCacheAutoConfiguration {
   @Bean
   QuorateCacheManager quorateCacheManager(
       QuorateClient client,
-      QuorateProperties properties,
+      CacheProperties properties,
       CachedTypes types,
       ObjectProvider<CacheCodecs> codecs,
       LastToClose last) {
     var manager =
         new QuorateCacheManager(
-            client, properties.cache(), types, codecs.getIfAvailable(() -> cache -> null));
+            client, properties, types, codecs.getIfAvailable(() -> cache -> null));
     last.add(manager::closeCaches);
     return manager;
   }

@@ -8,8 +8,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
@@ -30,7 +28,6 @@ import org.springframework.boot.convert.DurationUnit;
  * @param tls Files for TLS.
  * @param lease Time after which others get the locks and leaderships of a lost instance.
  * @param leaderRoles Roles for which this instance stands for election.
- * @param cache Settings of shared caches.
  */
 @ConfigurationProperties(prefix = "quorate", ignoreUnknownFields = false)
 public record QuorateProperties(
@@ -46,8 +43,7 @@ public record QuorateProperties(
     @DefaultValue("") String password,
     @DefaultValue Tls tls,
     @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS) Duration lease,
-    @DefaultValue List<String> leaderRoles,
-    @DefaultValue @NestedConfigurationProperty CacheProperties cache) {
+    @DefaultValue List<String> leaderRoles) {
 
   /**
    * The properties {@code quorate.tls.*}.
@@ -85,7 +81,6 @@ public record QuorateProperties(
     }
   }
 
-  @ConstructorBinding
   public QuorateProperties {
     if (lease.toSeconds() < 1 || lease.toNanosPart() != 0) {
       throw invalid("lease", lease, "The lease must be whole seconds, such as 30s.");
@@ -100,38 +95,6 @@ public record QuorateProperties(
     group = group.isBlank() ? "default" : group.strip();
     endpoints = withoutBlanks(endpoints);
     leaderRoles = withoutBlanks(leaderRoles);
-  }
-
-  /// The same without shared caches.
-  public QuorateProperties(
-      boolean enabled,
-      List<String> endpoints,
-      String group,
-      String namespace,
-      Duration timeout,
-      Duration retryFor,
-      boolean writingOnce,
-      boolean followingMembers,
-      String user,
-      String password,
-      Tls tls,
-      Duration lease,
-      List<String> leaderRoles) {
-    this(
-        enabled,
-        endpoints,
-        group,
-        namespace,
-        timeout,
-        retryFor,
-        writingOnce,
-        followingMembers,
-        user,
-        password,
-        tls,
-        lease,
-        leaderRoles,
-        CacheProperties.DISABLED);
   }
 
   private static List<String> withoutBlanks(List<String> texts) {
@@ -170,7 +133,7 @@ public record QuorateProperties(
   }
 
   /// Spring Boot reports this exception with the origin of the property, and without a stack trace.
-  static RuntimeException invalid(String property, @Nullable Object value, String reason) {
+  private static RuntimeException invalid(String property, @Nullable Object value, String reason) {
     return new InvalidConfigurationPropertyValueException("quorate." + property, value, reason);
   }
 

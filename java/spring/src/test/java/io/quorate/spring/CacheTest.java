@@ -127,8 +127,8 @@ class CacheTest extends Applications {
 
   private ApplicationContext instance(Class<?> beans, String... properties) {
     var all = new ArrayList<>(List.of(properties));
-    all.add("quorate.cache.enabled=true");
-    all.add("quorate.cache.lookup-timeout=30");
+    all.add("spring.cache.quorate.enabled=true");
+    all.add("spring.cache.quorate.lookup-timeout=30");
     all.add("quorate.namespace=" + tests + "/");
     return start(beans, all.toArray(String[]::new));
   }
@@ -183,7 +183,7 @@ class CacheTest extends Applications {
 
   @Test
   void slowLoaderDoesNotBringTheOldPriceBack() {
-    var north = shop("quorate.cache.consistency=bounded");
+    var north = shop("spring.cache.quorate.consistency=bounded");
     var south = shop();
     List<Runnable> changes =
         List.of(() -> south.raise("tea"), () -> south.raiseAndPut("tea"), south::raiseAll);
@@ -287,7 +287,7 @@ class CacheTest extends Applications {
   @Test
   void typesAlsoComeFromProxiesPropertiesAndCodecs() {
     var context =
-        instance(Custom.class, "quorate.cache.caches.manual.types=" + Price.class.getName());
+        instance(Custom.class, "spring.cache.quorate.caches.manual.types=" + Price.class.getName());
     var repository = context.getBean(Repository.class);
     assertThat(repository.find("tea")).isEqualTo(repository.find("tea"));
     assertThat(QUERIES).hasValue(1);
@@ -299,7 +299,7 @@ class CacheTest extends Applications {
         .isEqualTo(price);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> cache(context, "unknown").put(7, price))
-        .withMessageContaining("quorate.cache.caches.unknown.types");
+        .withMessageContaining("spring.cache.quorate.caches.unknown.types");
 
     cache(context, "texts").put("tea", "green");
     assertThat(other.get(entry("texts", "tea")).orElseThrow().value()).hasToString("=green");
@@ -312,9 +312,9 @@ class CacheTest extends Applications {
         instance(
             Shop.class,
             "management.endpoints.web.exposure.include=caches",
-            "quorate.cache.time-to-live=100",
-            "quorate.cache.caches.prices.time-to-live=1h",
-            "quorate.cache.caches.prices.consistency=bounded");
+            "spring.cache.quorate.time-to-live=100",
+            "spring.cache.quorate.caches.prices.time-to-live=1h",
+            "spring.cache.quorate.caches.prices.consistency=bounded");
     var shop = context.getBean(Prices.class);
     var meters = context.getBean(MeterRegistry.class);
     var localHits = meters.get("quorate.cache.local.hits").tag("cache", "prices").functionCounter();
@@ -349,9 +349,9 @@ class CacheTest extends Applications {
 
   @ParameterizedTest
   @CsvSource({
-    "quorate.cache.time-to-live=0, quorate.cache.time-to-live",
-    "quorate.cache.caches.a.time-to-live=1500ms, quorate.cache.caches.a.time-to-live",
-    "quorate.cache.caches.a.ttl=1, quorate.cache.caches.a.ttl"
+    "spring.cache.quorate.time-to-live=0, spring.cache.quorate.time-to-live",
+    "spring.cache.quorate.caches.a.time-to-live=1500ms, spring.cache.quorate.caches.a.time-to-live",
+    "spring.cache.quorate.caches.a.ttl=1, spring.cache.quorate.caches.a.ttl"
   })
   void wrongPropertyStopsTheStart(String property, String named) {
     assertThatThrownBy(() -> shop(property)).hasStackTraceContaining(named);
