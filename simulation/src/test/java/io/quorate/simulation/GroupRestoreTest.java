@@ -253,21 +253,18 @@ class GroupRestoreTest extends AuthFixture {
   }
 
   @Test
-  void changesOfLeaderDoNotKeepAnAbandonedRestore() throws Exception {
+  void aNewLeaderDoesNotKeepAnAbandonedRestore() throws Exception {
     int id = upload(restoreOf(COPY), saveHistory());
-    for (int move = 0; move < 3; move++) {
-      world.run(9 * SECOND);
-      for (var host : world.hosts()) {
-        var group = requireNonNull(Scenario.nodeOf(host).table().get(id));
-        var voters = group.replica().voters();
-        if (group.isLeader()) {
-          host.onLoop(() ->
-              group.transferTo(
-                  voters.get((voters.indexOf(group.replica().id()) + 1) % voters.size())));
-        }
-      }
-    }
-    world.run(10 * SECOND);
+    world.run(20 * SECOND);
+    var leader =
+        world.hosts().stream()
+            .filter(host -> requireNonNull(Scenario.nodeOf(host).table().get(id)).isLeader())
+            .findFirst()
+            .orElseThrow();
+    leader.switchOff();
+    world.run(15 * SECOND);
+    leader.switchOn();
+    world.run(3 * SECOND);
 
     assertNoRemains(id);
   }
