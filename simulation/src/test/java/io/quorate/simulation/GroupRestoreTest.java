@@ -264,6 +264,8 @@ class GroupRestoreTest extends AuthFixture {
     leader.switchOff();
     world.run(15 * SECOND);
     leader.switchOn();
+    world.run(SECOND);
+    scenario.serve();
     world.run(3 * SECOND);
 
     assertNoRemains(id);
