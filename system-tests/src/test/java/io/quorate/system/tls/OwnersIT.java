@@ -60,7 +60,10 @@ class OwnersIT {
         assertThat(staying.kubectl("get", "configmap", "paint", FACTS)).contains("red");
         assertThat(quorate("root", "get", "/service/shop/leader", "--group=postgres"))
             .contains("first");
-        assertThat(quorate("root", "get", "/", "--prefix")).as("the group default").isEmpty();
+        quorate("root", "put", "/only", "this");
+        assertThat(quorate("root", "get", "/", "--prefix", "--count-only").strip())
+            .as("keys in the group default")
+            .isEqualTo("1");
       } finally {
         database.kill();
       }
