@@ -179,7 +179,7 @@ public final class RpcServices {
       RpcCounters.Method counter,
       ServerCall<InputStream, Response> call,
       CallHead head) {
-    var streamCall = new StreamCall(call, counter, node, open, unread);
+    var streamCall = new StreamCall(call, counter, node, loops.node(), open, unread);
     onStarted(counter, head, streamCall::end);
     var metadata = head.metadataOr(streamCall::fail);
     return metadata == null ? streamCall : streamCall.open(rpc, metadata);

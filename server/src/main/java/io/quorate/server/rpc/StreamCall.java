@@ -19,6 +19,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
+  private final Executor loop;
   private final OpenCalls open;
   private final Unread unread;
   private final long start = System.nanoTime();
@@ -34,16 +35,25 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   /// Bytes sent since the client fell behind.
   private long unreadBytes;
 
-  /// @param node runs the handlers; a stopped node runs none
+  /// Whether gRPC is being asked for a request. It may deliver a buffered one within that call.
+  private boolean isAsking;
+
+  /// The events that wait for a later task. Further events have to follow them.
+  private int postponed;
+
+  /// @param node runs the handlers at once; a stopped node runs none
+  /// @param loop runs a task on the node loop, after the current one
   StreamCall(
       ServerCall<InputStream, Response> call,
       RpcCounters.Method counter,
       Executor node,
+      Executor loop,
       OpenCalls open,
       Unread unread) {
     this.call = call;
     this.counter = counter;
     this.node = node;
+    this.loop = loop;
     this.open = open;
     this.unread = unread;
   }
@@ -75,8 +85,30 @@ final class StreamCall extends ServerCall.Listener<InputStream>
 
   private void tell(Consumer<StreamRpc.Requests> event) {
     var receiver = requests;
-    if (!over && receiver != null) {
+    if (over || receiver == null) {
+      return;
+    } else if (!isAsking && postponed == 0) {
       node.execute(() -> event.accept(receiver));
+      return;
+    }
+    postponed++;
+    loop.execute(() -> {
+      postponed--;
+      if (!over) {
+        node.execute(() -> event.accept(receiver));
+      }
+    });
+  }
+
+  /// The postponed events are dropped, because the call is over before their task runs.
+  private void tellCancel() {
+    var receiver = requests;
+    if (over || receiver == null) {
+      return;
+    } else if (isAsking) {
+      loop.execute(() -> node.execute(receiver::onCancel));
+    } else {
+      node.execute(receiver::onCancel);
     }
   }
 
@@ -106,7 +138,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   @Override
   public void onCancel() {
     if (!over) {
-      tell(StreamRpc.Requests::onCancel);
+      tellCancel();
       over(Status.Code.CANCELLED);
     }
   }
@@ -122,7 +154,12 @@ final class StreamCall extends ServerCall.Listener<InputStream>
     if (!over) {
       hasAskedForRequest = true;
       sendHeadersIfAccepted();
-      call.request(1);
+      isAsking = true;
+      try {
+        call.request(1);
+      } finally {
+        isAsking = false;
+      }
     }
   }
 
@@ -185,7 +222,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   }
 
   private void end(Status status) {
-    tell(StreamRpc.Requests::onCancel);
+    tellCancel();
     close(status);
   }
 

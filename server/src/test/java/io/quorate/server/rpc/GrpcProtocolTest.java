@@ -21,6 +21,7 @@ import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.StreamRpc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,12 +49,15 @@ class GrpcProtocolTest {
   private static final int MEBIBYTE = 1 << 20;
   private static final String PUT = "etcdserverpb.KV/Put";
   private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
+  private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
   private static final String WATCH = "etcdserverpb.Watch/Watch";
 
   private final TestLoops loops;
   private final LinkedBlockingQueue<Rpc.Metadata> served = new LinkedBlockingQueue<>();
   private final CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
   private final Metadata headers = new Metadata();
+  private final CompletableFuture<LateReader> lateReader = new CompletableFuture<>();
+  private final List<String> lateEvents = new CopyOnWriteArrayList<>();
   private CallOptions options = CallOptions.DEFAULT;
   private RpcServices services;
   private ClientPort port;
@@ -84,7 +89,61 @@ class GrpcProtocolTest {
                 return IgnoredRequests.INSTANCE;
               });
     }
+    rpcs.streams().put(KEEP_ALIVE, (_, responses) -> new LateReader(responses));
     return rpcs;
+  }
+
+  /// Asks for requests only when they have arrived, as a stream does whose check was delayed.
+  private final class LateReader implements StreamRpc.Requests {
+    private final StreamRpc.Responses responses;
+    private boolean isAsking;
+
+    LateReader(StreamRpc.Responses responses) {
+      this.responses = responses;
+      lateReader.complete(this);
+    }
+
+    void ask() {
+      isAsking = true;
+      responses.requestNext();
+      isAsking = false;
+    }
+
+    private void note(String event) {
+      lateEvents.add(isAsking ? event + " within requestNext" : event);
+    }
+
+    @Override
+    public void onRequest(Bytes request) {
+      note("request of " + request.length());
+      ask();
+    }
+
+    @Override
+    public void onEnd() {
+      note("end");
+      responses.complete();
+    }
+
+    @Override
+    public void onCancel() {
+      note("cancel");
+    }
+
+    @Override
+    public void onReady() {}
+  }
+
+  @Test
+  void streamGetsNoEventWhileItAsksForARequest() throws Exception {
+    var stream = new Call(KEEP_ALIVE, 1, 2);
+    stream.call.halfClose();
+    var reader = lateReader.get(20, SECONDS);
+    new Call(PUT, 1).finish(); // on the same connection, so the stream's requests have arrived
+    loops.node().execute(reader::ask);
+
+    assertThat(stream.end.get(20, SECONDS).getCode()).isEqualTo(Status.Code.OK);
+    assertThat(lateEvents).containsExactly("request of 1", "request of 2", "end");
   }
 
   GrpcProtocolTest(int clientLoops) {
