@@ -15,6 +15,8 @@ import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
 import io.quorate.journal.DiskId;
 import io.quorate.journal.Journal;
+import io.quorate.node.calls.PeerCalls;
+import io.quorate.node.calls.Segment;
 import io.quorate.node.peers.Admission;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.FoundingGuard;
@@ -34,6 +36,7 @@ import io.quorate.replica.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -154,6 +157,7 @@ public final class Node<R> implements Scheduler {
   private final Checkpoints<R> checkpoints = new Checkpoints<>(this);
   private final List<Consumer<End>> endListeners = new ArrayList<>();
   private final List<Consumer<Service>> serviceListeners = new ArrayList<>();
+  private final PeerCalls calls = new PeerCalls(this, new ForCalls());
   private final FailureDetector detector;
   private final Peers peers;
   private final Enrolment enrolment;
@@ -396,11 +400,36 @@ public final class Node<R> implements Scheduler {
     }
   }
 
+  private final class ForCalls implements PeerCalls.Links {
+    @Override
+    public long incarnation() {
+      return peerDisks.incarnation();
+    }
+
+    @Override
+    public OptionalLong incarnationOf(long node) {
+      return isReachable(node) ? handshake.incarnationForCalls(node) : OptionalLong.empty();
+    }
+
+    @Override
+    public void send(long node, Segment segment) {
+      var from = new ReplicaId(id(), 0);
+      var to = new ReplicaId(node, 0);
+      Segment.CODEC.write(
+          segment, transport.begin(PeerDisks.NODE_GROUP, PeerTransport.CALL_LAYER, from, to));
+      transport.end();
+    }
+  }
+
   private final class FromPeers implements PeerTransport.Owner {
     @Override
     public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException {
       detector.onHeard(from.node());
+      if (layer == PeerTransport.CALL_LAYER) {
+        calls.onSegment(from.node(), Segment.CODEC.read(content));
+        return;
+      }
       var receiver = groups.get(number);
       if (receiver == null || !to.equals(receiver.replica().id())) {
         return; // the group may not have begun here yet, or is deleted
@@ -422,6 +451,9 @@ public final class Node<R> implements Scheduler {
       }
       detector.onSuspicion(node, suspicion);
       leaderSpread.onSuspicion(node, suspicion);
+      if (suspicion != Suspicion.WITHDRAWN) {
+        calls.onLinkBroken(node);
+      }
       groups().forEach(each -> each.onSuspicion(node, suspicion));
     }
   }
@@ -450,6 +482,11 @@ public final class Node<R> implements Scheduler {
   /// Opens and deletes the replicas of other groups.
   public GroupTable<R> table() {
     return groups;
+  }
+
+  /// Calls to and from other nodes.
+  public PeerCalls calls() {
+    return calls;
   }
 
   /// Takes the events of the network.

@@ -12,6 +12,7 @@ import io.quorate.node.peers.Hello.Answer.Refusal;
 import io.quorate.node.peers.Hello.Answer.Welcome;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -98,6 +99,14 @@ public final class Handshake {
   public boolean understands(long other, int kind) {
     var hello = hellos.get(other);
     return kind <= (hello == null ? Hello.KINDS_OF_0_1_0 : hello.kinds());
+  }
+
+  /// The incarnation of a node that takes calls, as its last hello said; otherwise empty.
+  public OptionalLong incarnationForCalls(long other) {
+    var hello = hellos.get(other);
+    return hello == null || hello.kinds() < Hello.KIND_OF_CALLS
+        ? OptionalLong.empty()
+        : OptionalLong.of(hello.incarnation());
   }
 
   /// Whether a node supports a feature level, as its last hello said.

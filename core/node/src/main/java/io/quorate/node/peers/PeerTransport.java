@@ -30,6 +30,9 @@ public final class PeerTransport implements Network.Owner {
   /// Messages between nodes about themselves, in [PeerDisks#NODE_GROUP].
   static final int NODE_LAYER = 3;
 
+  /// The segments of calls between nodes, in [PeerDisks#NODE_GROUP].
+  public static final int CALL_LAYER = 4;
+
   /// A frame of this size is sent at once, even within a turn.
   static final int FULL_FRAME_BYTES = 4 << 20;
 

@@ -1,0 +1,291 @@
+package io.quorate.node.calls;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.node.calls.Segment.ConnectionId;
+import io.quorate.node.calls.Segment.Ending;
+import io.quorate.node.calls.Segment.Piece;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One end of a connection. It cuts messages into numbered pieces, and repeats them until they are
+/// acknowledged. The calls take turns, so a large message does not hold up the others.
+final class Connection {
+  static final int PIECE_BYTES = 64 << 10;
+
+  /// The limit of unacknowledged pieces. Messages of consensus share the link, and wait behind no
+  /// more than this.
+  static final int WINDOW_BYTES = 1 << 20;
+
+  /// What a piece or a queued message counts, without its bytes.
+  private static final int OVERHEAD_BYTES = 64;
+
+  /// An acknowledgement may wait for one tick of the other end.
+  private static final int TICKS_TO_REPEAT = 2;
+
+  private final ConnectionId id;
+  private final Consumer<Segment> out;
+
+  /// Takes the calls of the other end; null if this end is the caller.
+  private final @Nullable Function<Call, Call.Receiver> acceptor;
+
+  /// The open calls, by number.
+  private final Map<Long, End> calls = new TreeMap<>();
+
+  private final SequencedSet<End> sending = new LinkedHashSet<>();
+  private final ArrayDeque<Piece> unacknowledged = new ArrayDeque<>();
+
+  /// The pieces that have overtaken a missing one, by number.
+  private final Map<Long, Piece> early = new TreeMap<>();
+
+  private long lastCall;
+  private long sent;
+  private long received;
+  private long backlogBytes;
+  private long unacknowledgedBytes;
+
+  /// The size of the received pieces that no segment has acknowledged yet.
+  private long owedBytes;
+
+  private int silentTicks;
+  private int ticksWithoutProgress;
+  private boolean isClosed;
+
+  Connection(
+      ConnectionId id, Consumer<Segment> out, @Nullable Function<Call, Call.Receiver> acceptor) {
+    this.id = id;
+    this.out = out;
+    this.acceptor = acceptor;
+  }
+
+  ConnectionId id() {
+    return id;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /// Whether it needs no ticks.
+  boolean isIdle() {
+    return isClosed || (calls.isEmpty() && unacknowledged.isEmpty() && owedBytes == 0);
+  }
+
+  /// The ticks since the other end was last heard.
+  int silentTicks() {
+    return silentTicks;
+  }
+
+  Call open(Call.Receiver receiver) {
+    var call = new End(++lastCall, true);
+    call.receiver = receiver;
+    calls.put(call.number, call);
+    return call;
+  }
+
+  /// Ends all calls.
+  void close() {
+    if (!isClosed) {
+      isClosed = true;
+      var open = List.copyOf(calls.values());
+      sending.clear();
+      unacknowledged.clear();
+      early.clear();
+      open.forEach(End::onClosed);
+    }
+  }
+
+  /// Closes both ends, unless the message is lost.
+  void reset() {
+    if (!isClosed) {
+      send(new Segment.Reset());
+      close();
+    }
+  }
+
+  void tick() {
+    silentTicks++;
+    if (unacknowledged.isEmpty() || ++ticksWithoutProgress < TICKS_TO_REPEAT) {
+      send(new Segment.Ack());
+      return;
+    }
+    // Only a part of the window, because the link may be slow rather than lossy.
+    long left = WINDOW_BYTES / 4;
+    for (var pieces = unacknowledged.iterator(); pieces.hasNext() && left > 0; ) {
+      var piece = pieces.next();
+      send(piece);
+      left -= sizeOf(piece.bytes());
+    }
+  }
+
+  private static int sizeOf(Bytes bytes) {
+    return OVERHEAD_BYTES + bytes.length();
+  }
+
+  private void send(Segment.Content content) {
+    owedBytes = 0;
+    out.accept(new Segment(id, acceptor == null, received, content));
+  }
+
+  private void fillWindow() {
+    while (!sending.isEmpty() && unacknowledgedBytes < WINDOW_BYTES) {
+      var call = sending.removeFirst();
+      var piece = call.nextPiece();
+      if (call.hasPieces()) {
+        sending.add(call);
+      }
+      unacknowledged.add(piece);
+      unacknowledgedBytes += sizeOf(piece.bytes());
+      send(piece);
+    }
+  }
+
+  void onSegment(Segment segment) {
+    if (segment.content() instanceof Segment.Reset) {
+      close();
+      return;
+    }
+    silentTicks = 0;
+    while (!unacknowledged.isEmpty() && unacknowledged.getFirst().number() < segment.received()) {
+      unacknowledgedBytes -= sizeOf(unacknowledged.removeFirst().bytes());
+      ticksWithoutProgress = 0;
+    }
+    if (segment.content() instanceof Piece piece) {
+      onPiece(piece);
+    }
+    fillWindow();
+    if (owedBytes >= WINDOW_BYTES / 4 && !isClosed) {
+      send(new Segment.Ack());
+    }
+  }
+
+  private void onPiece(Piece piece) {
+    // A repeated piece counts too, because its acknowledgement may have been lost.
+    owedBytes += sizeOf(piece.bytes());
+    if (piece.number() >= received) {
+      early.put(piece.number(), piece);
+    }
+    for (var next = early.remove(received); next != null; next = early.remove(received)) {
+      received++;
+      owedBytes = Math.max(owedBytes, 1);
+      deliver(next);
+    }
+  }
+
+  private void deliver(Piece piece) {
+    if (piece.opensCall() && acceptor != null) {
+      var accepted = new End(piece.call(), false);
+      calls.put(accepted.number, accepted);
+      accepted.receiver = acceptor.apply(accepted);
+    }
+    var call = calls.get(piece.call());
+    if (call != null) {
+      call.onPiece(piece);
+    }
+  }
+
+  private final class End implements Call {
+    private final long number;
+    private final ArrayDeque<Bytes> queued = new ArrayDeque<>(2);
+    private Call.@Nullable Receiver receiver;
+
+    /// The pieces of the message that is arriving; null between two messages.
+    private @Nullable WireWriter incomplete;
+
+    private boolean isUnannounced;
+    private boolean isEndQueued;
+
+    End(long number, boolean isOfCaller) {
+      this.number = number;
+      this.isUnannounced = isOfCaller;
+    }
+
+    @Override
+    public void send(Bytes message) {
+      if (!isClosed && calls.containsKey(number)) {
+        queued.add(message);
+        backlogBytes += sizeOf(message);
+        sending.add(this);
+        fillWindow();
+      }
+    }
+
+    @Override
+    public void close() {
+      if (calls.remove(number) != null && !isClosed) {
+        isEndQueued = true;
+        sending.add(this);
+        fillWindow();
+      }
+    }
+
+    @Override
+    public long backlogBytes() {
+      return backlogBytes;
+    }
+
+    private void dropQueued() {
+      queued.forEach(message -> backlogBytes -= sizeOf(message));
+      queued.clear();
+      sending.remove(this);
+    }
+
+    boolean hasPieces() {
+      return !queued.isEmpty() || isEndQueued;
+    }
+
+    Piece nextPiece() {
+      boolean opensCall = isUnannounced;
+      isUnannounced = false;
+      var message = queued.poll();
+      if (message == null) {
+        isEndQueued = false;
+        return new Piece(sent++, number, false, Ending.CALL, Bytes.EMPTY);
+      } else if (message.length() <= PIECE_BYTES) {
+        backlogBytes -= sizeOf(message);
+        return new Piece(sent++, number, opensCall, Ending.MESSAGE, message);
+      }
+      queued.addFirst(message.from(PIECE_BYTES));
+      backlogBytes -= PIECE_BYTES;
+      return new Piece(sent++, number, opensCall, Ending.NOTHING, message.slice(0, PIECE_BYTES));
+    }
+
+    void onPiece(Piece piece) {
+      switch (piece.ending()) {
+        case NOTHING -> append(piece.bytes());
+        case MESSAGE -> {
+          // A copy, because a service may keep a part of a request, but not a whole frame.
+          var message =
+              incomplete == null ? piece.bytes().compact() : append(piece.bytes()).toBytes();
+          incomplete = null;
+          requireNonNull(receiver).onMessage(message);
+        }
+        case CALL -> onClosed();
+      }
+    }
+
+    private WireWriter append(Bytes bytes) {
+      if (incomplete == null) {
+        incomplete = new WireWriter(2 * PIECE_BYTES);
+      }
+      incomplete.raw(bytes);
+      return incomplete;
+    }
+
+    void onClosed() {
+      if (calls.remove(number) != null) {
+        dropQueued();
+        requireNonNull(receiver).onClosed();
+      }
+    }
+  }
+}

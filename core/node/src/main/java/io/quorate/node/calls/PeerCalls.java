@@ -1,0 +1,140 @@
+package io.quorate.node.calls;
+
+import io.quorate.node.Scheduler;
+import io.quorate.node.calls.Segment.ConnectionId;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Opens calls to other nodes, and accepts theirs.
+///
+/// A repeated segment must not open a call again. So a connection is meant for one life of the
+/// called node, and that life remembers the highest number of a connection from each caller.
+public final class PeerCalls {
+  /// A connection breaks after this many election timeouts of silence.
+  private static final int PATIENCE_TIMEOUTS = 2;
+
+  /// What the calls need from their node.
+  public interface Links {
+    /// Rises with each start of this node.
+    long incarnation();
+
+    /// That of another node; empty if it is down, or if its version takes no calls.
+    OptionalLong incarnationOf(long node);
+
+    /// The segment may be lost, repeated or overtaken.
+    void send(long node, Segment segment);
+  }
+
+  private final Scheduler node;
+  private final Links links;
+
+  /// The connections that this node has opened, by the called node.
+  private final Map<Long, Connection> outgoing = new TreeMap<>();
+
+  /// The last connection of each caller, also if it is closed.
+  private final Map<Long, Connection> incoming = new TreeMap<>();
+
+  private @Nullable Function<Call, Call.Receiver> acceptor;
+  private long opened;
+  private boolean isTickPlanned;
+
+  public PeerCalls(Scheduler node, Links links) {
+    this.node = node;
+    this.links = links;
+  }
+
+  /// Sets who takes the calls of other nodes. Until then, their segments count as lost.
+  public void acceptWith(Function<Call, Call.Receiver> own) {
+    acceptor = own;
+  }
+
+  /// Returns null if the node is down, or if its version takes no calls.
+  public @Nullable Call open(long to, Call.Receiver receiver) {
+    var incarnation = links.incarnationOf(to);
+    if (incarnation.isEmpty()) {
+      return null;
+    }
+    var connection = outgoing.get(to);
+    // The other node may have closed its end of an idle connection unnoticed.
+    if (connection == null || connection.isIdle()) {
+      var id = new ConnectionId((links.incarnation() << 32) + ++opened, incarnation.getAsLong());
+      connection = new Connection(id, segment -> links.send(to, segment), null);
+      outgoing.put(to, connection);
+    }
+    planTick();
+    return connection.open(receiver);
+  }
+
+  public void onSegment(long from, Segment segment) {
+    if (segment.isFromCaller() && acceptor == null) {
+      return;
+    }
+    var connection = segment.isFromCaller() ? accept(from, segment) : outgoing.get(from);
+    if (connection != null
+        && !connection.isClosed()
+        && connection.id().equals(segment.connection())) {
+      connection.onSegment(segment);
+      planTick();
+    } else if (!(segment.content() instanceof Segment.Reset)) {
+      links.send(
+          from, new Segment(segment.connection(), !segment.isFromCaller(), 0, new Segment.Reset()));
+    }
+  }
+
+  /// Returns the newest connection of a caller, which a segment may open.
+  private @Nullable Connection accept(long from, Segment segment) {
+    var id = segment.connection();
+    var last = incoming.get(from);
+    if (id.calleeIncarnation() != links.incarnation()
+        || (last != null && last.id().number() >= id.number())) {
+      return last;
+    }
+    var accepted = new Connection(id, answer -> links.send(from, answer), acceptor);
+    incoming.put(from, accepted);
+    if (last != null) {
+      last.close();
+    }
+    return accepted;
+  }
+
+  /// Ends the calls to and from a node, which has probably stopped.
+  public void onLinkBroken(long other) {
+    var from = incoming.get(other);
+    var to = outgoing.get(other);
+    if (from != null) {
+      from.reset();
+    }
+    if (to != null) {
+      to.reset();
+    }
+  }
+
+  private void planTick() {
+    if (!isTickPlanned) {
+      isTickPlanned = true;
+      node.after(node.timing().heartbeatNanos(), this::tick);
+    }
+  }
+
+  /// Silence is counted in ticks, so a node that was paused does not blame the others.
+  private void tick() {
+    isTickPlanned = false;
+    var timing = node.timing();
+    long patience = PATIENCE_TIMEOUTS * timing.electionNanos() / timing.heartbeatNanos();
+    var all = new ArrayList<>(outgoing.values());
+    all.addAll(incoming.values());
+    all.removeIf(Connection::isIdle);
+    for (var connection : all) {
+      if (connection.silentTicks() >= patience) {
+        connection.reset();
+      } else {
+        connection.tick();
+        planTick();
+      }
+    }
+  }
+}
