@@ -38,7 +38,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   /// The version of the policy under which the whole stream was last found allowed.
   private long allowedIn;
 
-  /// What the client has sent during a check, or while the service opened the stream.
+  /// What the client has sent during a check.
   private final ArrayDeque<Runnable> arrived = new ArrayDeque<>();
 
   /// Responses that wait until the stream is known to have its right.
@@ -114,10 +114,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     client.chargeTo(caller.home());
     allowedIn = caller.permit().version();
     gate.add(this);
-    // The service asks for a request as it opens, and gRPC may deliver one within that call.
-    isChecking = true;
     service = rpc.open(metadata.by(caller), new Responses());
-    isChecking = false;
   }
 
   // The client's side
@@ -144,7 +141,10 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
           gate.audit(method, metadata, request, caller, 0);
           requests.onRequest(request);
         };
-    if (requests instanceof StreamRpc.Watchers) {
+    if (requests instanceof StreamRpc.Forwarded) {
+      intake.release();
+      requests.onRequest(request);
+    } else if (requests instanceof StreamRpc.Watchers) {
       // The hub counts what a watcher keeps.
       Runnable released =
           () -> {

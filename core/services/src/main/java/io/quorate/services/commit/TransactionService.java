@@ -7,6 +7,7 @@ import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.GroupPart;
 import io.quorate.api.quorate.ReserveRequest;
 import io.quorate.api.quorate.ReserveResponse;
+import io.quorate.api.quorate.ReservedPart;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
@@ -55,12 +56,16 @@ public final class TransactionService {
                   Scope.CLUSTER,
                   call -> TransactionAccess.toCommit(call.metadata(), call.request()))
               .auditGroups(TransactionAccess::groupsOf)
+              .needsReplicas(
+                  request -> request.getPartsList().stream().map(GroupPart::getGroup).toList())
               .unaryWithBytes(TransactionService::commit),
           ApiMethod.of(
                   TransactionsGrpc.getReserveMethod(),
                   Scope.CLUSTER,
                   call -> TransactionAccess.toReserve(call.request()))
               .auditGroups(TransactionAccess::groupsOf)
+              .needsReplicas(
+                  request -> request.getPartsList().stream().map(ReservedPart::getGroup).toList())
               .unaryWithBytes(TransactionService::reserve));
 
   private final ServedGroup served;

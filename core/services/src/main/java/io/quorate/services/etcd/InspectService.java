@@ -18,6 +18,7 @@ final class InspectService {
       MethodTable.of(
           ApiMethod.of(InspectGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
               .withoutLeader()
+              .aboutReplica()
               .unary(InspectService::status));
 
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -26,17 +26,21 @@ final class MaintenanceService {
           ApiMethod.of(
                   MaintenanceGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
               .at("maintenance/status")
+              .aboutReplica()
               .unary(MaintenanceService::status),
           ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hashkv")
+              .aboutReplica()
               .unary(MaintenanceService::hashKv),
           ApiMethod.of(
                   MaintenanceGrpc.getHashMethod(), Reader.UNREAD, Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hash")
+              .aboutReplica()
               .unary(MaintenanceService::hash),
           ApiMethod.of(
                   MaintenanceGrpc.getDefragmentMethod(), Reader.UNREAD, Scope.GROUP, Right.ROOT)
               .at("maintenance/defragment")
+              .aboutReplica()
               .unary(MaintenanceService::defragment),
           ApiMethod.of(MaintenanceGrpc.getDowngradeMethod(), Scope.GROUP, Right.ROOT)
               .at("maintenance/downgrade")

@@ -7,8 +7,10 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupLimits;
@@ -260,6 +262,29 @@ public final class GroupKeeper {
   public boolean exists(int number) {
     return served.containsKey(number)
         || directory.groups().stream().anyMatch(entry -> entry.number() == number);
+  }
+
+  /// False if [#lacks] is false for all groups.
+  boolean mayLackSome() {
+    var seat = plan.seats().get(node.id());
+    return !isComplete() || (seat != null && seat.isLeaving());
+  }
+
+  /// Whether a group exists, but this node has no replica that serves it or is about to.
+  boolean lacks(int number) {
+    var here = served.get(number);
+    return here == null
+        ? exists(number) && !loading.containsKey(number)
+        : number != Node.DEFAULT_GROUP && here.group().isStopped();
+  }
+
+  /// The number of the group that a caller means by a name; empty if this node knows none.
+  OptionalInt numberOf(String name, Caller caller) {
+    var here = byName.get(name);
+    if (name.equals(GroupEntry.DEFAULT) && caller.home() != User.NO_HOME) {
+      return OptionalInt.of(caller.home());
+    }
+    return here == null ? directory.numberOf(name) : OptionalInt.of(here.number());
   }
 
   /// The number of transactions across groups that have locked keys on this node. One that has

@@ -41,6 +41,7 @@ final class GroupService {
               .unary(GroupService::create),
           ApiMethod.of(GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
+              .needsReplicas(request -> request.getForce() ? List.of() : List.of(request.getName()))
               .unary(GroupService::delete),
           ApiMethod.of(GroupsGrpc.getConfigureMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))

@@ -17,6 +17,8 @@ import io.quorate.services.dev.DevService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ReadLatencies;
+import io.quorate.services.forwarding.ForwardedServer;
+import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.queue.QueueServices;
@@ -121,7 +123,11 @@ public final class ServedGroups {
     served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
     served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper));
     served.offer(DevService.METHODS, dev);
-    return gate.guard(GroupRouting.of(node, served.rpcs(), keeper), ClientApi::named);
+    var own = GroupRouting.of(node, served.rpcs(), keeper);
+    var replicas = new KnownReplicas(node, keeper);
+    ForwardedServer.listen(node, replicas, gate.guard(own, ClientApi::named));
+    var all = ReplicaRouting.of(node, own, keeper, new Forwarder(node, replicas));
+    return gate.guard(all, ClientApi::named);
   }
 
   private GroupServices start(String name, Group<Outcome> group) {

@@ -14,6 +14,7 @@ import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The declaration of a method of the client API. The gate, the routing, the audit log and the JSON
@@ -51,6 +52,8 @@ public final class ApiMethod<Q> {
   private Right.@Nullable ToOpen toOpen;
   private List<String> paths = List.of();
   private boolean heedsLeader = true;
+  private boolean isAboutReplica;
+  private @Nullable Function<Q, List<String>> needed;
   private @Nullable BiFunction<Q, Policy, String> target;
   private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
 
@@ -86,6 +89,18 @@ public final class ApiMethod<Q> {
   /// The handler also gets calls that require a leader while none is known.
   public ApiMethod<Q> withoutLeader() {
     heedsLeader = false;
+    return this;
+  }
+
+  /// The method concerns the replica on the node that is asked, so its calls are never forwarded.
+  public ApiMethod<Q> aboutReplica() {
+    isAboutReplica = true;
+    return this;
+  }
+
+  /// Sets the groups whose replicas a request needs, for a method that the metadata do not route.
+  public ApiMethod<Q> needsReplicas(Function<Q, List<String>> ofRequest) {
+    needed = ofRequest;
     return this;
   }
 
@@ -168,6 +183,22 @@ public final class ApiMethod<Q> {
   /// See [#at].
   public List<String> paths() {
     return paths;
+  }
+
+  /// See [#aboutReplica].
+  public boolean isAboutReplica() {
+    return isAboutReplica;
+  }
+
+  /// The names of the groups whose replicas a call needs, as the client has written them.
+  public List<String> neededGroups(Rpc.Metadata metadata, Bytes bytes) {
+    if (scope.isRouted()) {
+      return List.of(metadata.groupName());
+    } else if (needed == null) {
+      return List.of();
+    }
+    var request = decoded(bytes);
+    return request == null ? List.of() : needed.apply(request);
   }
 
   /// Whether all requests need a user.

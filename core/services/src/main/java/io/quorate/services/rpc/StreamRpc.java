@@ -39,9 +39,12 @@ public interface StreamRpc {
     void cancelRefused(Function<KeyRange, @Nullable Failure> refusal);
   }
 
+  /// A stream that another node serves. That node checks the rights of its requests.
+  interface Forwarded extends Requests {}
+
   /// The node's side of a call. Responses are dropped after the call has ended.
   interface Responses extends Chargeable {
-    /// Allows one more request.
+    /// Allows one more request. It never arrives within this call.
     void requestNext();
 
     /// Whether the client keeps up. Responses that are sent although it does not are buffered

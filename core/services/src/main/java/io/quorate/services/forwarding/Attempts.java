@@ -1,0 +1,122 @@
+package io.quorate.services.forwarding;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Node;
+import io.quorate.node.calls.Call;
+import io.quorate.services.rpc.RpcError;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The way of one call to a serving node. It tries each voter once, until one has the replicas.
+final class Attempts implements Call.Receiver {
+  /// No call is forwarded on a connection on which this much waits.
+  private static final long MAX_BACKLOG_BYTES = 32 << 20;
+
+  /// Takes the answers of the serving node.
+  interface Listener {
+    /// No message follows a [Message.End].
+    void onMessage(Message message);
+
+    /// The call has ended without a [Message.End].
+    void onFailure(RpcError error);
+  }
+
+  private final Node<?> node;
+  private final Replicas replicas;
+  private final Message.Open open;
+  private final List<Long> tried = new ArrayList<>();
+  private @Nullable Listener listener;
+  private @Nullable Call call;
+
+  Attempts(Node<?> node, Replicas replicas, Message.Open open) {
+    this.node = node;
+    this.replicas = replicas;
+    this.open = open;
+  }
+
+  void begin(Listener own) {
+    listener = own;
+    tried.add(node.id());
+    tryNext();
+  }
+
+  /// All calls for a group prefer the same voter, so that successive weak reads rarely go back in
+  /// time. Groups prefer different voters.
+  private void tryNext() {
+    var voters = replicas.votersOf(open.groups());
+    for (int i = 0; i < voters.size(); i++) {
+      long voter = voters.get((open.groups().getFirst() + i) % voters.size());
+      if (!tried.contains(voter)) {
+        tried.add(voter);
+        call = node.calls().open(voter, this);
+        if (call != null) {
+          start(call);
+          return;
+        }
+      }
+    }
+    fail(CallFailure.NO_REPLICA);
+  }
+
+  private void start(Call opened) {
+    if (opened.backlogBytes() >= MAX_BACKLOG_BYTES) {
+      fail(CallFailure.TOO_MANY_REQUESTS);
+    } else {
+      opened.send(open.encode());
+    }
+  }
+
+  void send(Message message) {
+    if (call != null) {
+      call.send(message.encode());
+    }
+  }
+
+  /// Cancels the call. The listener gets no further event.
+  ///
+  /// @return false if the call had ended before
+  boolean close() {
+    var closed = call;
+    call = null;
+    if (closed != null) {
+      closed.close();
+    }
+    return closed != null;
+  }
+
+  private void fail(CallFailure why) {
+    close();
+    requireNonNull(listener).onFailure(RpcError.of(why));
+  }
+
+  @Override
+  public void onMessage(Bytes bytes) {
+    Message message;
+    try {
+      message = Message.CODEC.decode(bytes);
+    } catch (MalformedException e) {
+      node.log("dropped a forwarded call: " + e.getMessage());
+      onClosed();
+      return;
+    }
+    if (message instanceof Message.NoReplica) {
+      close();
+      tryNext();
+      return;
+    } else if (message instanceof Message.End) {
+      close();
+    }
+    requireNonNull(listener).onMessage(message);
+  }
+
+  /// The call may have taken effect, so there is no further attempt.
+  @Override
+  public void onClosed() {
+    fail(CallFailure.UNKNOWN_DISCONNECTED);
+  }
+}

@@ -1,0 +1,35 @@
+package io.quorate.services.forwarding;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Node;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.StreamRpc;
+import java.util.List;
+
+/// Passes calls on to a node that has the replicas of their groups.
+public final class Forwarder {
+  private final Node<?> node;
+  private final Replicas replicas;
+
+  public Forwarder(Node<?> node, Replicas replicas) {
+    this.node = node;
+    this.replicas = replicas;
+  }
+
+  /// @param method the full name of a unary method
+  /// @param groups the numbers of the groups whose replicas the call needs
+  public Rpc unary(String method, List<Integer> groups) {
+    return (metadata, request, reply) -> {
+      var open = new Message.Open(method, groups, metadata, request);
+      new ForwardedCall(new Attempts(node, replicas, open), reply).begin();
+    };
+  }
+
+  /// @param method the full name of a method with a stream
+  public StreamRpc stream(String method, int group) {
+    return (metadata, responses) -> {
+      var open = new Message.Open(method, List.of(group), metadata, Bytes.EMPTY);
+      return new ForwardedStream(new Attempts(node, replicas, open), responses).begin();
+    };
+  }
+}

@@ -1,0 +1,123 @@
+package io.quorate.services.forwarding;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// What the forwarding and the serving node send each other about one call.
+sealed interface Message {
+  // To the serving node
+
+  /// Begins a call.
+  ///
+  /// @param groups the numbers of the groups whose replicas the call needs
+  /// @param request that of a unary method; empty for a stream
+  record Open(String method, List<Integer> groups, Rpc.Metadata metadata, Bytes request)
+      implements Message {}
+
+  /// A request of a stream. Each follows a [Next].
+  record Request(Bytes bytes) implements Message {}
+
+  /// The client sends no more requests.
+  record EndOfRequests() implements Message {}
+
+  /// The client has read responses of this size.
+  record Taken(long bytes) implements Message {}
+
+  // From the serving node
+
+  /// The node lacks a replica, and has done nothing. Only this answer allows another attempt.
+  record NoReplica() implements Message {}
+
+  /// Allows one more request.
+  record Next() implements Message {}
+
+  /// A response of a stream.
+  record Response(Bytes bytes) implements Message {}
+
+  /// Ends a call.
+  ///
+  /// @param status with the code 0 for success
+  /// @param response that of a unary method; otherwise empty
+  record End(RpcError status, SortedMap<String, String> metadata, Bytes response)
+      implements Message {}
+
+  Codec<Message> CODEC = Codec.of(Message::write, Message::read);
+
+  default Bytes encode() {
+    return CODEC.encode(this);
+  }
+
+  private static void write(Message message, WireWriter out) {
+    switch (message) {
+      case Open(var method, var groups, var metadata, var request) -> {
+        out.u8(1);
+        out.string(method);
+        out.list(groups, (group, to) -> to.u32(group));
+        MetadataCodec.CODEC.write(metadata, out);
+        out.bytes(request);
+      }
+      case Request(var bytes) -> {
+        out.u8(2);
+        out.bytes(bytes);
+      }
+      case EndOfRequests _ -> out.u8(3);
+      case Taken(long bytes) -> {
+        out.u8(4);
+        out.varint(bytes);
+      }
+      case NoReplica _ -> out.u8(5);
+      case Next _ -> out.u8(6);
+      case Response(var bytes) -> {
+        out.u8(7);
+        out.bytes(bytes);
+      }
+      case End(var status, var metadata, var response) -> {
+        out.u8(8);
+        out.u8(status.code());
+        out.string(status.text());
+        out.varint(metadata.size());
+        metadata.forEach((key, value) -> {
+          out.string(key);
+          out.string(value);
+        });
+        out.bytes(response);
+      }
+    }
+  }
+
+  private static Message read(WireReader in) throws MalformedException {
+    int kind = in.u8();
+    return switch (kind) {
+      case 1 ->
+          new Open(
+              in.string(),
+              in.list(Integer.BYTES, WireReader::u32),
+              MetadataCodec.CODEC.read(in),
+              in.bytes());
+      case 2 -> new Request(in.bytes());
+      case 3 -> new EndOfRequests();
+      case 4 -> new Taken(in.count());
+      case 5 -> new NoReplica();
+      case 6 -> new Next();
+      case 7 -> new Response(in.bytes());
+      case 8 -> new End(new RpcError(in.u8(), in.string()), readPairs(in), in.bytes());
+      default -> throw new MalformedException("unknown message of a forwarded call: " + kind);
+    };
+  }
+
+  private static SortedMap<String, String> readPairs(WireReader in) throws MalformedException {
+    var pairs = new TreeMap<String, String>();
+    for (int left = in.size(2); left > 0; left--) {
+      pairs.put(in.string(), in.string());
+    }
+    return pairs;
+  }
+}

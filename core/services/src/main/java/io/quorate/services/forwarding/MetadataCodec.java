@@ -1,0 +1,83 @@
+package io.quorate.services.forwarding;
+
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Consistency;
+import io.quorate.services.rpc.Credentials;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.SessionId;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes the metadata of a call, without the result of the check of its rights.
+final class MetadataCodec {
+  static final Codec<Rpc.Metadata> CODEC = Codec.of(MetadataCodec::write, MetadataCodec::read);
+
+  private MetadataCodec() {}
+
+  private static void write(Rpc.Metadata metadata, WireWriter out) {
+    out.bool(metadata.requiresLeader());
+    writeOptional(metadata.consistency(), MetadataCodec::writeConsistency, out);
+    writeOptional(metadata.sequence(), MetadataCodec::writeSequence, out);
+    writeText(metadata.group(), out);
+    writeText(metadata.credentials().token(), out);
+    writeText(metadata.credentials().commonName(), out);
+    out.string(metadata.credentials().address());
+  }
+
+  private static Rpc.Metadata read(WireReader in) throws MalformedException {
+    return new Rpc.Metadata(
+        in.bool(),
+        in.bool() ? readConsistency(in) : null,
+        in.bool() ? readSequence(in) : null,
+        readText(in),
+        new Credentials(readText(in), readText(in), in.string()),
+        Caller.UNCHECKED);
+  }
+
+  private static <T> void writeOptional(
+      @Nullable T value, BiConsumer<T, WireWriter> writer, WireWriter out) {
+    out.bool(value != null);
+    if (value != null) {
+      writer.accept(value, out);
+    }
+  }
+
+  private static void writeText(@Nullable String text, WireWriter out) {
+    writeOptional(text, (present, to) -> to.string(present), out);
+  }
+
+  private static @Nullable String readText(WireReader in) throws MalformedException {
+    return in.bool() ? in.string() : null;
+  }
+
+  private static void writeConsistency(Consistency consistency, WireWriter out) {
+    out.string(consistency.level().name());
+    out.u64(consistency.minRevision());
+    out.u64(consistency.maxStalenessNanos());
+  }
+
+  private static Consistency readConsistency(WireReader in) throws MalformedException {
+    var level = in.string();
+    try {
+      return new Consistency(Consistency.Level.valueOf(level), in.u64(), in.u64());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("unknown consistency level: " + level);
+    }
+  }
+
+  private static void writeSequence(SessionId.Sequence sequence, WireWriter out) {
+    out.u64(sequence.session().cluster());
+    out.u64(sequence.session().group());
+    out.u64(sequence.session().number());
+    out.u64(sequence.number());
+    out.u64(sequence.acknowledged());
+  }
+
+  private static SessionId.Sequence readSequence(WireReader in) throws MalformedException {
+    return new SessionId.Sequence(new SessionId(in.u64(), in.u64(), in.u64()), in.u64(), in.u64());
+  }
+}

@@ -1,0 +1,17 @@
+/// Serves a group of which this node has no replica, through a node that has one.
+///
+/// The whole call is forwarded, with the client's metadata and credentials. The serving node checks
+/// the rights again, and forwards nothing further. The forwarding node keeps no state beyond the
+/// open call. The rules are in `docs/decisions/0012-a-node-forwards-whole-calls.md`.
+///
+/// | class | task |
+/// | --- | --- |
+/// | [Forwarder] | opens forwarded calls and streams |
+/// | [Attempts] | tries the voters of a group in turn, until one has the replica |
+/// | [ForwardedCall], [ForwardedStream] | the client's side |
+/// | [ForwardedServer] | passes the calls of other nodes to the services |
+/// | [Message] | what the two nodes send each other |
+@NullMarked
+package io.quorate.services.forwarding;
+
+import org.jspecify.annotations.NullMarked;
