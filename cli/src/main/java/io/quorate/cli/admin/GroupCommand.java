@@ -69,6 +69,7 @@ public final class GroupCommand extends CommandGroup {
           client.groups().create(name, chosen, options);
         }
         print(output, name, "created");
+        settings.showLimits(client, name, output);
         return 0;
       }
     }
@@ -95,6 +96,7 @@ public final class GroupCommand extends CommandGroup {
       try (var client = cluster.connectToAllGroups()) {
         client.groups().configure(name, options);
         print(output, name, "changed");
+        settings.showLimits(client, name, output);
         return 0;
       }
     }

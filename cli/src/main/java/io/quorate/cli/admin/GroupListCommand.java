@@ -60,9 +60,7 @@ final class GroupListCommand extends ClusterCommand {
           names.getOrDefault(group.leaderNodeId(), "(none)"),
           group.revision(),
           Table.bytes(group.sizeOnDisk()),
-          usage.quotaBytes() > 0
-              ? Table.bytes(usage.quotaBytes())
-              : usage.quotaBytes() < 0 ? "none" : "?",
+          quota(usage),
           usage.quotaBytes() == 0 ? "?" : history(usage),
           usage.callsPerSecond(),
           Text.cell(ByteSequence.of(usage.owner())),
@@ -71,7 +69,14 @@ final class GroupListCommand extends ClusterCommand {
     return table;
   }
 
-  private static String history(GroupUsage usage) {
+  static String quota(GroupUsage usage) {
+    if (usage.quotaBytes() > 0) {
+      return Table.bytes(usage.quotaBytes());
+    }
+    return usage.quotaBytes() < 0 ? "none" : "?";
+  }
+
+  static String history(GroupUsage usage) {
     if (usage.retainedRevisions() > 0) {
       return usage.retainedRevisions() + " revisions";
     }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
       "Creates a group from a snapshot while the cluster runs.",
       "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7. Keys, their history and leases are"
           + " restored. Users and roles are not.",
-      "The group appears when it is complete. A restore that fails leaves nothing behind."
+      "The group appears when it is complete. A restore that fails or is interrupted leaves nothing"
+          + " behind, and replaces nothing."
     },
     exitCodeList = {
       "0:restored",
@@ -66,11 +67,18 @@ final class GroupRestoreCommand extends ClusterCommand {
     var checked = file.check();
     checked.requireRoomFor(revisions.bump);
     try (var client = cluster.connectToAllGroups()) {
+      boolean exists = client.groups().list().stream().anyMatch(each -> each.name().equals(name));
+      if (replaces && !exists) {
+        output.note("There is no group %s to replace, so a new one is created.".formatted(name));
+      } else if (exists && !replaces) {
+        output.note("To replace the group %s with the snapshot, add --replace.".formatted(name));
+      }
       long revision =
           upload(file, checked, client.groups().beginRestore(name, chosen, options, replaces));
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
+      settings.showLimits(client, name, output);
       return 0;
     }
   }

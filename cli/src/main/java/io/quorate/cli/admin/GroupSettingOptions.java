@@ -1,6 +1,11 @@
 package io.quorate.cli.admin;
 
+import io.quorate.cli.output.Output;
+import io.quorate.cli.output.Table;
 import io.quorate.client.GroupOptions;
+import io.quorate.client.GroupUsage;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Quantities;
 import io.quorate.server.config.UsageException;
@@ -46,6 +51,32 @@ final class GroupSettingOptions {
     return owner == null && quota == null && retention == null && mode == null;
   }
 
+  /// Shows the limits that a group has now, if the options have changed any. A forgotten unit or
+  /// mode then stands out.
+  void showLimits(QuorateClient client, String name, Output output) {
+    if (quota == null && retention == null) {
+      return;
+    }
+    try {
+      client.groups().listUsage().stream()
+          .filter(usage -> usage.status().name().equals(name))
+          .forEach(usage -> output.note(describe(usage)));
+    } catch (QuorateException e) {
+      output.note("To see the limits, run quorate group list.");
+    }
+  }
+
+  private static String describe(GroupUsage usage) {
+    long size = usage.status().sizeOnDisk();
+    var limits =
+        "Quota: %s. History: %s."
+            .formatted(GroupListCommand.quota(usage), GroupListCommand.history(usage));
+    return usage.quotaBytes() > 0 && size >= usage.quotaBytes()
+        ? "%s Warning: the group has %s, so it will refuse puts."
+            .formatted(limits, Table.bytes(size))
+        : limits;
+  }
+
   /// @throws UsageException if a value is not valid
   GroupOptions parse() {
     var options = GroupOptions.NONE;
@@ -66,7 +97,7 @@ final class GroupSettingOptions {
       case "none" -> -1;
       case BY_FLAGS -> 0;
       default -> {
-        if (text.matches("-.*|0+")) {
+        if (text.matches("-.*|0*|.*,.*")) {
           throw UsageException.mustBe("quota", "a size such as 512MiB, none or default", text);
         }
         yield Quantities.bytes("quota", text, 1, Long.MAX_VALUE);

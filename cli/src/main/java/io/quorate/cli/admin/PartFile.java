@@ -37,6 +37,10 @@ final class PartFile implements Closeable {
 
   private static FileChannel open(Path part) {
     try {
+      if (Files.isRegularFile(part)) {
+        // It would keep its permissions, and pass them on to the snapshot.
+        Files.setPosixFilePermissions(part, OwnerOnly.FILE.value());
+      }
       return FileChannel.open(
           part,
           Set.of(

@@ -22,7 +22,9 @@ final class RevisionOptions {
 
   /// @throws UsageException if the options do not fit together
   void check() {
-    if (bump < 0 || (bump > 0) != markCompacted) {
+    if (bump < 0) {
+      throw UsageException.mustBe("bump-revision", "a number above 0", String.valueOf(bump));
+    } else if ((bump > 0) != markCompacted) {
       throw new UsageException(
           "--mark-compacted and a --bump-revision above 0 need each other: use both or none");
     }

@@ -31,7 +31,7 @@ final class SnapshotOptions {
   /// The same for a command that takes only a single file.
   SnapshotFile singleFile(Output output) {
     if (Files.isDirectory(file)) {
-      throw new UsageException("%s is a directory: name the file of one group".formatted(file));
+      throw new UsageException("\"%s\" is a directory: name the file of one group".formatted(file));
     }
     return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
   }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
           + " leases of one group, and for default also the users and roles.",
       "A node without a leader saves what it has, with a warning.",
       "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified"
-          + " and it is durable."
+          + " and it is durable. That replaces an existing FILE."
     },
     exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"})
 final class SnapshotSaveCommand extends ClusterCommand {

@@ -21,8 +21,8 @@ public final class Failures {
     } else if (message.equals("etcdserver: user name is empty")) {
       return ". Authentication is on: log in with --user.";
     } else if (message.equals("etcdserver: permission denied")) {
-      return ". See the user's roles with quorate user get NAME --detail. An owner has only its"
-          + " group.";
+      return ". See the user's roles with quorate user get NAME --detail. An owner may use only its"
+          + " group, and only root may change, restore or defragment a group.";
     } else if (message.startsWith("Method not found")) {
       return ". The node may run an older version: see quorate status.";
     } else if (message.endsWith("request is too large")

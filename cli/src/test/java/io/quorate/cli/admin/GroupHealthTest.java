@@ -35,12 +35,13 @@ class GroupHealthTest {
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
                 + " refused. Delete keys, then run quorate compact REVISION --group big, quorate"
-                + " defrag --group big and quorate alarm disarm --group big. Or raise the quota"
-                + " with quorate group set, which is the only way for a machine",
+                + " defrag --group big (not as an owner) and quorate alarm disarm --group big. Or"
+                + " raise the quota with quorate group set. The log of a state machine needs a"
+                + " higher quota",
             "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Delete"
-                + " keys, then run quorate compact REVISION, quorate defrag and quorate alarm"
-                + " disarm. Or raise the quota with quorate group set, which is the only way for a"
-                + " machine");
+                + " keys, then run quorate compact REVISION, quorate defrag (not as an owner) and"
+                + " quorate alarm disarm. Or raise the quota with quorate group set. The log of a"
+                + " state machine needs a higher quota");
   }
 
   @Test

@@ -147,6 +147,12 @@ public final class SnapshotFile {
   }
 
   private <T> T reading(Reading<T> reading) {
+    // Opening a pipe would wait for its writer.
+    if (Files.exists(path) ? !Files.isRegularFile(path) : path.toString().equals("-")) {
+      throw new UsageException(
+          "%s is not a regular file, and a snapshot is read twice: save it to a file first"
+              .formatted(path));
+    }
     try (var file = Files.newByteChannel(path)) {
       return reading.from(file);
     } catch (EOFException e) {
@@ -162,7 +168,8 @@ public final class SnapshotFile {
       throws IOException, MalformedException {
     long length = file.size() - SnapshotFormat.TRAILER;
     if (length < SnapshotFormat.BLOCK) {
-      throw new MalformedException("it is too short to be a snapshot");
+      throw new MalformedException(
+          "it is too short to be a snapshot (a compressed one must be unpacked first)");
     }
     var digest = SnapshotFormat.digest();
     var buffered = new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER);

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,16 @@ class EtcdSnapshotTest {
   private SnapshotFile file(byte[] content, boolean skipHashCheck) throws IOException {
     var path = Files.write(directory.resolve("snapshot.db"), content);
     return new SnapshotFile(path, skipHashCheck, Progress.NONE);
+  }
+
+  @Test
+  void pipeAndStandardInputAreRefusedAtOnce() throws Exception {
+    var pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    for (var path : List.of(pipe, Path.of("-"))) {
+      assertThatThrownBy(new SnapshotFile(path)::check)
+          .hasMessageContaining("save it to a file first");
+    }
   }
 
   @Test

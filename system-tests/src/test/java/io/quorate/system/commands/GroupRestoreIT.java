@@ -79,7 +79,7 @@ class GroupRestoreIT {
       var damaged = Files.write(folder.resolve("damaged.db"), bytes);
 
       assertThat(Cluster.run(restore(cluster, file)).err())
-          .contains("a group with this name exists");
+          .contains("a group with this name exists", "add --replace");
       assertThat(Cluster.run(restore(cluster, damaged, "--replace")).err())
           .contains("is not usable");
       var files = cluster.valueFiles(1);

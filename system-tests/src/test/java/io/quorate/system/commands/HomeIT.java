@@ -70,7 +70,8 @@ class HomeIT {
           .asString()
           .matches("shop +raft +n1 +2 .* 64.0 MiB +1h30m +\\d+ +bob *");
 
-      as(cluster, "root", "group", "set", "home-ann", "--quota=1KiB").success();
+      assertThat(as(cluster, "root", "group", "set", "home-ann", "--quota=1KiB").err())
+          .contains("Quota: 1.0 KiB. History: all.");
       assertThat(as(cluster, "ann", "put", "large", "x".repeat(2_000)).err())
           .contains("space exceeded");
       as(cluster, "root", "group", "set", "home-ann", "--quota=default").success();

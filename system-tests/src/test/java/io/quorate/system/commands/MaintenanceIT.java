@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,7 +216,11 @@ class MaintenanceIT {
         quorate.inGroup(protocol).put("color", "blue");
         quorate.inGroup(protocol).put("color", protocol);
       }
+      var leftOver = Files.createFile(Path.of(directory + ".db.part"));
+      Files.setPosixFilePermissions(leftOver, PosixFilePermissions.fromString("rw-r--r--"));
       var one = run(old, "snapshot", "save", directory + ".db");
+      assertThat(Files.getPosixFilePermissions(Path.of(directory + ".db")))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
       assertThat(one.err()).contains("and not the other 3", "--all-groups");
       var save = run(old, "snapshot", "save", directory.toString(), "--all-groups");
       assertThat(out(save)).contains("default.db", "paxos.db", "raft.db", "zab.db");

@@ -169,7 +169,10 @@ public final class GroupKeeper {
         var gone = served.remove(number);
         if (gone != null) {
           byName.remove(gone.name(), gone);
-          gone.leaderless().endAll(GroupRouting.unknown(gone.name()));
+          var name = gone.name();
+          boolean isReplaced = directory.named(name) != null;
+          gone.leaderless()
+              .endAll(isReplaced ? GroupRouting.replaced(name) : GroupRouting.unknown(name));
         }
         node.table().retire(number);
       }

@@ -127,6 +127,14 @@ public final class GroupRouting {
         "quorate: there is no group \"%s\": see quorate group list".formatted(name));
   }
 
+  /// For the calls of a group whose name has passed to a new group.
+  static RpcError replaced(String name) {
+    return new RpcError(
+        Failure.GROUP_NOT_FOUND.code().number(),
+        "quorate: the group \"%s\" was replaced, and has other revisions now: read it again"
+            .formatted(name));
+  }
+
   private static void fail(RpcError why, StreamRpc.Responses responses) {
     responses.fail(why.code(), why.text());
   }

@@ -230,7 +230,9 @@ public enum Failure {
       "without authentication, the calls of owners would reach the group default: delete those"
           + " users first, also the owners of deleted groups"),
   OWNER_NOT_FOUND(
-      Code.FAILED_PRECONDITION, "quorate", "the owner is no user: run quorate user add first"),
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "no user has the name of the owner: see quorate user list, or run quorate user add first"),
   OWNER_WITH_ROLE(
       Code.FAILED_PRECONDITION, "quorate", "an owner cannot have roles: take another user"),
   SECOND_HOME(
