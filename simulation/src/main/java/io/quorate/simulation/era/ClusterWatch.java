@@ -142,6 +142,11 @@ public final class ClusterWatch implements Watch {
           public void onBarrierRequest(int number, long barrier) {
             group(number).onBarrierRequest(from, barrier);
           }
+
+          @Override
+          public void onCallSegment() {
+            coverage.record("segment of a forwarded call");
+          }
         });
   }
 

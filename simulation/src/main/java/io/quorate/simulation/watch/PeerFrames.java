@@ -12,6 +12,7 @@ public final class PeerFrames {
   private static final int PROTOCOL_MESSAGE = 1;
   private static final int GROUP_LAYER = 2;
   private static final int BARRIER_REQUEST = 3;
+  private static final int CALL_LAYER = 4;
 
   /// Receives the messages of a frame that the checks know.
   public interface Visitor {
@@ -20,6 +21,9 @@ public final class PeerFrames {
         throws MalformedException;
 
     void onBarrierRequest(int group, long number);
+
+    /// A segment of a call between the nodes.
+    default void onCallSegment() {}
 
     /// Any other message of a group.
     ///
@@ -47,10 +51,13 @@ public final class PeerFrames {
     int group = (int) message.count();
     message.count();
     var receiver = new ReplicaId(to, message.count());
+    int layer = message.u8();
+    if (layer == CALL_LAYER) {
+      visitor.onCallSegment();
+    }
     if (group < Node.DEFAULT_GROUP) {
       return;
     }
-    int layer = message.u8();
     int kind = message.u8();
     if (layer == REPLICA_LAYER && kind == PROTOCOL_MESSAGE) {
       visitor.onProtocolMessage(group, message.count(), receiver, message.raw(message.remaining()));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class ForwardingIT {
   }
 
   @Test
+  @Tag("full")
   void ownerWorksThroughANodeThatLacksTheHome(@TempDir Path directory) throws Exception {
     try (var cluster = Cluster.of(1, "forwarding", "--catch-up-rate=4194304").startAll()) {
       cluster.command("group", "create", "shop").success();
