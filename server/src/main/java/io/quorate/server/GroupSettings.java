@@ -5,6 +5,7 @@ import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.placement.PlacerTask;
 import io.quorate.store.command.Retention;
 
 /// Translates the flags of a server into the settings of its groups.
@@ -24,7 +25,9 @@ final class GroupSettings {
             config.cluster().maxLearners(),
             config.cluster().autoJoin()),
         retention(config.storage().autoCompaction()),
-        config.storage().corruptCheckTime().toNanos());
+        config.storage().corruptCheckTime().toNanos(),
+        new PlacerTask.Settings(
+            config.cluster().zone(), config.cluster().replaceDeadAfter().toNanos()));
   }
 
   private static Retention retention(AutoCompaction compaction) {

@@ -28,7 +28,10 @@ public enum FeatureLevel {
   MACHINES(9, "0.4.0"),
 
   /// A user may have a group as a home, and a group may have limits of its own.
-  HOMES(10, "0.4.0");
+  HOMES(10, "0.4.0"),
+
+  /// A group may have its replicas on some of the nodes. Nodes may have zones, and be drained.
+  PLACEMENT(11, "0.4.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

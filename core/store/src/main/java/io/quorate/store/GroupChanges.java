@@ -107,7 +107,7 @@ final class GroupChanges {
   private GroupSetup inherited(int group, GroupSetup setup) {
     var limits = setup.appliedTo(cluster.groups().limitsOf(group));
     var owner = setup.owner() == null ? policy.owners().get(group) : setup.owner();
-    return new GroupSetup(owner, limits.quotaBytes(), limits.retention());
+    return new GroupSetup(owner, limits.quotaBytes(), limits.retention(), limits.replicas());
   }
 
   private @Nullable Failure cancelRestore(int group) {

@@ -1,6 +1,7 @@
 package io.quorate.server.config;
 
 import io.quorate.node.peers.Members;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -22,7 +23,9 @@ public record ClusterConfig(
     boolean existing,
     boolean autoJoin,
     boolean forceNewCluster,
-    int maxLearners) {
+    int maxLearners,
+    String zone,
+    Duration replaceDeadAfter) {
   /// @param hasBegun whether the node has data
   static ClusterConfig of(Flags flags, String name, boolean hasBegun) {
     if (!flags.get(ServerFlags.STRICT_RECONFIG_CHECK)) {
@@ -46,7 +49,9 @@ public record ClusterConfig(
         existing || (autoJoin && initial.omitsSelf()),
         autoJoin,
         flags.get(ServerFlags.FORCE_NEW_CLUSTER),
-        flags.get(ServerFlags.MAX_LEARNERS));
+        flags.get(ServerFlags.MAX_LEARNERS),
+        flags.get(ServerFlags.ZONE).strip(),
+        flags.get(ServerFlags.REPLACE_DEAD_AFTER));
   }
 
   /// The initial members.

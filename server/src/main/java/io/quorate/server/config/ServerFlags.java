@@ -87,6 +87,14 @@ final class ServerFlags {
           .help(
               "whether the running nodes add or replace a node without data that asks to join; this"
                   + " trusts every host that reaches the peer port");
+  static final Flag<String> ZONE =
+      flag("zone", text("NAME"))
+          .help(
+              "the rack or data centre of this node; a group's replicas are spread over the zones");
+  static final Flag<Duration> REPLACE_DEAD_AFTER =
+      flag("replace-dead-after", duration(Duration.ofSeconds(5), Duration.ofMinutes(10)))
+          .byDefault("10m")
+          .help("time after which the replicas of placed groups leave a node that is down");
   static final Flag<Boolean> FORCE_NEW_CLUSTER =
       flag("force-new-cluster", SWITCH)
           .byDefault("false")

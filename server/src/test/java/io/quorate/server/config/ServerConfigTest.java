@@ -83,6 +83,11 @@ class ServerConfigTest {
               "--initial-cluster-state=existing", config -> config.cluster().existing(), true),
           Example.of("--initial-cluster-token=t", config -> config.cluster().token(), "t"),
           Example.of("--auto-join=true", config -> config.cluster().autoJoin(), true),
+          Example.of("--zone=eu-1a", config -> config.cluster().zone(), "eu-1a"),
+          Example.of(
+              "--replace-dead-after=1h",
+              config -> config.cluster().replaceDeadAfter(),
+              Duration.ofHours(1)),
           Example.of(
               "--force-new-cluster=true", config -> config.cluster().forceNewCluster(), true),
           Example.of(

@@ -10,6 +10,7 @@ import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Retention;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// The real key-value stores and services of each host. The storage survives restarts.
 public final class KvMachines {
@@ -55,6 +57,7 @@ public final class KvMachines {
   private Retention retention = Retention.EVERYTHING;
   private boolean servesOnDemand;
   private boolean autoJoin;
+  private Function<SimulatedHost, PlacerTask.Settings> placement = _ -> PlacerTask.Settings.DEFAULT;
 
   /// Stores with little memory, so that all of their storage code is used.
   public KvMachines() {
@@ -67,6 +70,11 @@ public final class KvMachines {
 
   public static KvMachines ofProduction() {
     return new KvMachines(KvStore.Limits.DEFAULT);
+  }
+
+  /// Sets the zones of the hosts, and the time after which a node counts as dead.
+  public void placeWith(Function<SimulatedHost, PlacerTask.Settings> ofHost) {
+    placement = ofHost;
   }
 
   /// Unlike in a server, the services of a node then start with its first call. So a scripted
@@ -200,7 +208,8 @@ public final class KvMachines {
             new EtcdServices.Settings(
                 "simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes, MAX_LEARNERS, autoJoin),
             retention,
-            corruptionChecks);
+            corruptionChecks,
+            placement.apply(host));
     var reports =
         new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
     try {

@@ -270,7 +270,7 @@ public final class GroupKeeper {
   /// False if [#lacks] is false for all groups.
   boolean mayLackSome() {
     var seat = plan.seats().get(node.id());
-    return !isComplete() || (seat != null && seat.isLeaving());
+    return !isComplete() || plan.topology().isInUse() || (seat != null && seat.isLeaving());
   }
 
   /// Whether a group exists, but this node has no replica that serves it or is about to.

@@ -69,7 +69,7 @@ final class GroupService {
     propose(
         metadata.caller(),
         Command.of(Command.Type.CREATE_GROUP, Action.CreateGroup.CODEC.encode(creation)),
-        !creation.setup().equals(GroupSetup.NOTHING),
+        creation.setup(),
         header ->
             reply.complete(
                 CreateGroupResponse.newBuilder()
@@ -91,7 +91,7 @@ final class GroupService {
     propose(
         metadata.caller(),
         Command.of(Command.Type.SET_UP_GROUP, change),
-        true,
+        setup,
         header -> {
           Runnable answer =
               () -> reply.complete(ConfigureGroupResponse.newBuilder().setHeader(header));
@@ -186,16 +186,16 @@ final class GroupService {
         caller,
         Command.of(
             Command.Type.DELETE_GROUP, GroupDeletion.CODEC.encode(new GroupDeletion(name, number))),
-        false,
+        GroupSetup.NOTHING,
         header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)),
         reply);
   }
 
-  /// @param hasSetup whether the command has a [GroupSetup]
+  /// @param setup that of the command
   private void propose(
       Caller caller,
       Command command,
-      boolean hasSetup,
+      GroupSetup setup,
       Consumer<ResponseHeader> done,
       Rpc.Reply reply) {
     var call =
@@ -208,10 +208,13 @@ final class GroupService {
                 served.answer(outcome, reply);
               }
             });
-    served.whenSupported(
-        hasSetup ? FeatureLevel.HOMES : FeatureLevel.GROUPS,
-        hasSetup ? Failure.NO_HOMES_YET : Failure.NO_GROUPS_YET,
-        call,
-        () -> served.propose(caller, command, call));
+    Runnable proposing = () -> served.propose(caller, command, call);
+    if (setup.replicas() != null) {
+      served.whenSupported(FeatureLevel.PLACEMENT, Failure.NO_PLACEMENT_YET, call, proposing);
+    } else if (!setup.equals(GroupSetup.NOTHING)) {
+      served.whenSupported(FeatureLevel.HOMES, Failure.NO_HOMES_YET, call, proposing);
+    } else {
+      served.whenSupported(FeatureLevel.GROUPS, Failure.NO_GROUPS_YET, call, proposing);
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.store.command.GroupLimits;
 import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.Retention;
+import io.quorate.store.request.WriteLimits;
 import java.util.function.LongFunction;
 
 /// Converts between the settings of a group in the API and in the directory.
@@ -26,7 +27,17 @@ final class GroupSettingsMessages {
           case RETENTION_REVISIONS ->
               retention(settings.getRetentionRevisions(), Retention.Revisions::new);
           case RETENTION_NOT_SET -> null;
-        });
+        },
+        settings.hasReplicas() ? replicas(settings.getReplicas()) : null);
+  }
+
+  private static int replicas(int count) {
+    if (count < 0 || count > WriteLimits.MAX_REPLICAS) {
+      throw new IllegalArgumentException(
+          "a group can have at most %s replicas: three or five are usual"
+              .formatted(WriteLimits.MAX_REPLICAS));
+    }
+    return count;
   }
 
   private static Retention retention(long amount, LongFunction<Retention> ofPositive) {
@@ -45,7 +56,11 @@ final class GroupSettingsMessages {
   /// @param owner empty for none
   /// @param limits those that hold on this node
   static GroupSettings.Builder messageOf(String owner, GroupLimits limits) {
-    var settings = GroupSettings.newBuilder().setOwner(owner).setQuotaBytes(limits.quotaBytes());
+    var settings =
+        GroupSettings.newBuilder()
+            .setOwner(owner)
+            .setQuotaBytes(limits.quotaBytes())
+            .setReplicas(limits.replicas());
     return switch (limits.retention()) {
       case Retention.Time(long nanos) ->
           settings.setRetentionMillis(Math.ceilDiv(nanos, NANOS_PER_MILLI));

@@ -5,9 +5,12 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Protocols;
 import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.placement.NodeLoads;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupLimits;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Target;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -36,7 +39,11 @@ final class NewGroups {
     }
     try {
       var setup = GroupSettingsMessages.setupOf(request.getSettings());
-      var era = firstEra(request.getProtocol(), own, voters);
+      int replicas = setup.appliedTo(GroupLimits.OF_NODE).replicas();
+      var era =
+          replicas == 0
+              ? firstEra(request.getProtocol(), own, voters, learners(own))
+              : firstEra(request.getProtocol(), own, placed(replicas, own, voters), List.of());
       return new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
     } catch (IllegalArgumentException e) {
       reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
@@ -44,10 +51,28 @@ final class NewGroups {
     }
   }
 
-  /// The members are those of the group `default`. The named voter leads without an election.
+  /// If all nodes that are up are drained, the group begins on the voters of `default`.
+  private List<ReplicaId> placed(int replicas, Era own, List<ReplicaId> ofDefault) {
+    var store = served.store();
+    var plan = store.plan().hasBegun() ? store.plan() : ClusterPlan.first(own, store.groups());
+    var chosen = new NodeLoads(plan, served.node()::isReachable).choose(replicas);
+    return chosen.isEmpty()
+        ? ofDefault
+        : chosen.stream().map(node -> new ReplicaId(node, 1)).sorted().toList();
+  }
+
+  /// With placement, `default` has a learner on each further node. Other groups have not.
+  private List<ReplicaId> learners(Era own) {
+    boolean isPlacing = served.store().plan().topology().isInUse();
+    return staying(own.learners()).stream()
+        .filter(each -> !isPlacing || served.node().isLearner(each.node()))
+        .toList();
+  }
+
+  /// The named voter leads without an election.
   ///
   /// @param protocol empty for that of the group `default`, with the same options
-  private Era firstEra(String protocol, Era own, List<ReplicaId> voters) {
+  private Era firstEra(String protocol, Era own, List<ReplicaId> voters, List<ReplicaId> learners) {
     boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
     var era =
         new Era(
@@ -55,7 +80,7 @@ final class NewGroups {
             isSame ? own.protocol() : Protocols.named(protocol).name(),
             0,
             voters,
-            staying(own.learners()),
+            learners,
             firstLeader(voters),
             1,
             0,

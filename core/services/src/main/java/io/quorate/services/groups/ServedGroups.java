@@ -21,6 +21,7 @@ import io.quorate.services.forwarding.ForwardedServer;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
+import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.queue.QueueServices;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.upkeep.AutoCompactor;
@@ -52,7 +53,8 @@ public final class ServedGroups {
       List<String> clientUrls,
       EtcdServices.Settings services,
       Retention retention,
-      long corruptionCheckNanos) {
+      long corruptionCheckNanos,
+      PlacerTask.Settings placement) {
     GroupLimits limits() {
       return new GroupLimits(services.quotaBytes(), retention);
     }
@@ -100,6 +102,7 @@ public final class ServedGroups {
             ofDefault.services().served(),
             keeper::storedBytes,
             settings.services(),
+            settings.placement(),
             reports.info());
     complete(ofDefault.services());
     keeper.open();

@@ -8,6 +8,7 @@ import io.quorate.node.peers.Roster;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
@@ -34,6 +35,7 @@ public final class MemberServices {
   private final Consumer<String> info;
   private final Planner planner;
   private final Steering steering;
+  private final PlacerTask placer;
 
   private ClusterPlan plan = ClusterPlan.NONE;
   private List<NodeEntry> nodes = List.of();
@@ -47,6 +49,7 @@ public final class MemberServices {
       ServedGroup ofDefault,
       LongSupplier storedBytes,
       EtcdServices.Settings settings,
+      PlacerTask.Settings placement,
       Consumer<String> info) {
     this.node = ofDefault.node();
     this.ofDefault = ofDefault;
@@ -55,6 +58,8 @@ public final class MemberServices {
     this.info = info;
     this.planner = new Planner(ofDefault, new Reports(node, storedBytes));
     this.steering = new Steering(node, store);
+    this.placer = new PlacerTask(node, store, placement, info);
+    new PlacementRequests(node, store, planner, placement.zone()).begin();
     var joins = new JoinService(node, store, planner, settings.autoJoin());
     ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins));
     ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));
@@ -108,6 +113,7 @@ public final class MemberServices {
     nodes = store.directory();
     node.follow(roster());
     steering.onChange();
+    placer.onChange();
     planner.onChange();
   }
 

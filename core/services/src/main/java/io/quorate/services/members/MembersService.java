@@ -4,11 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.DrainMemberRequest;
+import io.quorate.api.quorate.DrainMemberResponse;
 import io.quorate.api.quorate.GroupChange;
 import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.services.etcd.ServedGroup;
@@ -21,17 +24,23 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
+import io.quorate.store.directory.Topology;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Quorate's `Members`: replaces a member whose data are lost, and lists the changes under way.
+/// Quorate's `Members`: replaces a member whose data are lost, drains one, and lists the changes
+/// under way.
 final class MembersService {
   static final MethodTable<MembersService> METHODS =
       MethodTable.of(
           ApiMethod.of(MembersGrpc.getReplaceMethod(), Scope.CLUSTER, Right.ROOT)
               .unary(MembersService::replace),
           ApiMethod.of(MembersGrpc.getChangesMethod(), Scope.CLUSTER, Right.ROOT)
-              .unary(MembersService::changes));
+              .unary(MembersService::changes),
+          ApiMethod.of(MembersGrpc.getDrainMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(MembersService::drain));
 
   private final ServedGroup served;
   private final Planner planner;
@@ -58,18 +67,11 @@ final class MembersService {
 
   private void replace(
       Rpc.Metadata metadata, ReplaceMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
-    var named =
-        planner.nodes().stream().filter(entry -> isNamed(entry, request.getMember())).toList();
-    var staying = named.stream().filter(entry -> !seatOf(entry, check).isLeaving()).toList();
-    if (staying.size() != 1) {
-      reply.fail(
-          (staying.isEmpty() ? Code.NOT_FOUND : Code.FAILED_PRECONDITION).number(),
-          staying.isEmpty()
-              ? "quorate: no member has this name or id: see quorate member list"
-              : "quorate: several members have this name: use an id from quorate member list");
+    var named = named(request.getMember());
+    var old = onlyStaying(named, check, reply);
+    if (old == null) {
       return;
     }
-    var old = staying.getFirst();
     var urls =
         request.getPeerUrlsCount() == 0
             ? old.peerUrls()
@@ -89,6 +91,52 @@ final class MembersService {
       replace(planner, new PlanChange.Replace(old.id(), successor, urls), check, result);
     } else {
       result.onRefused(taken);
+    }
+  }
+
+  private List<NodeEntry> named(String text) {
+    return planner.nodes().stream().filter(entry -> isNamed(entry, text)).toList();
+  }
+
+  /// Returns null after it has failed the call.
+  private static @Nullable NodeEntry onlyStaying(
+      List<NodeEntry> named, QuorumCheck check, Rpc.Reply reply) {
+    var staying = named.stream().filter(entry -> !seatOf(entry, check).isLeaving()).toList();
+    if (staying.size() == 1) {
+      return staying.getFirst();
+    }
+    reply.fail(
+        (staying.isEmpty() ? Code.NOT_FOUND : Code.FAILED_PRECONDITION).number(),
+        staying.isEmpty()
+            ? "quorate: no member has this name or id: see quorate member list"
+            : "quorate: several members have this name: use an id from quorate member list");
+    return null;
+  }
+
+  private void drain(Rpc.Metadata metadata, DrainMemberRequest request, Rpc.Reply reply) {
+    var refusal = planner.replyTo(metadata.caller(), reply, Objection::sendTo, () -> {});
+    served.whenSupported(
+        FeatureLevel.PLACEMENT,
+        Failure.NO_PLACEMENT_YET,
+        served.replyTo(reply),
+        () -> planner.consider(refusal, check -> drain(metadata, request, check, reply)));
+  }
+
+  private void drain(
+      Rpc.Metadata metadata, DrainMemberRequest request, QuorumCheck check, Rpc.Reply reply) {
+    var entry = onlyStaying(named(request.getMember()), check, reply);
+    if (entry == null) {
+      return;
+    }
+    var response = DrainMemberResponse.newBuilder().setHeader(served.header(0)).setId(entry.id());
+    var result =
+        planner.replyTo(
+            metadata.caller(), reply, Objection::sendTo, () -> reply.complete(response));
+    var objection = request.getUndo() ? null : check.ofDrain(entry.id());
+    if (objection == null) {
+      planner.propose(new PlanChange.Drain(entry.id(), !request.getUndo()), result);
+    } else {
+      result.onRefused(objection);
     }
   }
 
@@ -160,6 +208,9 @@ final class MembersService {
         .groups()
         .groups()
         .forEach(entry -> addChange(entry.number(), entry.name(), check, response));
+    if (!plan.topology().equals(Topology.NONE)) {
+      response.addAllPlacements(PlacementMessages.of(plan, check.groups()));
+    }
     return response;
   }
 
@@ -181,7 +232,10 @@ final class MembersService {
                     .count())
         .setCurrentGroups((int) report.currentGroups())
         .setReceivedBytes(report.receivedBytes())
-        .setStoredBytes(report.storedBytes());
+        .setStoredBytes(report.storedBytes())
+        .setZone(check.plan().topology().zoneOf(entry.id()))
+        .setIsDrained(check.plan().topology().drained().contains(entry.id()))
+        .setPlannedGroups(check.plan().replicasOn(entry.id()));
   }
 
   private static NodeState.Stage stageOf(NodeEntry entry, QuorumCheck check) {
@@ -194,7 +248,9 @@ final class MembersService {
     // A vote proves that the replica was in step. A learner has only its own word for it.
     var report = check.up().get(entry.id());
     boolean lags =
-        seat.isLearner() && report != null && report.currentGroups() < check.plan().groups().size();
+        seat.isLearner()
+            && report != null
+            && report.currentGroups() < check.plan().replicasOn(entry.id());
     return lags || !check.plan().hasItsRole(entry.id())
         ? NodeState.Stage.CATCHING_UP
         : NodeState.Stage.MEMBER;

@@ -5,6 +5,7 @@ import io.quorate.consensus.Quorum;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.node.peers.Members;
+import io.quorate.services.placement.Placer;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Placement;
@@ -119,6 +120,25 @@ record QuorumCheck(
     return null;
   }
 
+  /// Whether the other nodes can take all replicas of a node.
+  @Nullable Objection ofDrain(long node) {
+    var others = plan.nodes(Seat::isVoter);
+    others.remove(node);
+    others.removeAll(plan.topology().drained());
+    int ofDefault = groups.replicasOf(Node.DEFAULT_GROUP);
+    int needed =
+        ofDefault == 0 ? Placer.MIN_DEFAULT_VOTERS : Math.min(ofDefault, Placer.MIN_DEFAULT_VOTERS);
+    for (int number : plan.groups().tailMap(Node.DEFAULT_GROUP + 1).keySet()) {
+      needed = Math.max(needed, groups.replicasOf(number));
+    }
+
+    return others.size() >= needed
+        ? null
+        : unhealthy(
+            "the groups need %s nodes, and %s would remain without %s: add a node first, or lower the replicas with quorate group set"
+                .formatted(needed, others.size(), members.label(node)));
+  }
+
   private boolean hasVotes(long node) {
     return plan.groups().values().stream().anyMatch(each -> each.confirmed().hasVoterOn(node));
   }
@@ -130,12 +150,13 @@ record QuorumCheck(
       return new Objection(
           Failure.LEARNER_NOT_READY, "%s is not running: start it".formatted(members.label(node)));
     }
-    return report.currentGroups() >= plan.groups().size()
+    int replicas = plan.replicasOn(node);
+    return report.currentGroups() >= replicas
         ? null
         : new Objection(
             Failure.LEARNER_NOT_READY,
             "%s has caught up with %s of %s groups: try again later"
-                .formatted(members.label(node), report.currentGroups(), plan.groups().size()));
+                .formatted(members.label(node), report.currentGroups(), replicas));
   }
 
   /// The names of those nodes that are down.

@@ -93,7 +93,7 @@ final class Steering {
   private void steer() {
     var plan = store.plan();
     stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
-    var ofOthers = plan.placement(Node.DEFAULT_GROUP + 1);
+    var ofOthers = plan.ofUnplacedGroups();
     var unconfirmed = new TreeMap<Integer, Era>();
     moving.keySet().removeIf(number -> !leads(number));
     boolean isUnderWay = false;
@@ -101,7 +101,9 @@ final class Steering {
       var its = plan.groups().get(group.number());
       if (its != null && group.isLeader()) {
         var wanted =
-            group.number() == Node.DEFAULT_GROUP ? plan.placement(Node.DEFAULT_GROUP) : ofOthers;
+            group.number() == Node.DEFAULT_GROUP || plan.isPlaced(group.number())
+                ? plan.placement(group.number())
+                : ofOthers;
         isUnderWay |= steer(group, its, wanted, unconfirmed);
       }
     }

@@ -78,6 +78,19 @@ public record GroupDirectory(
     return limits.getOrDefault(number, GroupLimits.OF_NODE);
   }
 
+  /// See [GroupLimits#replicas]. It also holds while a group is being restored.
+  public int replicasOf(int number) {
+    var begun = restores.pending().get(number);
+    return (begun == null ? limitsOf(number) : begun.setup().appliedTo(GroupLimits.OF_NODE))
+        .replicas();
+  }
+
+  /// Whether a group has a number of replicas.
+  public boolean asksForPlacement() {
+    return limits.values().stream().anyMatch(each -> each.replicas() > 0)
+        || restores.pending().keySet().stream().anyMatch(number -> replicasOf(number) > 0);
+  }
+
   public GroupDirectory withLimits(int number, GroupLimits its) {
     var all = new TreeMap<>(limits);
     all.put(number, its);

@@ -2,10 +2,15 @@ package io.quorate.store.command;
 
 import io.quorate.base.Codec;
 
-/// How much a group may store, and how much history it keeps.
+/// How much a group may store, how much history it keeps, and how many replicas it has.
 ///
 /// @param quotaBytes 0 for the quota of the node's flags; negative for none
-public record GroupLimits(long quotaBytes, Retention retention) {
+/// @param replicas the number of voters; 0 for the voters of `default`
+public record GroupLimits(long quotaBytes, Retention retention, int replicas) {
+  public GroupLimits(long quotaBytes, Retention retention) {
+    this(quotaBytes, retention, 0);
+  }
+
   public static final GroupLimits OF_NODE = new GroupLimits(0, Retention.OF_NODE);
 
   static final Codec<GroupLimits> CODEC =
@@ -13,13 +18,15 @@ public record GroupLimits(long quotaBytes, Retention retention) {
           (limits, out) -> {
             out.u64(limits.quotaBytes);
             Retention.CODEC.write(limits.retention, out);
+            out.u32(limits.replicas);
           },
-          in -> new GroupLimits(in.u64(), Retention.CODEC.read(in)));
+          in -> new GroupLimits(in.u64(), Retention.CODEC.read(in), in.u32()));
 
   /// The limits that hold on a node.
   public GroupLimits or(GroupLimits ofNode) {
     return new GroupLimits(
         quotaBytes == 0 ? ofNode.quotaBytes : quotaBytes,
-        retention instanceof Retention.OfNode ? ofNode.retention : retention);
+        retention instanceof Retention.OfNode ? ofNode.retention : retention,
+        replicas);
   }
 }

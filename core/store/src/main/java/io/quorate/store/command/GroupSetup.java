@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// needs [FeatureLevel#HOMES].
 ///
 /// @param owner the user whose home the group becomes; empty for none
+/// @param replicas needs [FeatureLevel#PLACEMENT]
 public record GroupSetup(
-    @Nullable String owner, @Nullable Long quotaBytes, @Nullable Retention retention) {
-  public static final GroupSetup NOTHING = new GroupSetup(null, null, null);
+    @Nullable String owner,
+    @Nullable Long quotaBytes,
+    @Nullable Retention retention,
+    @Nullable Integer replicas) {
+  public static final GroupSetup NOTHING = new GroupSetup(null, null, null, null);
 
   /// It ends a request. [#NOTHING] has no bytes, so that earlier versions can read that request.
   public static final Codec<GroupSetup> CODEC =
@@ -23,6 +27,7 @@ public record GroupSetup(
               out.list(listOf(setup.owner), (owner, to) -> to.string(owner));
               out.list(listOf(setup.quotaBytes), (bytes, to) -> to.u64(bytes));
               out.list(listOf(setup.retention), Retention.CODEC::write);
+              out.list(listOf(setup.replicas), (count, to) -> to.u32(count));
             }
           },
           in ->
@@ -31,7 +36,8 @@ public record GroupSetup(
                   : new GroupSetup(
                       firstOf(in.list(1, WireReader::string)),
                       firstOf(in.list(1, WireReader::u64)),
-                      firstOf(in.list(1, Retention.CODEC::read))));
+                      firstOf(in.list(1, Retention.CODEC::read)),
+                      firstOf(in.list(1, WireReader::u32))));
 
   private static <T> List<T> listOf(@Nullable T value) {
     return value == null ? List.of() : List.of(value);
@@ -44,6 +50,7 @@ public record GroupSetup(
   public GroupLimits appliedTo(GroupLimits before) {
     return new GroupLimits(
         Objects.requireNonNullElse(quotaBytes, before.quotaBytes()),
-        Objects.requireNonNullElse(retention, before.retention()));
+        Objects.requireNonNullElse(retention, before.retention()),
+        Objects.requireNonNullElse(replicas, before.replicas()));
   }
 }

@@ -21,13 +21,19 @@ import java.util.function.Predicate;
 /// @param removed the ids of removed nodes, which never return
 /// @param groups by number, with `default`
 public record ClusterPlan(
-    SortedMap<Long, Seat> seats, NavigableSet<Long> removed, SortedMap<Integer, GroupPlan> groups) {
+    SortedMap<Long, Seat> seats,
+    NavigableSet<Long> removed,
+    SortedMap<Integer, GroupPlan> groups,
+    Topology topology) {
   /// The number of the group that holds the directory.
   public static final int DEFAULT_GROUP = 1;
 
+  /// In the encoding, a topology follows the groups under this number, which no group has.
+  private static final int TOPOLOGY = 0;
+
   /// The plan of a cluster that was never changed. All its groups are in their first eras.
   public static final ClusterPlan NONE =
-      new ClusterPlan(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
+      new ClusterPlan(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), Topology.NONE);
 
   public ClusterPlan {
     seats = Collections.unmodifiableSortedMap(new TreeMap<>(seats));
@@ -46,7 +52,7 @@ public record ClusterPlan(
     others
         .withReplicas()
         .forEach(entry -> groups.put(entry.number(), GroupPlan.of(entry.firstEra())));
-    return new ClusterPlan(seats, new TreeSet<>(), groups);
+    return new ClusterPlan(seats, new TreeSet<>(), groups, Topology.NONE).placing(others);
   }
 
   public boolean hasBegun() {
@@ -90,10 +96,19 @@ public record ClusterPlan(
     return seat != null && seat.isMember();
   }
 
-  /// Where a group should have its replicas. A leaving node stays a learner of `default` while
-  /// another group names it, because it needs the directory.
+  /// Whether a group has nodes of its own. The others follow the voters of `default`.
+  public boolean isPlaced(int group) {
+    return topology.voters().containsKey(group);
+  }
+
+  /// Where a group should have its replicas. Each member has one of `default`. A leaving node stays
+  /// a learner there while another group names it, because it needs the directory.
   public Placement placement(int group) {
-    var learners = nodes(seat -> seat.isMember() && seat.isLearner());
+    var voters = voters(isPlaced(group) ? group : DEFAULT_GROUP);
+    if (group != DEFAULT_GROUP && isPlaced(group)) {
+      return new Placement(voters, new TreeSet<>());
+    }
+    var learners = nodes(seat -> seat.isMember() && (seat.isLearner() || group == DEFAULT_GROUP));
     if (group == DEFAULT_GROUP) {
       for (long node : nodes(Seat::isLeaving)) {
         if (isInDefault(node) && isInOtherGroup(node)) {
@@ -101,7 +116,46 @@ public record ClusterPlan(
         }
       }
     }
-    return new Placement(nodes(Seat::isVoter), learners);
+    learners.removeAll(voters);
+    return new Placement(voters, learners);
+  }
+
+  /// The [#placement] of all groups beside `default` that are not placed.
+  public Placement ofUnplacedGroups() {
+    return placement(Integer.MAX_VALUE);
+  }
+
+  /// A leaving node keeps a vote that it has until the placer has chosen a substitute. So its
+  /// removal does not lower the redundancy.
+  private NavigableSet<Long> voters(int group) {
+    var planned = topology.voters().get(group);
+    if (planned == null) {
+      return nodes(Seat::isVoter);
+    }
+    var confirmed = of(group).confirmed();
+    var voters = new TreeSet<>(planned);
+    voters.removeIf(node -> !isMember(node) && !confirmed.hasVoterOn(node));
+    return voters.isEmpty() ? Placement.of(confirmed).voters() : voters;
+  }
+
+  /// Returns a plan in which exactly those groups are placed that have a number of replicas. They
+  /// begin with their present voters, so nothing moves before the placer has decided.
+  ClusterPlan placing(GroupDirectory directory) {
+    if (!hasBegun()
+        || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {
+      return this;
+    }
+    return with(
+        topology.withVoters(all -> {
+          all.putIfAbsent(DEFAULT_GROUP, voters(DEFAULT_GROUP));
+          all.keySet()
+              .removeIf(group -> group != DEFAULT_GROUP && directory.replicasOf(group) == 0);
+          groups.forEach((group, its) -> {
+            if (directory.replicasOf(group) > 0) {
+              all.computeIfAbsent(group, _ -> Placement.of(its.confirmed()).voters());
+            }
+          });
+        }));
   }
 
   private boolean isInDefault(long node) {
@@ -120,13 +174,32 @@ public record ClusterPlan(
         && Placement.of(its.confirmed()).equals(placement(group));
   }
 
-  /// Whether the confirmed eras of all groups name a node, as a voter unless it is a learner.
+  /// The number of groups that should have a replica on a node.
+  public int replicasOn(long node) {
+    return topology.isInUse()
+        ? (int) groups.keySet().stream().filter(group -> placement(group).contains(node)).count()
+        : groups.size();
+  }
+
+  /// Whether the confirmed eras give a node all replicas and votes that it should have.
   public boolean hasItsRole(long node) {
     var seat = seats.get(node);
+    if (seat != null && topology.isInUse()) {
+      return isInDefault(node)
+          && groups.keySet().stream().allMatch(group -> hasItsRole(node, group));
+    }
     return seat != null
         && groups.values().stream()
             .map(GroupPlan::confirmed)
             .allMatch(era -> seat.isLearner() ? era.memberOn(node) != null : era.hasVoterOn(node));
+  }
+
+  private boolean hasItsRole(long node, int group) {
+    var wanted = placement(group);
+    var era = of(group).confirmed();
+    return wanted.voters().contains(node)
+        ? era.hasVoterOn(node)
+        : !wanted.contains(node) || era.memberOn(node) != null;
   }
 
   /// The leaving nodes that no confirmed era names. It must not name them even as learners, whom an
@@ -140,7 +213,11 @@ public record ClusterPlan(
   ClusterPlan with(long node, Seat seat) {
     var changed = new TreeMap<>(seats);
     changed.put(node, seat);
-    return new ClusterPlan(changed, removed, groups);
+    return new ClusterPlan(changed, removed, groups, topology);
+  }
+
+  ClusterPlan with(Topology changed) {
+    return new ClusterPlan(seats, removed, groups, changed);
   }
 
   ClusterPlan withRemoved(long node) {
@@ -148,13 +225,13 @@ public record ClusterPlan(
     left.remove(node);
     var gone = new TreeSet<>(removed);
     gone.add(node);
-    return new ClusterPlan(left, gone, groups);
+    return new ClusterPlan(left, gone, groups, topology.without(node));
   }
 
   ClusterPlan withGroups(Consumer<SortedMap<Integer, GroupPlan>> change) {
     var changed = new TreeMap<>(groups);
     change.accept(changed);
-    return new ClusterPlan(seats, removed, changed);
+    return new ClusterPlan(seats, removed, changed, topology);
   }
 
   public static final Codec<ClusterPlan> CODEC =
@@ -167,12 +244,17 @@ public record ClusterPlan(
             });
             out.varint(plan.removed.size());
             plan.removed.forEach(out::u64);
-            out.varint(plan.groups.size());
+            boolean hasTopology = !plan.topology.equals(Topology.NONE);
+            out.varint(plan.groups.size() + (hasTopology ? 1 : 0));
             plan.groups.forEach((number, group) -> {
               out.u32(number);
               Target.CODEC.write(group.target(), out);
               Era.CODEC.write(group.confirmed(), out);
             });
+            if (hasTopology) {
+              out.u32(TOPOLOGY);
+              Topology.CODEC.write(plan.topology, out);
+            }
           },
           in -> {
             var seats = new TreeMap<Long, Seat>();
@@ -184,9 +266,15 @@ public record ClusterPlan(
               removed.add(in.u64());
             }
             var groups = new TreeMap<Integer, GroupPlan>();
+            var topology = Topology.NONE;
             for (int left = in.size(Integer.BYTES); left > 0; left--) {
-              groups.put(in.u32(), new GroupPlan(Target.CODEC.read(in), Era.CODEC.read(in)));
+              int number = in.u32();
+              if (number == TOPOLOGY) {
+                topology = Topology.CODEC.read(in);
+              } else {
+                groups.put(number, new GroupPlan(Target.CODEC.read(in), Era.CODEC.read(in)));
+              }
             }
-            return new ClusterPlan(seats, removed, groups);
+            return new ClusterPlan(seats, removed, groups, topology);
           });
 }

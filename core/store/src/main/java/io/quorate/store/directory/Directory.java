@@ -143,6 +143,9 @@ public final class Directory {
     var limits = setup.appliedTo(groups.limitsOf(group));
     if (!limits.equals(groups.limitsOf(group))) {
       put(groups.withLimits(group, limits));
+      if (plan.hasBegun()) {
+        put(plan);
+      }
     }
   }
 
@@ -181,6 +184,9 @@ public final class Directory {
         || nodes.isEmpty()
         || (needsPlan && !plan.hasBegun())) {
       return Failure.NO_CHANGES_YET;
+    } else if (change instanceof PlanChange.OfTopology
+        && !FeatureLevel.PLACEMENT.isReachedAt(level)) {
+      return Failure.NO_PLACEMENT_YET;
     }
     return switch (change) {
       case PlanChange.Begin begin -> begin(begin);
@@ -193,6 +199,11 @@ public final class Directory {
       case PlanChange.Replace replace -> replace(replace, level);
       case PlanChange.Retarget(int group, var target) -> retarget(group, target);
       case PlanChange.Confirm(var eras) -> confirm(eras);
+      case PlanChange.Locate(long node, var zone) ->
+          change(node, plan.topology().withZone(node, zone));
+      case PlanChange.Drain(long node, boolean isDrained) ->
+          change(node, plan.topology().withDrained(node, isDrained));
+      case PlanChange.Place(var moves) -> place(moves);
     };
   }
 
@@ -361,9 +372,31 @@ public final class Directory {
     return null;
   }
 
+  private @Nullable Failure change(long node, Topology changed) {
+    if (staying(node) == null) {
+      return Failure.MEMBER_NOT_FOUND;
+    }
+    put(plan.with(changed));
+    return null;
+  }
+
+  private @Nullable Failure place(List<PlanChange.Move> moves) {
+    var topology =
+        plan.topology()
+            .withVoters(all -> {
+              for (var move : moves) {
+                if (move.replaced().equals(all.get(move.group())) && !move.next().isEmpty()) {
+                  all.put(move.group(), move.next());
+                }
+              }
+            });
+    put(plan.with(topology));
+    return null;
+  }
+
   /// Stores the plan, without the nodes that have finished leaving.
   private void put(ClusterPlan now) {
-    plan = now;
+    plan = now.placing(groups);
     for (long node : now.finishedLeaving()) {
       plan = plan.withRemoved(node);
       nodes.remove(node);

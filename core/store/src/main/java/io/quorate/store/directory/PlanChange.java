@@ -11,6 +11,7 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -48,6 +49,29 @@ public sealed interface PlanChange {
   ///
   /// @param eras by the number of their group
   record Confirm(SortedMap<Integer, Era> eras) implements PlanChange {}
+
+  /// A change of the [Topology]. It needs the feature level [FeatureLevel#PLACEMENT].
+  sealed interface OfTopology extends PlanChange {}
+
+  /// @param zone empty for none
+  record Locate(long node, String zone) implements OfTopology {}
+
+  record Drain(long node, boolean isDrained) implements OfTopology {}
+
+  /// Each move takes effect unless it is outdated.
+  record Place(List<Move> moves) implements OfTopology {}
+
+  /// @param replaced the voters that the plan had when the move was chosen
+  record Move(int group, NavigableSet<Long> replaced, NavigableSet<Long> next) {
+    static final Codec<Move> CODEC =
+        Codec.of(
+            (move, out) -> {
+              out.u32(move.group);
+              Topology.NODES.write(move.replaced, out);
+              Topology.NODES.write(move.next, out);
+            },
+            in -> new Move(in.u32(), Topology.NODES.read(in), Topology.NODES.read(in)));
+  }
 
   /// The encoded command.
   default Bytes command() {
@@ -105,6 +129,20 @@ public sealed interface PlanChange {
               out.u32(group);
               Target.CODEC.write(target, out);
             }
+            case Locate(long node, var zone) -> {
+              out.u8(11);
+              out.u64(node);
+              out.string(zone);
+            }
+            case Drain(long node, boolean isDrained) -> {
+              out.u8(12);
+              out.u64(node);
+              out.bool(isDrained);
+            }
+            case Place(var moves) -> {
+              out.u8(13);
+              out.list(moves, Move.CODEC::write);
+            }
             case Confirm(var eras) -> {
               out.u8(10);
               out.varint(eras.size());
@@ -135,6 +173,9 @@ public sealed interface PlanChange {
             case 8 -> new Replace(in.u64(), in.u64(), in.strings());
             case 9 -> new Retarget(in.u32(), Target.CODEC.read(in));
             case 10 -> new Confirm(readEras(in));
+            case 11 -> new Locate(in.u64(), in.string());
+            case 12 -> new Drain(in.u64(), in.bool());
+            case 13 -> new Place(in.list(Integer.BYTES, Move.CODEC::read));
             default -> throw new MalformedException("unknown change of the plan: " + kind);
           };
         }

@@ -216,6 +216,11 @@ public enum Failure {
       Code.UNAVAILABLE,
       "quorate",
       "the cluster supports restores once all nodes have started with a version that does"),
+  /// Some nodes run an earlier version.
+  NO_PLACEMENT_YET(
+      Code.UNAVAILABLE,
+      "quorate",
+      "the cluster supports placement once all nodes have started with a version that does"),
   DEFAULT_AS_HOME(
       Code.INVALID_ARGUMENT,
       "quorate",

@@ -39,7 +39,10 @@ public final class WriteLimits {
   /// limit must not depend on the memory of a node.
   public static final long MAX_SESSION_RESPONSE_BYTES = 16 << 20;
 
-  /// Nodes to which a cluster can grow. Each has a replica of every group.
+  /// Voters that a placed group can ask for.
+  public static final int MAX_REPLICAS = 9;
+
+  /// Nodes to which a cluster can grow.
   public static final int MAX_NODES = 32;
 
   private WriteLimits() {}

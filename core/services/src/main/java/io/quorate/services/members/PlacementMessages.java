@@ -1,0 +1,41 @@
+package io.quorate.services.members;
+
+import io.quorate.api.quorate.GroupNodes;
+import io.quorate.consensus.Quorum;
+import io.quorate.node.Node;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Placement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Describes in the API on which nodes the groups are.
+final class PlacementMessages {
+  private PlacementMessages() {}
+
+  static List<GroupNodes> of(ClusterPlan plan, GroupDirectory groups) {
+    var all = new ArrayList<GroupNodes>();
+    all.add(of(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, plan, groups));
+    groups.groups().forEach(entry -> all.add(of(entry.number(), entry.name(), plan, groups)));
+    return all;
+  }
+
+  private static GroupNodes of(int number, String name, ClusterPlan plan, GroupDirectory groups) {
+    var era = plan.of(number).confirmed();
+    var present = Placement.of(era);
+    var topology = plan.topology();
+    var needed = new TreeSet<>(topology.zones().values());
+    needed.removeIf(zone ->
+        Quorum.ofElectedTerms(era).suffices(voter -> !topology.zoneOf(voter.node()).equals(zone)));
+    return GroupNodes.newBuilder()
+        .setGroup(name)
+        .setReplicas(groups.replicasOf(number))
+        .addAllVoters(present.voters())
+        .addAllLearners(present.learners())
+        .addAllPlannedVoters(plan.placement(number).voters())
+        .addAllNeededZones(needed)
+        .build();
+  }
+}

@@ -1,0 +1,82 @@
+package io.quorate.services.members;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Node;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.KvStore;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.request.Outcome;
+
+/// Writes into the plan what this node's flags and the directory of groups ask for: the node's
+/// zone, and the beginning of the plan once a group has a number of replicas.
+final class PlacementRequests implements Planner.Result {
+  private static final long PAUSE_NANOS = 1_000_000_000;
+
+  private final Node<Outcome> node;
+  private final KvStore store;
+  private final Planner planner;
+  private final String zone;
+  private boolean isBusy;
+
+  /// @param store that of the group `default`
+  /// @param zone empty for none
+  PlacementRequests(Node<Outcome> node, KvStore store, Planner planner, String zone) {
+    this.node = node;
+    this.store = store;
+    this.planner = planner;
+    this.zone = zone;
+  }
+
+  void begin() {
+    node.group().onProgress(this::check);
+    node.group().onLeadership(_ -> check());
+  }
+
+  private void check() {
+    if (!isBusy && isNeeded()) {
+      isBusy = true;
+      node.after(0, () -> planner.propose(new PlanChange.Locate(node.id(), zone), this));
+    }
+  }
+
+  private boolean isNeeded() {
+    var plan = store.plan();
+    if (!FeatureLevel.PLACEMENT.isReachedAt(store.featureLevel())
+        || node.group().leadership().leader() == null) {
+      return false;
+    } else if (plan.hasBegun()) {
+      return !plan.topology().zoneOf(node.id()).equals(zone) && plan.isMember(node.id());
+    }
+    return !zone.isEmpty() || (node.group().isLeader() && store.groups().asksForPlacement());
+  }
+
+  private void checkLater() {
+    node.after(
+        PAUSE_NANOS,
+        () -> {
+          isBusy = false;
+          check();
+        });
+  }
+
+  @Override
+  public Caller caller() {
+    return Caller.NODE;
+  }
+
+  @Override
+  public void onPlanned() {
+    checkLater();
+  }
+
+  @Override
+  public void onRefused(Objection objection) {
+    checkLater();
+  }
+
+  @Override
+  public void onFailure(RpcError error) {
+    checkLater();
+  }
+}

@@ -1,0 +1,110 @@
+package io.quorate.services.placement;
+
+import io.quorate.node.Callback;
+import io.quorate.node.Node;
+import io.quorate.store.KvStore;
+import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Seat;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Runs the [Placer] while this node leads `default`, and proposes its moves.
+public final class PlacerTask {
+  /// The settings of a node for placement.
+  ///
+  /// @param zone empty for none
+  /// @param deadAfterNanos the replicas of a node are replaced when it has been down for this time
+  public record Settings(String zone, long deadAfterNanos) {
+    public static final Settings DEFAULT = new Settings("", 600_000_000_000L);
+  }
+
+  /// The delay after a change of the plan, which joins the changes that come in a burst.
+  private static final long SOON_NANOS = 50_000_000;
+
+  private final Node<Outcome> node;
+  private final KvStore store;
+  private final long deadAfterNanos;
+  private final Consumer<String> info;
+
+  /// Since when each node has been down, as far as this leader has seen it.
+  private final Map<Long, Long> downSince = new TreeMap<>();
+
+  private long plannedAt = Long.MAX_VALUE;
+  private boolean isProposing;
+
+  /// @param store that of the group `default`
+  /// @param info takes a log line for each move
+  public PlacerTask(Node<Outcome> node, KvStore store, Settings settings, Consumer<String> info) {
+    this.node = node;
+    this.store = store;
+    this.deadAfterNanos = settings.deadAfterNanos;
+    this.info = info;
+    node.group()
+        .onLeadership(_ -> {
+          if (!node.group().isLeader()) {
+            downSince.clear();
+          }
+          onChange();
+        });
+  }
+
+  /// The plan or the directory of groups has changed.
+  public void onChange() {
+    planIn(SOON_NANOS);
+  }
+
+  /// Of several planned runs, only the earliest takes place.
+  private void planIn(long delayNanos) {
+    long at = node.now() + delayNanos;
+    if (at < plannedAt && node.group().isLeader() && store.plan().topology().isInUse()) {
+      plannedAt = at;
+      node.after(
+          delayNanos,
+          () -> {
+            if (plannedAt == at) {
+              plannedAt = Long.MAX_VALUE;
+              run();
+            }
+          });
+    }
+  }
+
+  private void run() {
+    planIn(node.timing().electionNanos());
+    if (!node.group().isLeader() || isProposing) {
+      return;
+    }
+    long now = node.now();
+    var down = store.plan().nodes(Seat::hasJoined);
+    down.removeIf(node::isReachable);
+    downSince.keySet().retainAll(down);
+    var dead = new TreeSet<>(down);
+    dead.removeIf(each -> now - downSince.computeIfAbsent(each, _ -> now) < deadAfterNanos);
+    var moves = Placer.moves(store.plan(), store.groups(), down, dead);
+    if (!moves.isEmpty()) {
+      propose(moves);
+    }
+  }
+
+  private void propose(List<PlanChange.Move> moves) {
+    for (var move : moves) {
+      info.accept(
+          "placing group %s on %s"
+              .formatted(nameOf(move.group()), node.members().labels(move.next())));
+    }
+    isProposing = true;
+    node.group()
+        .propose(
+            new PlanChange.Place(moves).command(),
+            Callback.of(_ -> isProposing = false, _ -> isProposing = false));
+  }
+
+  private String nameOf(int group) {
+    var name = store.groups().nameOf(group);
+    return name == null ? "number " + group : name;
+  }
+}

@@ -1,0 +1,13 @@
+/// Chooses the nodes of the groups that have a number of replicas. It only writes the plan, and
+/// `services.members` makes each move. So a wrong choice loses no data. The rules are in
+/// `docs/decisions/0013-placement-only-writes-the-plan.md`.
+///
+/// | class | task |
+/// | --- | --- |
+/// | [Placer] | a pure function from the plan and the state of the nodes to moves |
+/// | [NodeLoads] | counts the replicas of each node, and chooses among nodes |
+/// | [PlacerTask] | runs the placer on the leader of `default` |
+@NullMarked
+package io.quorate.services.placement;
+
+import org.jspecify.annotations.NullMarked;
