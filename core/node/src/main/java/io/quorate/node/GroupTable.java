@@ -16,6 +16,7 @@ import io.quorate.replica.Outbox;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,6 +86,9 @@ public final class GroupTable<R> {
   /// Groups that are out of service, and may still have data here.
   private final Map<Integer, Group<R>> retired = new TreeMap<>();
 
+  /// The numbers of the groups of which this life has deleted a replica.
+  private final BitSet deleted = new BitSet();
+
   private @Nullable Group<R> ofDefault;
   private boolean isWithheld;
 
@@ -147,9 +151,10 @@ public final class GroupTable<R> {
   /// @param era a confirmed era that names the replica
   /// @throws DamageException if the store is damaged
   public Group<R> join(int number, ReplicaId own, Era era) throws DamageException {
-    var made = add(number, own, emptyHistory(number), era);
+    var history = JournalHistory.ofJoining(settings.protocols().apply(number), own.era());
+    var made = add(number, own, history, era);
     made.replica().withhold(isWithheld);
-    made.replica().join();
+    made.replica().join(deleted.get(number));
     return made;
   }
 
@@ -167,11 +172,25 @@ public final class GroupTable<R> {
 
   /// Deletes the data of a retired group. Before this call, the directory must be durable without
   /// the replica, because no start can open it afterwards.
-  public void delete(int number) {
+  ///
+  /// @param then runs when the journal has recorded the deletion durably
+  public void delete(int number, Runnable then) {
     var closed = retired.get(number);
     if (closed != null) {
-      closed.replica().delete(() -> retired.remove(number));
+      closed
+          .replica()
+          .delete(() -> {
+            retired.remove(number);
+            deleted.set(number);
+            then.run();
+          });
     }
+  }
+
+  /// Whether a replica waits for its deletion. No other replica of its group can be opened until
+  /// then.
+  public boolean isRetired(int number) {
+    return retired.containsKey(number);
   }
 
   /// Deletes the data of all groups up to a number that are neither open nor retired. A crash may

@@ -93,7 +93,7 @@ final class Startup {
     } else if (enrolment.isFounder()) {
       isAwaitingAdmission = true;
     } else {
-      replica().join();
+      replica().join(false);
     }
   }
 

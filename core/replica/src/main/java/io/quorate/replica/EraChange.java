@@ -77,13 +77,12 @@ final class EraChange {
     gate.stepAfter(log.writeEraStart(era()));
   }
 
-  void join(StateMachine<?> stateMachine) {
+  void join() {
     require(
         replica.state() instanceof ReplicaState.Created && era().number() > 1,
         "cannot join era %s",
         era());
     replica.moveTo(new ReplicaState.Joining());
-    stateMachine.deleteRemains();
     catchUp.onBehind(firstSource(), era().base());
   }
 

@@ -22,10 +22,10 @@ public final class JournalHistory {
   private static final String FIRST_DIRECTORY = "1";
 
   private final Function<String, Protocol> protocols;
-  private final EntryIndex index = new EntryIndex();
+  private EntryIndex index = new EntryIndex();
   private final ArrayList<JournalRecord> records = new ArrayList<>();
 
-  private final Eras eras = new Eras();
+  private Eras eras = new Eras();
   private @Nullable Era era;
   private long addedIn = 1;
   private long decided;
@@ -34,6 +34,14 @@ public final class JournalHistory {
 
   public JournalHistory(Function<String, Protocol> protocols) {
     this.protocols = protocols;
+  }
+
+  /// The history of a replica that a later era has added. Its empty state gets a directory of its
+  /// own, because data of an earlier replica may still be on the node.
+  public static JournalHistory ofJoining(Function<String, Protocol> protocols, long addedIn) {
+    var history = new JournalHistory(protocols);
+    history.directory = "0-" + addedIn;
+    return history;
   }
 
   /// Adds the group's next item.
@@ -65,12 +73,21 @@ public final class JournalHistory {
         raiseDecided(installed.point().index());
       }
       case JournalItems.CHECKPOINT -> add(frame, JournalItems.readCheckpoint(content, protocols));
-      case JournalItems.DELETED -> {
-        era = null;
-        records.clear();
-      }
+      case JournalItems.DELETED -> clear();
       default -> throw new MalformedException("unknown type of replica item: " + type);
     }
+  }
+
+  /// Later items belong to another replica, which shares nothing with the deleted one.
+  private void clear() {
+    index = new EntryIndex();
+    records.clear();
+    eras = new Eras();
+    era = null;
+    addedIn = 1;
+    decided = 0;
+    checkpointFrame = Long.MAX_VALUE;
+    directory = FIRST_DIRECTORY;
   }
 
   private void add(long frame, JournalItems.Checkpoint checkpoint) {

@@ -112,7 +112,7 @@ public final class Replica<R> {
   /// Restores a replica from its journal. If its group has begun, it takes part from its first step
   /// on.
   ///
-  /// @param firstEra the era for [#begin()] or [#join()], if the group has not begun here yet
+  /// @param firstEra the era for [#begin()] or [#join], if the group has not begun here yet
   /// @throws DamageException if the journal lacks decided entries that are needed
   public Replica(
       Settings settings,
@@ -224,8 +224,14 @@ public final class Replica<R> {
 
   /// Begins a replica that a later era has added. It starts from the image of another replica,
   /// because the log of a restored group lacks the initial state.
-  public void join() {
-    eraChange.join(stateMachine);
+  ///
+  /// @param hasPredecessor whether the node had another replica of the group in this life. That one
+  ///   deletes its own data, once its last reader has finished
+  public void join(boolean hasPredecessor) {
+    if (!hasPredecessor) {
+      stateMachine.deleteRemains();
+    }
+    eraChange.join();
   }
 
   /// Whether the replica waits for its first image.
@@ -612,8 +618,9 @@ public final class Replica<R> {
 
     @Override
     public StateMachine.Installation begin(ReplicaMessage.Offer offer) {
-      return stateMachine.install(
-          "%s-%s".formatted(offer.at().index(), settings.self().incarnation()));
+      var directory = "%s-%s".formatted(offer.at().index(), settings.self().incarnation());
+      // An earlier replica on this node may have got the same image, and may delete it late.
+      return stateMachine.install(settings.isDefault() ? directory : directory + "-" + id().era());
     }
 
     @Override

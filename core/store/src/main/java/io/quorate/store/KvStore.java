@@ -185,6 +185,7 @@ public final class KvStore implements StateMachine<Outcome> {
   private KvState state;
   private long purgedBefore;
   private boolean isDeleted;
+  private Failure whyDeleted = Failure.GROUP_NOT_FOUND;
   private final WriteCounts counts;
   private @Nullable WriteObserver observer;
   private @Nullable LeaseObserver leaseObserver;
@@ -329,10 +330,15 @@ public final class KvStore implements StateMachine<Outcome> {
     state.retire(true);
   }
 
+  /// The group continues on other nodes. So reads after [#delete] tell their callers to try again.
+  public void markMoved() {
+    whyDeleted = Failure.REPLICA_MOVED;
+  }
+
   /// Fails a read if the store is deleted.
   private boolean isReadable(Consumer<Outcome> then) {
     if (isDeleted) {
-      then.accept(new Outcome.Failed(Failure.GROUP_NOT_FOUND));
+      then.accept(new Outcome.Failed(whyDeleted));
     }
     return !isDeleted;
   }
@@ -366,7 +372,7 @@ public final class KvStore implements StateMachine<Outcome> {
       BooleanSupplier isAbandoned,
       Consumer<PartOutcome> then) {
     if (isDeleted) {
-      then.accept(new PartOutcome.Failed(Failure.GROUP_NOT_FOUND));
+      then.accept(new PartOutcome.Failed(whyDeleted));
     } else {
       state.reads().rangePart(range, place, size, isAbandoned, then);
     }
@@ -474,7 +480,7 @@ public final class KvStore implements StateMachine<Outcome> {
   /// @param then is called on the loop
   public void hash(long revision, Consumer<HashOutcome> then) {
     if (isDeleted) {
-      then.accept(new HashOutcome.Failed(Failure.GROUP_NOT_FOUND));
+      then.accept(new HashOutcome.Failed(whyDeleted));
     } else {
       state.reads().hash(revision, then);
     }
@@ -642,7 +648,7 @@ public final class KvStore implements StateMachine<Outcome> {
   /// @param done is called on the loop at the end, with the error if there was one
   public void defragment(long maxBytes, Consumer<Optional<String>> done) {
     if (isDeleted) {
-      done.accept(Optional.of(Failure.GROUP_NOT_FOUND.text()));
+      done.accept(Optional.of(whyDeleted.text()));
     } else {
       state.defragment(maxBytes, done);
     }

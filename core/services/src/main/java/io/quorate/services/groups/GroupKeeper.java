@@ -59,6 +59,9 @@ public final class GroupKeeper {
   private ClusterPlan plan = ClusterPlan.NONE;
   private boolean isPlanned;
 
+  /// Whether a replica was deleted since the last update. The plan may name a newer one here.
+  private boolean mayOpenSuccessor;
+
   /// Run when the limits of a group may have changed, by its number.
   private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
 
@@ -103,6 +106,22 @@ public final class GroupKeeper {
   private void serve(GroupServices services) {
     served.put(services.number(), services);
     byName.put(services.name(), services);
+    if (services.number() != Node.DEFAULT_GROUP) {
+      services.group().onProgress(() -> endStreamsIfLeft(services));
+    }
+  }
+
+  /// Watches would be silent until the directory confirms that the replica has left.
+  private void endStreamsIfLeft(GroupServices services) {
+    if (services.group().replica().hasLeft()) {
+      node.after(
+          0,
+          () -> {
+            if (services.group().isStopped() && services.leaderless().end() == null) {
+              services.leaderless().endAll();
+            }
+          });
+    }
   }
 
   /// Passes on the limits of a group, now and after each change.
@@ -119,7 +138,7 @@ public final class GroupKeeper {
   }
 
   private boolean isCurrent() {
-    return store.groups().equals(directory) && store.plan().equals(plan);
+    return !mayOpenSuccessor && store.groups().equals(directory) && store.plan().equals(plan);
   }
 
   /// Runs an action at the beginning of the next turn, when this node has opened all groups that
@@ -143,6 +162,7 @@ public final class GroupKeeper {
     var limits = directory.limits();
     directory = store.groups();
     plan = store.plan();
+    mayOpenSuccessor = false;
     if (!limits.equals(directory.limits())) {
       limitListeners.values().forEach(Runnable::run);
     }
@@ -153,38 +173,57 @@ public final class GroupKeeper {
         ended.add(group.number());
       }
     }
+    var existing = new TreeSet<Integer>();
     for (var entry : directory.withReplicas()) {
-      var before = served.get(entry.number());
+      existing.add(entry.number());
       if (keep(entry)) {
         ended.remove(entry.number());
-      } else if (before != null) {
-        before.leaderless().endAll();
       }
     }
     if (!ended.isEmpty()) {
-      for (int number : ended) {
-        limitListeners.remove(number);
-        loading.remove(number);
-        stores.forget(number);
-        var gone = served.remove(number);
-        if (gone != null) {
-          byName.remove(gone.name(), gone);
-          var name = gone.name();
-          boolean isReplaced = directory.named(name) != null;
-          gone.leaderless()
-              .endAll(isReplaced ? GroupRouting.replaced(name) : GroupRouting.unknown(name));
-        }
-        node.table().retire(number);
-      }
+      ended.forEach(number -> retire(number, existing.contains(number)));
       // A restart takes the directory back to its durable state, which must not name these
       // replicas.
-      store.makeDurable(() -> ended.forEach(node.table()::delete));
+      store.makeDurable(() -> ended.forEach(this::delete));
     }
+  }
+
+  /// @param hasMoved whether the group still exists
+  private void retire(int number, boolean hasMoved) {
+    limitListeners.remove(number);
+    loading.remove(number);
+    stores.forget(number);
+    var gone = served.remove(number);
+    if (gone != null) {
+      var name = gone.name();
+      byName.remove(name, gone);
+      if (hasMoved) {
+        gone.store().markMoved();
+        gone.leaderless().endAll();
+      } else {
+        boolean isReplaced = directory.named(name) != null;
+        gone.leaderless()
+            .endAll(isReplaced ? GroupRouting.replaced(name) : GroupRouting.unknown(name));
+      }
+    }
+    node.table().retire(number);
+  }
+
+  private void delete(int number) {
+    node.table()
+        .delete(
+            number,
+            () -> {
+              mayOpenSuccessor = true;
+              check();
+            });
   }
 
   /// Opens the replica that the confirmed era of a group names.
   ///
-  /// @return whether this node keeps a replica of the group
+  /// A node has one replica of a group at a time. A newer one waits until the older one is deleted.
+  ///
+  /// @return whether this node keeps the replica that is open
   private boolean keep(GroupEntry entry) throws DamageException {
     var confirmed = plan.confirmed(entry);
     var own = confirmed.memberOn(node.id());
@@ -195,6 +234,10 @@ public final class GroupKeeper {
       if (group == null || confirmed.number() > group.replica().id().era()) {
         return false;
       }
+    } else if (group != null && own.era() > group.replica().id().era()) {
+      return false; // this node has missed that it was removed, and added again
+    } else if (node.table().isRetired(entry.number())) {
+      return false;
     } else if (group == null && own.era() == 1) {
       group = node.table().begin(entry.number(), entry.firstEra());
     } else if (group == null) {

@@ -258,7 +258,9 @@ public enum Failure {
   WRITTEN_BUT_RESPONSE_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,
       "quorate",
-      "the write took effect, but its response would exceed the size limit of this node");
+      "the write took effect, but its response would exceed the size limit of this node"),
+  REPLICA_MOVED(
+      Code.UNAVAILABLE, "quorate", "the group has left this node during the call: try again");
 
   private final Code code;
   private final String text;
