@@ -3,6 +3,7 @@ package io.quorate.cli.admin;
 import com.google.gson.JsonObject;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Changes;
+import io.quorate.client.Placement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +15,12 @@ final class ChangeReport {
   private ChangeReport() {}
 
   /// One line for each node that changes, and one for all groups with the same remaining steps.
-  static List<String> lines(Changes changes, Predicate<String> coversGroup) {
+  static List<String> lines(Placement placement, Predicate<String> coversGroup) {
+    var changes = placement.changes();
     var lines = new ArrayList<String>();
     for (var node : changes.nodes()) {
       if (node.stage() != Changes.Stage.MEMBER) {
-        lines.add(describe(node, changes));
+        lines.add(describe(node, placement));
       }
     }
     var groups = new LinkedHashMap<String, List<String>>();
@@ -35,7 +37,7 @@ final class ChangeReport {
     return lines;
   }
 
-  static String describe(Changes.Node node, Changes all) {
+  static String describe(Changes.Node node, Placement all) {
     var name = MemberNames.describe(node.member());
     return switch (node.stage()) {
       case MEMBER -> name + " has its role in all groups";
@@ -50,15 +52,22 @@ final class ChangeReport {
     };
   }
 
-  private static String progress(Changes.Node node, Changes all) {
-    long total = all.nodes().stream().mapToLong(Changes.Node::storedBytes).max().orElse(0);
+  private static String progress(Changes.Node node, Placement all) {
+    int groups = all.changes().groupCount();
+    int planned =
+        all.node(node.member().nodeId()).map(Placement.Node::plannedGroups).orElse(groups);
+    // Only a node that gets all groups will have as much as the largest one.
+    long total =
+        planned < groups
+            ? 0
+            : all.changes().nodes().stream().mapToLong(Changes.Node::storedBytes).max().orElse(0);
     var text =
         "received %s%s, follows %s of %s groups"
             .formatted(
                 Table.bytes(node.receivedBytes()),
                 total > node.receivedBytes() ? " of about " + Table.bytes(total) : "",
                 node.currentGroups(),
-                all.groupCount());
+                planned);
     return node.member().isLearner() ? text : text + ", votes in " + node.votingGroups();
   }
 

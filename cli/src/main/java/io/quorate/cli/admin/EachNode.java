@@ -11,7 +11,8 @@ import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Does the same at each node, and prints the time that it took.
+/// Does the same at each node, and prints the time that it took. Leaves out the nodes that refuse
+/// because the group is placed elsewhere.
 final class EachNode {
   /// What to do at a node.
   interface Task {
@@ -27,6 +28,7 @@ final class EachNode {
   static int run(ClusterOptions cluster, Output output, String done, Task task) {
     var problems = new ArrayList<String>();
     var rows = new ArrayList<Row>();
+    var missing = new MissingReplicas(cluster.groupName());
     try (var client = cluster.connectToEachNode()) {
       for (int i = 0; i < client.addresses().size(); i++) {
         var endpoint = client.addresses().get(i);
@@ -35,11 +37,15 @@ final class EachNode {
         try {
           task.run(client.only(i));
         } catch (QuorateException e) {
+          if (missing.excuses(client.only(i), e)) {
+            continue;
+          }
           isDone = false;
           problems.add(ClusterOptions.problem(endpoint, e));
         }
         rows.add(new Row(endpoint, isDone, (System.nanoTime() - start) / 1_000_000));
       }
+      problems.addAll(missing.problems(client));
     }
     if (output.isJson()) {
       output.json(json(rows, done, problems));

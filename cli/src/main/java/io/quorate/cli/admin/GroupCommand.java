@@ -41,7 +41,7 @@ public final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Creates a group with replicas on all nodes.",
+      description = "Creates a group. Without --replicas, it is on the same nodes as default.",
       exitCodeList = {"0:created", "1:failed, or the group exists already", "2:wrong usage"})
   static final class Create extends ClusterCommand {
 
@@ -77,7 +77,8 @@ public final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "set",
-      description = "Changes the owner, the quota or the automatic compaction of a group.",
+      description =
+          "Changes the owner, the replicas, the quota or the automatic compaction of a group.",
       exitCodeList = {"0:changed", "1:failed, or there is no such group", "2:wrong usage"})
   static final class Configure extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
@@ -90,7 +91,7 @@ public final class GroupCommand extends CommandGroup {
       requireName(name);
       if (settings.isEmpty()) {
         throw new UsageException(
-            "nothing to change: give --owner, --quota or --auto-compaction-retention");
+            "nothing to change: give --owner, --replicas, --quota or --auto-compaction-retention");
       }
       var options = settings.parse();
       try (var client = cluster.connectToAllGroups()) {

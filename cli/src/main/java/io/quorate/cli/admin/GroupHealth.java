@@ -57,6 +57,12 @@ final class GroupHealth {
     return leaderless;
   }
 
+  /// The id of the node that leads a group; 0 if none is known.
+  long leaderOf(String group) {
+    var status = newest.get(group);
+    return status == null ? 0 : status.leaderNodeId();
+  }
+
   List<GroupAlarm> alarms() {
     return newest.values().stream().flatMap(GroupAlarm::of).toList();
   }

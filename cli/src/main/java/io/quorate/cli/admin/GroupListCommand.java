@@ -11,6 +11,7 @@ import io.quorate.client.GroupStatus;
 import io.quorate.client.GroupUsage;
 import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,10 +23,13 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
-      "CALLS/S is the load at the node that answers."
+      "CALLS/S is the load at the node that answers. REPLICAS appears if a group has a number of"
+          + " them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
 final class GroupListCommand extends ClusterCommand {
+  private static final int REPLICAS_COLUMN = 2;
+
   @Override
   public Integer call() {
     try (var client = cluster.connectToAllGroups()) {
@@ -40,33 +44,47 @@ final class GroupListCommand extends ClusterCommand {
   }
 
   private static Table table(List<GroupUsage> groups, Map<Long, String> names) {
-    var table =
-        new Table(
-            "GROUP",
-            "PROTOCOL",
-            "LEADER",
-            "REVISION",
-            "SIZE",
-            "QUOTA",
-            "HISTORY",
-            "CALLS/S",
-            "OWNER",
-            "ALARM");
+    boolean showsReplicas = groups.stream().anyMatch(usage -> usage.replicas() > 0);
+    var heads =
+        new ArrayList<>(
+            List.of(
+                "GROUP",
+                "PROTOCOL",
+                "LEADER",
+                "REVISION",
+                "SIZE",
+                "QUOTA",
+                "HISTORY",
+                "CALLS/S",
+                "OWNER",
+                "ALARM"));
+    if (showsReplicas) {
+      heads.add(REPLICAS_COLUMN, "REPLICAS");
+    }
+    var table = new Table(heads.toArray(String[]::new));
     for (var usage : groups) {
-      var group = usage.status();
-      table.row(
-          group.name(),
-          group.protocol(),
-          names.getOrDefault(group.leaderNodeId(), "(none)"),
-          group.revision(),
-          Table.bytes(group.sizeOnDisk()),
-          quota(usage),
-          usage.quotaBytes() == 0 ? "?" : history(usage),
-          usage.callsPerSecond(),
-          Text.cell(ByteSequence.of(usage.owner())),
-          alarms(group));
+      var cells = new ArrayList<>(cells(usage, names));
+      if (showsReplicas) {
+        cells.add(REPLICAS_COLUMN, usage.replicas() == 0 ? "default" : usage.replicas());
+      }
+      table.row(cells.toArray());
     }
     return table;
+  }
+
+  private static List<Object> cells(GroupUsage usage, Map<Long, String> names) {
+    var group = usage.status();
+    return List.of(
+        group.name(),
+        group.protocol(),
+        names.getOrDefault(group.leaderNodeId(), "(none)"),
+        group.revision(),
+        Table.bytes(group.sizeOnDisk()),
+        quota(usage),
+        usage.quotaBytes() == 0 ? "?" : history(usage),
+        usage.callsPerSecond(),
+        Text.cell(ByteSequence.of(usage.owner())),
+        alarms(group));
   }
 
   static String quota(GroupUsage usage) {
@@ -111,6 +129,9 @@ final class GroupListCommand extends ClusterCommand {
     object.addProperty("retentionMillis", usage.retention().toMillis());
     object.addProperty("retentionRevisions", usage.retainedRevisions());
     object.addProperty("callsPerSecond", usage.callsPerSecond());
+    if (usage.replicas() > 0) {
+      object.addProperty("replicas", usage.replicas());
+    }
     return object;
   }
 }

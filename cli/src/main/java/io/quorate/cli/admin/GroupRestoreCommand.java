@@ -46,7 +46,7 @@ final class GroupRestoreCommand extends ClusterCommand {
       names = "--replace",
       description =
           "Delete a group with this name when the new one is complete. The new one keeps its"
-              + " protocol, owner and limits, unless options name others.")
+              + " protocol, owner, replicas and limits, unless options name others.")
   boolean replaces;
 
   @Mixin GroupSettingOptions settings = new GroupSettingOptions();

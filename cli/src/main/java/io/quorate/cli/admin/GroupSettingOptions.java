@@ -9,12 +9,13 @@ import io.quorate.client.QuorateException;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Quantities;
 import io.quorate.server.config.UsageException;
+import io.quorate.store.request.WriteLimits;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that set the owner and the limits of a group.
+/// The options that set the owner, the replicas and the limits of a group.
 final class GroupSettingOptions {
   private static final String BY_FLAGS = "default";
 
@@ -24,6 +25,14 @@ final class GroupSettingOptions {
       description =
           "A user without roles, who then sees this group as an etcd of its own. \"\" for none.")
   @Nullable String owner;
+
+  @Option(
+      names = "--replicas",
+      paramLabel = "N|default",
+      description =
+          "The number of voters, usually 3 or 5. The cluster chooses their nodes. \"default\" for"
+              + " the voters of the group default.")
+  @Nullable String replicas;
 
   @Option(
       names = "--quota",
@@ -48,7 +57,7 @@ final class GroupSettingOptions {
   @Nullable String mode;
 
   boolean isEmpty() {
-    return owner == null && quota == null && retention == null && mode == null;
+    return owner == null && replicas == null && quota == null && retention == null && mode == null;
   }
 
   /// Shows the limits that a group has now, if the options have changed any. A forgotten unit or
@@ -83,6 +92,9 @@ final class GroupSettingOptions {
     if (owner != null) {
       options = options.owner(owner);
     }
+    if (replicas != null) {
+      options = options.replicas(count(replicas.strip()));
+    }
     if (quota != null) {
       options = options.quota(bytes(quota.strip()));
     }
@@ -90,6 +102,20 @@ final class GroupSettingOptions {
       throw new UsageException("--auto-compaction-mode needs --auto-compaction-retention");
     }
     return retention == null ? options : retaining(options, retention.strip());
+  }
+
+  private static int count(String text) {
+    if (text.equalsIgnoreCase("default")) {
+      return 0;
+    }
+    int count = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (count < 1 || count > WriteLimits.MAX_REPLICAS) {
+      throw UsageException.mustBe(
+          "replicas",
+          "a number from 1 to %s, or default".formatted(WriteLimits.MAX_REPLICAS),
+          text);
+    }
+    return count;
   }
 
   private static long bytes(String text) {

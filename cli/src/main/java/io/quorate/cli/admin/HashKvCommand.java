@@ -77,6 +77,7 @@ public final class HashKvCommand extends ClusterCommand {
   public Integer call() {
     var problems = new ArrayList<String>();
     var rows = new ArrayList<Row>();
+    var missing = new MissingReplicas(cluster.groupName());
     try (var client = cluster.connectToEachNode()) {
       long at = revision > 0 ? revision : newestCommonRevision(client);
       for (int i = 0; i < client.addresses().size(); i++) {
@@ -84,9 +85,12 @@ public final class HashKvCommand extends ClusterCommand {
         try {
           rows.add(new Row(endpoint, client.only(i).maintenance().hashKeyValues(at)));
         } catch (QuorateException e) {
-          problems.add(ClusterOptions.problem(endpoint, e));
+          if (!missing.excuses(client.only(i), e)) {
+            problems.add(ClusterOptions.problem(endpoint, e));
+          }
         }
       }
+      problems.addAll(missing.problems(client));
     }
     var verdict = Verdict.of(rows);
     if (output.isJson()) {

@@ -18,11 +18,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "member",
-    description = "Lists, adds, removes and replaces the members of the cluster.",
+    description = "Lists, adds, drains, removes and replaces the members of the cluster.",
     subcommands = {
       MemberCommand.ListAll.class,
       MemberAddCommand.class,
       MemberCommand.Promote.class,
+      MemberDrainCommand.class,
       MemberCommand.Remove.class,
       MemberCommand.Update.class,
       MemberReplaceCommand.class

@@ -110,7 +110,7 @@ final class MemberReplaceCommand extends ClusterCommand {
 
   private static ReplacementProgress progress(Membership membership, Replacement replacement) {
     try {
-      return ReplacementProgress.of(replacement, membership.changes());
+      return ReplacementProgress.of(replacement, membership.placement());
     } catch (QuorateException e) {
       return ReplacementProgress.unknown(String.valueOf(e.getMessage()));
     }

@@ -3,8 +3,12 @@ package io.quorate.cli.admin;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
+import io.quorate.client.Changes;
+import io.quorate.client.Member;
+import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.store.command.GroupEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -29,9 +33,37 @@ public final class MoveLeaderCommand extends ClusterCommand {
   public Integer call() {
     try (var client = cluster.connectToEachNode()) {
       var target = MemberNames.find(client.maintenance().members(), node);
-      leader(client).maintenance().moveLeader(target.nodeId());
+      try {
+        leader(client).maintenance().moveLeader(target.nodeId());
+      } catch (QuorateException.Refused e) {
+        explainIfNoVoter(client, target);
+        throw e;
+      }
       output.result(Json.object("leader", Text.id(target.nodeId())), target.name() + " leads");
       return 0;
+    }
+  }
+
+  /// With placement, a member may vote in some groups only.
+  private void explainIfNoVoter(QuorateClient client, Member target) {
+    Placement placement;
+    try {
+      placement = client.inGroup(GroupEntry.DEFAULT).membership().placement();
+    } catch (QuorateException e) {
+      return; // the refusal has to do
+    }
+    var group = placement.group(cluster.groupName()).orElse(null);
+    if (group != null && !group.voters().contains(target.nodeId())) {
+      var voters =
+          placement.changes().nodes().stream()
+              .map(Changes.Node::member)
+              .filter(member -> group.voters().contains(member.nodeId()))
+              .map(Member::name)
+              .sorted()
+              .toList();
+      output.note(
+          "%s does not vote in the group %s. Choose one of %s."
+              .formatted(target.name(), group.name(), String.join(", ", voters)));
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.cli.admin;
 
 import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
+import io.quorate.client.Placement;
 import io.quorate.client.Replacement;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +29,13 @@ record ReplacementProgress(Step step, List<String> lines, List<String> advice) {
         Step.UNKNOWN, List.of("the progress is unknown: " + why), List.of());
   }
 
-  static ReplacementProgress of(Replacement replacement, Changes changes) {
+  static ReplacementProgress of(Replacement replacement, Placement placement) {
+    var changes = placement.changes();
     var added = changes.node(replacement.newNodeId()).orElse(null);
     if (added == null) {
       return unknown("the node that answers does not know the new member");
     }
-    var lines = new ArrayList<>(List.of(ChangeReport.describe(added, changes)));
+    var lines = new ArrayList<>(List.of(ChangeReport.describe(added, placement)));
     var step =
         switch (added.stage()) {
           case ADDED -> Step.AWAITING_NODE;
@@ -43,7 +45,7 @@ record ReplacementProgress(Step step, List<String> lines, List<String> advice) {
           case LEAVING -> Step.UNKNOWN;
         };
     if (step == Step.OLD_LEAVING) {
-      ChangeReport.lines(changes, _ -> true).stream()
+      ChangeReport.lines(placement, _ -> true).stream()
           .limit(1 + MAX_GROUP_LINES)
           .forEach(lines::add);
     }

@@ -11,11 +11,13 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.NodeStatus;
+import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,6 +26,7 @@ import picocli.CommandLine.Option;
     description = {
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
+      "If the cluster uses placement or zones, it also shows which groups are on which nodes.",
       "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
     },
@@ -37,7 +40,8 @@ public final class StatusCommand extends ClusterCommand {
   private static final String GREEN = "\u001b[32m";
   private static final String RED = "\u001b[31m";
   private static final String PLAIN = "\u001b[0m";
-  private static final Changes NO_CHANGES = new Changes(List.of(), List.of(), 0);
+  private static final Placement UNKNOWN =
+      new Placement(new Changes(List.of(), List.of(), 0), List.of(), List.of());
 
   private record Row(String endpoint, NodeStatus node, NodeStatus.Replica replica) {
     boolean leads() {
@@ -48,13 +52,21 @@ public final class StatusCommand extends ClusterCommand {
   @Option(names = "--watch", description = "Refresh every second until interrupted.")
   boolean watch;
 
+  /// What one node said.
+  private record Answer(
+      String endpoint,
+      List<Row> rows,
+      List<GroupStatus> groups,
+      List<String> problems,
+      List<String> warnings) {}
+
   /// What all nodes said at one time.
   private record View(
       List<Row> rows,
       GroupHealth groups,
       List<String> problems,
       List<String> warnings,
-      Changes changes) {}
+      Placement placement) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -69,7 +81,7 @@ public final class StatusCommand extends ClusterCommand {
         if (!view.rows.isEmpty()) {
           output.table(table(view.rows));
         }
-        changeLines(view).forEach(output::line);
+        planLines(view).forEach(output::line);
         warningLines(view).forEach(output::note);
         view.problems.forEach(output::note);
       }
@@ -88,7 +100,7 @@ public final class StatusCommand extends ClusterCommand {
         screen.show(colored(view));
       } else {
         output.table(table(view.rows));
-        changeLines(view).forEach(output::line);
+        planLines(view).forEach(output::line);
         warningLines(view).forEach(output::line);
         view.problems.forEach(output::line);
       }
@@ -108,61 +120,93 @@ public final class StatusCommand extends ClusterCommand {
       boolean leads = i > 0 && view.rows.get(i - 1).leads();
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));
     }
-    lines.addAll(changeLines(view));
+    lines.addAll(planLines(view));
     lines.addAll(warningLines(view));
     view.problems.forEach(each -> lines.add(hasColor ? RED + each + PLAIN : each));
     return lines;
   }
 
   private View ask(QuorateClient client) {
-    var view =
-        new View(
-            new ArrayList<>(), new GroupHealth(), new ArrayList<>(), new ArrayList<>(), NO_CHANGES);
+    var missing = new MissingReplicas(cluster.groupName());
+    var answers = new ArrayList<Answer>();
     for (int i = 0; i < client.addresses().size(); i++) {
-      ask(client.only(i), view);
+      answers.add(ask(client.only(i), missing));
     }
+    var rows = answers.stream().flatMap(answer -> answer.rows.stream()).toList();
+    var placement = placement(client, rows);
+    var view = new View(rows, new GroupHealth(), new ArrayList<>(), new ArrayList<>(), placement);
+    var asked = rows.stream().map(row -> row.node.nodeId()).toList();
+    for (var answer : answers) {
+      view.warnings.addAll(answer.warnings);
+      view.problems.addAll(view.groups.add(answer.endpoint, firstHand(answer, asked, placement)));
+      view.problems.addAll(answer.problems);
+    }
+    view.problems.addAll(missing.problems(client));
     view.problems.addAll(view.groups.describeAlarms(id -> nameOf(id, view.rows)));
-    return new View(
-        view.rows, view.groups, view.problems, view.warnings, changes(client, view.rows));
+    view.warnings.addAll(map(view).warnings());
+    return view;
+  }
+
+  /// Leaves out what a node says about groups that it lacks, if a node that has them has answered.
+  private static List<GroupStatus> firstHand(Answer answer, List<Long> asked, Placement placement) {
+    var lacking =
+        placement.groups().stream()
+            .filter(group -> answer.rows.stream().noneMatch(row -> group.isOn(row.node.nodeId())))
+            .filter(group -> asked.stream().anyMatch(group::isOn))
+            .map(Placement.Group::name)
+            .collect(Collectors.toSet());
+    return answer.groups.stream().filter(group -> !lacking.contains(group.name())).toList();
   }
 
   /// Asks the node that has applied the most entries, because the others may miss changes.
-  private static Changes changes(QuorateClient client, List<Row> rows) {
+  private static Placement placement(QuorateClient client, List<Row> rows) {
     var furthestFirst = Comparator.comparingLong((Row row) -> row.replica.applied()).reversed();
     for (var row : rows.stream().sorted(furthestFirst).toList()) {
       try {
-        return client.only(client.addresses().indexOf(row.endpoint)).membership().changes();
+        return client.only(client.addresses().indexOf(row.endpoint)).membership().placement();
       } catch (QuorateException e) {
         // Nodes before version 0.3.0 lack the call. Another one may have it.
       }
     }
-    return NO_CHANGES;
+    return UNKNOWN;
   }
 
-  private List<String> changeLines(View view) {
-    return ChangeReport.lines(view.changes, cluster::covers).stream()
-        .map(line -> "under way: " + line)
-        .toList();
+  private PlacementMap map(View view) {
+    return new PlacementMap(view.placement, cluster::covers);
+  }
+
+  /// The map of groups and nodes, if there is one, and the changes under way.
+  private List<String> planLines(View view) {
+    var lines = new ArrayList<>(map(view).lines(view.groups::leaderOf));
+    ChangeReport.lines(view.placement, cluster::covers)
+        .forEach(line -> lines.add("under way: " + line));
+    return lines;
   }
 
   private static List<String> warningLines(View view) {
     return view.warnings.stream().map(line -> "warning: " + line).toList();
   }
 
-  private void ask(QuorateClient client, View view) {
+  private Answer ask(QuorateClient client, MissingReplicas missing) {
     var endpoint = client.addresses().getFirst();
+    var answer =
+        new Answer(
+            endpoint, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     try {
       var node = client.status();
-      node.replicas().forEach(replica -> view.rows.add(new Row(endpoint, node, replica)));
-      client.warnings().forEach(warning -> view.warnings.add(endpoint + ": " + warning));
-      view.problems.addAll(view.groups.add(endpoint, groups(client, node)));
+      node.replicas().forEach(replica -> answer.rows.add(new Row(endpoint, node, replica)));
+      client.warnings().forEach(warning -> answer.warnings.add(endpoint + ": " + warning));
+      answer.groups.addAll(groups(client, node));
       node.refusals().stream()
           .distinct()
           .forEach(
-              refusal -> view.problems.add(endpoint + ": rejected by another node: " + refusal));
+              refusal -> answer.problems.add(endpoint + ": rejected by another node: " + refusal));
     } catch (QuorateException e) {
-      view.problems.add(ClusterOptions.problem(endpoint, e));
+      if (!missing.excuses(client, e)) {
+        answer.problems.add(ClusterOptions.problem(endpoint, e));
+      }
     }
+    return answer;
   }
 
   /// What a node knows about the groups that this command covers. One request, however many they
@@ -234,13 +278,17 @@ public final class StatusCommand extends ClusterCommand {
   }
 
   private JsonObject json(View view) {
-    var changing = view.changes.groups().stream().filter(each -> cluster.covers(each.name()));
+    var changing =
+        view.placement.changes().groups().stream().filter(each -> cluster.covers(each.name()));
     var object = new JsonObject();
     object.add("replicas", Json.array(view.rows, StatusCommand::json));
     object.add("alarms", Json.array(view.groups.alarms(), GroupAlarm::json));
     object.add("leaderless", Json.array(view.groups.leaderless(), JsonPrimitive::new));
-    object.add("members", Json.array(view.changes.nodes(), ChangeReport::json));
+    object.add("members", Json.array(view.placement.changes().nodes(), ChangeReport::json));
     object.add("changes", Json.array(changing.toList(), ChangeReport::json));
+    if (!view.placement.groups().isEmpty()) {
+      object.add("placement", map(view).json());
+    }
     object.add("problems", Json.array(view.problems, JsonPrimitive::new));
     object.add("warnings", Json.array(view.warnings, JsonPrimitive::new));
     return object;

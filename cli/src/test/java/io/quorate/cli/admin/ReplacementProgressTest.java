@@ -8,6 +8,7 @@ import io.quorate.cli.output.Output;
 import io.quorate.client.Changes;
 import io.quorate.client.Changes.Stage;
 import io.quorate.client.Member;
+import io.quorate.client.Placement;
 import io.quorate.client.Replacement;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +30,8 @@ class ReplacementProgressTest {
 
   private static ReplacementProgress of(List<Changes.Group> groups, Changes.Node... nodes) {
     return ReplacementProgress.of(
-        new Replacement(0xa, 0xb), new Changes(List.of(nodes), groups, 3));
+        new Replacement(0xa, 0xb),
+        new Placement(new Changes(List.of(nodes), groups, 3), List.of(), List.of()));
   }
 
   @Test

@@ -3,8 +3,8 @@ package io.quorate.client;
 import io.quorate.api.quorate.GroupSettings;
 import java.time.Duration;
 
-/// The owner and the limits of a group, for [Groups#create] and [Groups#configure]. What is not set
-/// stays as the group has it. The object is immutable.
+/// The owner, the limits and the replicas of a group, for [Groups#create] and [Groups#configure].
+/// What is not set stays as the group has it. The object is immutable.
 public final class GroupOptions {
   /// Sets nothing.
   public static final GroupOptions NONE = new GroupOptions(GroupSettings.newBuilder());
@@ -27,6 +27,17 @@ public final class GroupOptions {
   /// @param bytes negative for no quota; 0 for that of each node's flags
   public GroupOptions quota(long bytes) {
     return new GroupOptions(settings.toBuilder().setQuotaBytes(bytes));
+  }
+
+  /// The number of voters. The cluster chooses their nodes, and spreads them over the zones. A
+  /// smaller cluster has a voter on each node.
+  ///
+  /// @param count at most 9; 0 for the voters of `default`
+  public GroupOptions replicas(int count) {
+    if (count < 0) {
+      throw new IllegalArgumentException("the number of replicas must not be negative: " + count);
+    }
+    return new GroupOptions(settings.toBuilder().setReplicas(count));
   }
 
   /// Compacts older history automatically.

@@ -12,10 +12,12 @@ import java.time.Duration;
 /// @param retainedRevisions the revisions that automatic compactions keep; 0 if they go by age, or
 ///   if there are none
 /// @param callsPerSecond at this node, in about the last ten seconds, rounded up
+/// @param replicas as in [GroupOptions#replicas]
 public record GroupUsage(
     GroupStatus status,
     String owner,
     long quotaBytes,
     Duration retention,
     long retainedRevisions,
-    int callsPerSecond) {}
+    int callsPerSecond,
+    int replicas) {}

@@ -150,7 +150,8 @@ public final class Groups {
                 each.getSettings().getQuotaBytes(),
                 Duration.ofMillis(each.getSettings().getRetentionMillis()),
                 each.getSettings().getRetentionRevisions(),
-                each.getCallsPerSecond()))
+                each.getCallsPerSecond(),
+                each.getSettings().getReplicas()))
         .toList();
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.api.MemberPromoteRequest;
 import io.quorate.api.MemberRemoveRequest;
 import io.quorate.api.MemberUpdateRequest;
 import io.quorate.api.quorate.ChangesRequest;
+import io.quorate.api.quorate.DrainMemberRequest;
 import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.client.core.CallError;
@@ -18,7 +19,7 @@ import java.util.List;
 /// that would lose the quorum is refused, and the message says why and what to do.
 ///
 /// Nodes before version 0.3.0 refuse all changes with `UNIMPLEMENTED`. An etcd server lacks only
-/// [#replace] and [#changes].
+/// [#replace], [#drain], [#undrain], [#changes] and [#placement].
 public final class Membership {
   private final Calls calls;
 
@@ -97,6 +98,34 @@ public final class Membership {
         ReplaceMemberRequest.newBuilder().setMember(member).addAllPeerUrls(peerUrls).build();
     var response = calls.write(MembersGrpc.getReplaceMethod(), request);
     return new Replacement(response.getOldId(), response.getNewId());
+  }
+
+  /// Begins to move the leaders and replicas of a member to other nodes. It stays a learner of
+  /// `default`, and forwards calls. [#placement] shows the progress. The call can be repeated. It
+  /// is refused if too few nodes would remain.
+  ///
+  /// @param member its name, or its id in hexadecimal
+  /// @return its id
+  public long drain(String member) {
+    return mark(member, false);
+  }
+
+  /// Lets a drained member have replicas again.
+  ///
+  /// @return its id
+  public long undrain(String member) {
+    return mark(member, true);
+  }
+
+  private long mark(String member, boolean undoes) {
+    var request = DrainMemberRequest.newBuilder().setMember(member).setUndo(undoes).build();
+    return calls.write(MembersGrpc.getDrainMethod(), request).getId();
+  }
+
+  /// Returns the zones of the nodes and the nodes of the groups, together with the [#changes].
+  public Placement placement() {
+    var request = ChangesRequest.getDefaultInstance();
+    return Placement.of(calls.read(MembersGrpc.getChangesMethod(), request));
   }
 
   /// Returns the state of each node and the changes under way, as one node knows them. It needs no

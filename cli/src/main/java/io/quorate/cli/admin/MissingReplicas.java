@@ -1,0 +1,54 @@
+package io.quorate.cli.admin;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.store.command.GroupEntry;
+import java.util.List;
+
+/// Serves a command that asks each node about one group. With placement, it is no problem that a
+/// node has no replica of that group.
+final class MissingReplicas {
+  private static final String NO_REPLICA = "no replica of the group";
+
+  private final String group;
+  private int excused;
+
+  MissingReplicas(String group) {
+    this.group = group;
+  }
+
+  /// Whether a node has failed only because the group is placed on other nodes.
+  boolean excuses(QuorateClient node, QuorateException failure) {
+    boolean isExcused =
+        String.valueOf(failure.getMessage()).contains(NO_REPLICA)
+            && (excused > 0 || usesPlacement(node.inGroup(GroupEntry.DEFAULT)));
+    excused += isExcused ? 1 : 0;
+    return isExcused;
+  }
+
+  private static boolean usesPlacement(QuorateClient node) {
+    try {
+      return !node.membership().placement().groups().isEmpty();
+    } catch (QuorateException e) {
+      return seesPlacedGroup(node); // only root may ask for the placement
+    }
+  }
+
+  private static boolean seesPlacedGroup(QuorateClient node) {
+    try {
+      return node.groups().listUsage().stream().anyMatch(usage -> usage.replicas() > 0);
+    } catch (QuorateException e) {
+      return false;
+    }
+  }
+
+  /// Has a message if all endpoints were excused, so that the command has done nothing.
+  List<String> problems(QuorateClient all) {
+    return excused < all.addresses().size()
+        ? List.of()
+        : List.of(
+            ("no endpoint has a replica of the group %s: name all nodes in --endpoints, or leave"
+                    + " the option out")
+                .formatted(group));
+  }
+}
