@@ -73,6 +73,11 @@ public final class PlanOptions {
       description = "Replicate a state machine in each run (default: in some).")
   boolean machines;
 
+  @Option(
+      names = "--placement",
+      description = "Place groups on some of the nodes, in zones, in each run. Includes --changes.")
+  boolean placement;
+
   public void check() {
     if (protocol != null && !Protocols.names().contains(protocol)) {
       throw new IllegalArgumentException(
@@ -97,6 +102,7 @@ public final class PlanOptions {
               case TRANSACTIONS -> transactions;
               case USERS -> users;
               case MACHINES -> machines;
+              case PLACEMENT -> placement;
             })
         .toList();
   }

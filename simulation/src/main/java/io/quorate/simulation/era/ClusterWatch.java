@@ -16,6 +16,7 @@ import io.quorate.simulation.watch.JournalFrames;
 import io.quorate.simulation.watch.PeerFrames;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.zab.ZabWatch;
+import io.quorate.store.directory.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ public final class ClusterWatch implements Watch {
   private final Set<Long> released = new TreeSet<>();
 
   private final Set<Long> removed = new TreeSet<>();
+
+  /// The latest plan of each node, with placement.
+  private final Map<Long, ClusterPlan> plans = new TreeMap<>();
 
   /// Groups from this number on may be deleted.
   private int firstDeletable = Integer.MAX_VALUE;
@@ -155,6 +159,16 @@ public final class ClusterWatch implements Watch {
     group(group.number()).onTurn(node, group, digest);
   }
 
+  @Override
+  @SuppressWarnings("ReferenceEquality") // a store replaces its plan with each change
+  public void onPlan(long node, ClusterPlan plan) {
+    if (plans.put(node, plan) != plan) {
+      plan.groups()
+          .forEach((number, its) ->
+              group(number).onPlanned(its.confirmed(), plan.placement(number).voters()));
+    }
+  }
+
   // Events of the groups
 
   /// A group has begun, or has decided a stop-sign.
@@ -171,7 +185,7 @@ public final class ClusterWatch implements Watch {
     if (before == null) {
       return;
     }
-    checkSuccession(group.number(), before, era);
+    checkSuccession(group, before, era);
     if (group.number() == Node.DEFAULT_GROUP) {
       before.members().stream()
           .filter(id -> !era.isMember(id))
@@ -188,8 +202,9 @@ public final class ClusterWatch implements Watch {
     }
   }
 
-  /// N3: a new voter was a learner, and only a command takes a vote away.
-  private void checkSuccession(int group, Era before, Era era) {
+  /// N3: a new voter was a learner, and only a command or the placer takes a vote away.
+  private void checkSuccession(GroupWatch watched, Era before, Era era) {
+    int group = watched.number();
     for (var voter : era.voters()) {
       check(
           before.isMember(voter),
@@ -201,7 +216,9 @@ public final class ClusterWatch implements Watch {
     }
     for (var voter : before.voters()) {
       check(
-          era.voters().contains(voter) || released.contains(voter.node()),
+          era.voters().contains(voter)
+              || released.contains(voter.node())
+              || watched.isDisplaced(before, voter),
           "N3",
           "era %d of group %d drops the voter %s, which no command has taken out",
           era.number(),
@@ -224,10 +241,15 @@ public final class ClusterWatch implements Watch {
   }
 
   /// N2: a member's replica is not deleted.
-  void onDeleted(GroupWatch group, long node) {
+  ///
+  /// @param addedIn the era that added the replica; 0 if that is not known
+  void onDeleted(GroupWatch group, long node, long addedIn) {
     coverage.record("replica deleted");
     if (group.number() < firstDeletable) {
-      checkUnneeded(group, node, Era::members, "N2", "deletes its replica");
+      // The node may be a member again, with a later replica.
+      Function<Era, List<ReplicaId>> needed =
+          era -> era.members().stream().filter(id -> addedIn == 0 || id.era() <= addedIn).toList();
+      checkUnneeded(group, node, needed, "N2", "deletes its replica");
     }
   }
 
@@ -282,6 +304,12 @@ public final class ClusterWatch implements Watch {
   /// The newest era of a group that has begun.
   public Era era(int group) {
     return group(group).eras().getLast().era;
+  }
+
+  /// Whether the newest era of a group names a node.
+  public boolean isMember(int group, long node) {
+    var eras = group(group).eras();
+    return !eras.isEmpty() && eras.getLast().names(node);
   }
 
   /// The highest term of each group that must still exist, with the number of its era.

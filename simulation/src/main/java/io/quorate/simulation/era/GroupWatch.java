@@ -22,10 +22,13 @@ import io.quorate.simulation.watch.JournalFrames;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.watch.Watch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +57,21 @@ final class GroupWatch implements Watch {
     long compared;
 
     long term;
-    boolean isDeleted;
+
+    /// The era that added its latest replica; 0 before its first turn.
+    long addedIn;
+
+    /// The same for the latest replica that it has deleted; 0 if there is none.
+    long deletedUpTo;
+
+    /// Only a replica that a later era has added may follow a deleted one. It inherits nothing.
+    void onDeleted() {
+      deletedUpTo = Math.max(deletedUpTo, Math.max(1, addedIn));
+      era = null;
+      durablePast = 0;
+      applied = 0;
+      compared = 0;
+    }
   }
 
   /// Hashing reads the whole state, so all nodes do it only at multiples of this index.
@@ -65,6 +82,9 @@ final class GroupWatch implements Watch {
   private final Coverage coverage;
   private final List<WatchedEra> eras = new ArrayList<>();
   private final Map<Long, Holder> holders = new TreeMap<>();
+
+  /// The voters that a plan has wanted to go, by the number of their era.
+  private final Map<Long, Set<ReplicaId>> displaced = new TreeMap<>();
 
   GroupWatch(int number, ClusterWatch cluster, Coverage coverage) {
     this.number = number;
@@ -139,6 +159,18 @@ final class GroupWatch implements Watch {
     cluster.onEra(this, before, era);
   }
 
+  /// A node's plan wants these voters after an era.
+  void onPlanned(Era confirmed, Set<Long> voters) {
+    // A first era is confirmed before any replica has begun it.
+    var ofEra = displaced.computeIfAbsent(confirmed.number(), _ -> new TreeSet<>());
+    confirmed.voters().stream().filter(id -> !voters.contains(id.node())).forEach(ofEra::add);
+  }
+
+  /// Whether a plan has wanted a voter of an era to go.
+  boolean isDisplaced(Era era, ReplicaId voter) {
+    return displaced.getOrDefault(era.number(), Collections.emptySet()).contains(voter);
+  }
+
   // Protocol machines
 
   @Override
@@ -146,7 +178,12 @@ final class GroupWatch implements Watch {
     var holder = of(node);
     var entered = known(node, era);
     check(entered.names(node), "C10", "node %x takes part in %s of group %d", node, era, number);
-    check(!holder.isDeleted, "N2", "node %x opens its deleted replica of group %d", node, number);
+    check(
+        requireNonNull(era.memberOn(node)).era() > holder.deletedUpTo,
+        "N2",
+        "node %x opens its deleted replica of group %d",
+        node,
+        number);
     check(
         era.number() >= holder.durableEra,
         "C12",
@@ -266,8 +303,8 @@ final class GroupWatch implements Watch {
       }
       case JournalFrames.ERA_START, JournalFrames.CHECKPOINT -> onEntered(node, Era.CODEC.read(in));
       case JournalFrames.DELETED -> {
-        of(node).isDeleted = true;
-        cluster.onDeleted(this, node);
+        of(node).onDeleted();
+        cluster.onDeleted(this, node, of(node).addedIn);
       }
       default -> {}
     }
@@ -388,6 +425,7 @@ final class GroupWatch implements Watch {
         node,
         holder.term,
         term);
+    holder.addedIn = group.replica().id().era();
     holder.applied = applied;
     holder.term = Math.max(holder.term, term);
     if (group.replica().isAsleep()) {

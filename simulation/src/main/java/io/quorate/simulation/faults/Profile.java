@@ -42,6 +42,30 @@ public enum Profile {
         : new Drawing(draw, nodes, mayLose, hasLeases, from, until).faults();
   }
 
+  /// Draws the losses of whole zones: all hosts of one lose power, or are cut off from the others.
+  ///
+  /// @param zones the numbers of the hosts in each zone
+  public List<Planned> drawZoneLosses(Draw draw, List<List<Integer>> zones, long from, long until) {
+    var losses = new ArrayList<Planned>();
+    if (this == CALM || draw.chance(0.3)) {
+      return losses;
+    }
+    for (long time = from + draw.delay(3 * SECOND); time < until; time += draw.delay(5 * SECOND)) {
+      var zone = draw.pick(zones);
+      long length = Math.min(draw.delay(3 * SECOND), until - time);
+      if (draw.chance(0.5)) {
+        losses.add(new Planned(time, new Fault.Split(zone, Way.BOTH, length)));
+      } else {
+        for (int host : zone) {
+          var loss = draw.pick(List.of(SimulatedDisk.Loss.values()));
+          losses.add(new Planned(time, new Fault.Crash(new Who.Numbered(host), 0, loss, length)));
+        }
+      }
+      time += length;
+    }
+    return losses;
+  }
+
   private interface Maker {
     Fault make();
   }

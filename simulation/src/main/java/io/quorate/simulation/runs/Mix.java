@@ -32,6 +32,9 @@ final class Mix {
   /// phase 1 of Multi-Paxos needs a round trip per message.
   private static final long FAR_MESSAGE = 200_000;
 
+  /// The share of runs with placement.
+  private static final double PLACING = 0;
+
   final List<Part> parts = new ArrayList<>();
 
   /// Null without a [KeyWorkload].
@@ -54,6 +57,9 @@ final class Mix {
 
   final Operator.Habits habits;
 
+  /// Null without placement.
+  final @Nullable Placing placing;
+
   /// The permanent one-way delay between nodes in nanoseconds.
   final long distance;
 
@@ -63,10 +69,15 @@ final class Mix {
   /// @param mayChange false for a run without the checks that an [Operator] needs
   /// @param isForMachine whether a user's machine is the only workload
   Mix(Plan plan, Draw draw, boolean mayChange, boolean isForMachine) {
-    offer(plan, Part.CHANGES, draw.chance(0.25) && mayChange);
+    var ofPlacement = new Draw(~plan.seed()).split().split();
+    boolean mayPlace = mayChange && !isForMachine && plan.nodes() == 0;
+    boolean places =
+        (ofPlacement.chance(PLACING) && mayPlace) || plan.required().contains(Part.PLACEMENT);
+    offer(plan, Part.CHANGES, (draw.chance(0.25) && mayChange) || places);
     offer(plan, Part.TRANSACTIONS, draw.chance(0.2) && !isForMachine);
     offer(plan, Part.USERS, draw.chance(0.15) && !isForMachine);
     offer(plan, Part.MACHINES, isForMachine || new Draw(~plan.seed()).split().chance(0.1));
+    offer(plan, Part.PLACEMENT, places);
     boolean hasMachine = parts.contains(Part.MACHINES);
     boolean changes = parts.contains(Part.CHANGES);
     boolean sharesGroups = parts.contains(Part.TRANSACTIONS) || parts.contains(Part.USERS);
@@ -89,7 +100,8 @@ final class Mix {
     protocols.put(focus, plan.protocol().name());
 
     int drawn = draw.chance(0.6) ? 3 : draw.chance(0.6) ? 5 : draw.chance(0.6) ? 1 : 4;
-    int nodes = plan.nodes() == 0 ? drawn : plan.nodes();
+    int nodes = plan.nodes() != 0 ? plan.nodes() : places ? 5 + ofPlacement.below(4) : drawn;
+    placing = places ? Placing.draw(ofPlacement, groups) : null;
     spares = !changes ? 0 : nodes == 1 ? 3 : nodes < 5 ? 2 : 1;
     int learners = nodes >= 4 && draw.chance(0.4) ? 1 : 0;
     int voters = nodes - learners;
@@ -101,7 +113,8 @@ final class Mix {
         new Operator.Habits(
             changes && draw.chance(0.25),
             options.leaseMillis() > 0 || (changes && draw.chance(0.2)),
-            needed > 0);
+            needed > 0,
+            placing);
 
     distance = sometimes(draw, parts.isEmpty() ? 100 : 30);
     flush = sometimes(draw, parts.isEmpty() ? 50 : 15);
@@ -150,6 +163,8 @@ final class Mix {
   @Override
   public String toString() {
     return "%s founders, groups %s, keys in %s, with %s"
-        .formatted(settings.nodes(), protocols, groupOfKeys == null ? "none" : groupOfKeys, parts);
+            .formatted(
+                settings.nodes(), protocols, groupOfKeys == null ? "none" : groupOfKeys, parts)
+        + (placing == null ? "" : ", " + placing);
   }
 }

@@ -38,12 +38,20 @@ final class Operator {
   /// After this time without faults, no change may be left.
   private static final long REPAIR = 60 * SECOND;
 
+  /// With placement, a cluster of this size loses no member, so that replicas can still move.
+  private static final int FEWEST_FOR_PLACEMENT = 4;
+
   /// What the operator of one run may do.
   ///
   /// @param autoJoin whether empty nodes join without a command
   /// @param leases whether it sets leader leases; then no clock may jump
   /// @param quorums whether it sets quorum sizes; then it loses no disk
-  record Habits(boolean autoJoin, boolean leases, boolean quorums) {}
+  /// @param placing null if it leaves each group on all nodes
+  record Habits(boolean autoJoin, boolean leases, boolean quorums, @Nullable Placing placing) {
+    boolean losesDisks() {
+      return !quorums && (placing == null || placing.isRedundant());
+    }
+  }
 
   private final SimulatedCluster cluster;
   private final World world;
@@ -94,7 +102,12 @@ final class Operator {
     offer(0.3, this::createGroup);
     offer(0.2, this::deleteGroup);
     offer(0.2, this::restoreGroup);
-    offer(habits.quorums ? 0 : 0.7, this::loseDisk);
+    offer(habits.losesDisks() ? 0.7 : 0, this::loseDisk);
+    var placing = habits.placing;
+    if (placing != null) {
+      offer(0.9, () -> setReplicas(placing.someReplicas(draw)));
+      offer(0.9, this::drain);
+    }
     commands.add(this::switchGroup);
   }
 
@@ -216,7 +229,8 @@ final class Operator {
             : seen.getNodesCount() > 0 && draw.chance(0.3)
                 ? draw.pick(seen.getNodesList()).getId()
                 : anyMember().host.nodeId();
-    if (isFounderWaiting() || !losses.mayRemove(node)) {
+    boolean isSmall = habits.placing != null && cluster.members().size() <= FEWEST_FOR_PLACEMENT;
+    if (isSmall || isFounderWaiting() || !losses.mayRemove(node)) {
       return;
     }
     areFoundersUntouched = false;
@@ -351,7 +365,8 @@ final class Operator {
 
   private void createGroup() {
     var protocol = draw.pick(Protocols.names());
-    whenOver("group created", calls.create(anyMember(), TEMPORARY, protocol), () -> {});
+    int replicas = habits.placing == null ? 0 : habits.placing.someReplicas(draw);
+    whenOver("group created", calls.create(anyMember(), TEMPORARY, protocol, replicas), () -> {});
   }
 
   private void deleteGroup() {
@@ -385,6 +400,22 @@ final class Operator {
   private boolean isRestorePending() {
     return cluster.stores(GroupEntry.DEFAULT).stream()
         .anyMatch(store -> !store.groups().restores().pending().isEmpty());
+  }
+
+  // Placement
+
+  private void setReplicas(int replicas) {
+    var group = draw.pick(cluster.groups());
+    whenOver("replicas changed", calls.setReplicas(anyMember(), group, replicas), () -> {});
+  }
+
+  private void drain() {
+    var drained = seen.getNodesList().stream().filter(NodeState::getIsDrained).toList();
+    if (!drained.isEmpty() && draw.chance(0.5)) {
+      whenOver("drain undone", calls.undrain(anyMember(), draw.pick(drained).getId()), () -> {});
+    } else {
+      whenOver("node drained", calls.drain(anyMember(), anyMember().host.nodeId()), () -> {});
+    }
   }
 
   // Machines

@@ -35,7 +35,9 @@ public record Plan(
     /// Users who get rights and lose them.
     USERS,
     /// Copies of a user's state machine.
-    MACHINES;
+    MACHINES,
+    /// Groups on some of the nodes, in three zones. It includes [#CHANGES].
+    PLACEMENT;
 
     /// The option of `quorate sim` that requires it.
     public String option() {

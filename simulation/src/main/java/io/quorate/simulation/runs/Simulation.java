@@ -26,6 +26,7 @@ import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,15 +82,10 @@ public final class Simulation {
     if (checks == Checks.HISTORY) {
       world.replaceWatch(Watch.NONE);
     }
-    faults =
-        plan.profile()
-            .draw(
-                draw.split(),
-                world.hosts().size(),
-                mix.mayLose,
-                mix.habits.leases(),
-                mix.calm(),
-                mix.calm() + plan.faults());
+    if (mix.placing != null) {
+      cluster.useZones(mix.placing.deadAfter());
+    }
+    faults = drawFaults(draw.split());
     striking = new Faults(world);
     borders = new BorderFaults(world, striking, draw.split());
     operator =
@@ -100,6 +96,20 @@ public final class Simulation {
           machine != null ? machine : new MachineHistory<>(Digest.SUBJECT);
       workloads.add(MachineWorkload.of(cluster, draw.split(), history));
     }
+  }
+
+  private List<Planned> drawFaults(Draw draw) {
+    var profile = plan.profile();
+    int hosts = world.hosts().size();
+    long from = mix.calm();
+    long until = from + plan.faults();
+    var all =
+        new ArrayList<>(profile.draw(draw, hosts, mix.mayLose, mix.habits.leases(), from, until));
+    if (mix.placing != null) {
+      all.addAll(profile.drawZoneLosses(draw, cluster.hostsByZone(), from, until));
+      all.sort(Comparator.comparingLong(Planned::time));
+    }
+    return all;
   }
 
   /// A workload that has the cluster to itself is heavier.
@@ -165,7 +175,7 @@ public final class Simulation {
     world.trace().line(() -> "the seed draws " + mix);
     world.network().apart(mix.distance);
     slowDisks();
-    cluster.found(mix.protocols);
+    cluster.found(mix.protocols, mix.placing == null ? Map.of() : mix.placing.replicas());
     world.focusOn(cluster.numberOf(mix.focus));
     workloads.forEach(Workload::prepare);
     check(world.timeline().now() <= mix.calm(), "C16", "a new cluster is too slow");
@@ -215,6 +225,9 @@ public final class Simulation {
     checkTermsStay(terms);
     checkLeaders("at the end");
     cluster.checkEqual();
+    if (mix.placing != null) {
+      cluster.checkAtRest(mix.placing.deadAfter() + 2 * SECOND);
+    }
     workloads.forEach(Workload::runTrial);
   }
 

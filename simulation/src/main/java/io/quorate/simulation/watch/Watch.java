@@ -7,6 +7,7 @@ import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Status;
 import io.quorate.node.Group;
+import io.quorate.store.directory.ClusterPlan;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -49,4 +50,7 @@ public interface Watch {
   ///
   /// @param digest hashes the replica's state; empty if that holds a part of an entry
   default void onTurn(long node, Group<?> group, Supplier<OptionalLong> digest) {}
+
+  /// The plan of a node after a turn, in a cluster that uses placement.
+  default void onPlan(long node, ClusterPlan plan) {}
 }

@@ -17,10 +17,14 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.ConfigureGroupRequest;
+import io.quorate.api.quorate.ConfigureGroupResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.CreateGroupResponse;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
+import io.quorate.api.quorate.DrainMemberRequest;
+import io.quorate.api.quorate.DrainMemberResponse;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
@@ -84,8 +88,36 @@ public final class AdminCalls {
   }
 
   public AdminCall<CreateGroupResponse> create(Site at, String name, String protocol) {
+    return create(at, name, protocol, 0);
+  }
+
+  /// @param replicas 0 for a group that is not placed
+  public AdminCall<CreateGroupResponse> create(
+      Site at, String name, String protocol, int replicas) {
     var request = CreateGroupRequest.newBuilder().setName(name).setProtocol(protocol);
+    if (replicas > 0) {
+      request.getSettingsBuilder().setReplicas(replicas);
+    }
     return call(at, "quorate.v1.Groups/Create", request, CreateGroupResponse.parser());
+  }
+
+  public AdminCall<ConfigureGroupResponse> setReplicas(Site at, String name, int replicas) {
+    var request = ConfigureGroupRequest.newBuilder().setName(name);
+    request.getSettingsBuilder().setReplicas(replicas);
+    return call(at, "quorate.v1.Groups/Configure", request, ConfigureGroupResponse.parser());
+  }
+
+  public AdminCall<DrainMemberResponse> drain(Site at, long node) {
+    return drain(at, node, false);
+  }
+
+  public AdminCall<DrainMemberResponse> undrain(Site at, long node) {
+    return drain(at, node, true);
+  }
+
+  private AdminCall<DrainMemberResponse> drain(Site at, long node, boolean undo) {
+    var request = DrainMemberRequest.newBuilder().setMember(Long.toHexString(node)).setUndo(undo);
+    return call(at, "quorate.v1.Members/Drain", request, DrainMemberResponse.parser());
   }
 
   public AdminCall<DeleteGroupResponse> delete(Site at, String name, boolean force) {

@@ -8,8 +8,10 @@ import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
+import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.store.KvStore;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,8 @@ public final class SimulatedCluster {
 
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
+
+  private static final int ZONES = 3;
 
   public final KvMachines machines;
   public final ClusterWatch watch = new ClusterWatch();
@@ -47,6 +52,7 @@ public final class SimulatedCluster {
   public final AdminCalls calls;
   private final List<Site> sites = new ArrayList<>();
   private final List<String> groups = new ArrayList<>(List.of(GroupEntry.DEFAULT));
+  private boolean isPlacing;
 
   /// @param spares the number of hosts beside the founders
   public SimulatedCluster(
@@ -69,17 +75,46 @@ public final class SimulatedCluster {
     world.whenRemoved(host -> onRemoved(host.nodeId()));
   }
 
+  /// Puts the hosts into three zones, for a cluster that uses placement. Its checks then expect
+  /// each group only on the nodes that the rules of placement give it.
+  ///
+  /// @param deadAfter nanoseconds after which the replicas of a node that is down are replaced
+  public void useZones(long deadAfter) {
+    isPlacing = true;
+    machines.placeWith(host -> new PlacerTask.Settings(zoneOf(host), deadAfter));
+  }
+
+  public String zoneOf(SimulatedHost host) {
+    return "zone" + world.hosts().indexOf(host) % ZONES;
+  }
+
+  /// The numbers of the hosts in each zone, as [World#host] takes them.
+  public List<List<Integer>> hostsByZone() {
+    var numbers = IntStream.range(0, world.hosts().size()).boxed();
+    return List.copyOf(
+        numbers
+            .collect(
+                Collectors.groupingBy(
+                    n -> zoneOf(world.host(n)), TreeMap::new, Collectors.toList()))
+            .values());
+  }
+
   /// Starts the founders, and creates the groups beside `default`.
   ///
   /// @param protocols by the name of their group
   public void found(SequencedMap<String, String> protocols) {
+    found(protocols, Map.of());
+  }
+
+  /// @param replicas by name, for the groups that are placed
+  public void found(SequencedMap<String, String> protocols, Map<String, Integer> replicas) {
     world.startAll();
     if (protocols.size() > 1) {
       check(
           world.runUntil(this::supportsGroups, SECOND / 10, 10 * SECOND),
           "C16",
           "a new cluster does not raise its feature level");
-      createGroups(protocols);
+      createGroups(protocols, replicas);
     }
   }
 
@@ -89,9 +124,13 @@ public final class SimulatedCluster {
   }
 
   public void createGroups(SequencedMap<String, String> protocols) {
+    createGroups(protocols, Map.of());
+  }
+
+  private void createGroups(SequencedMap<String, String> protocols, Map<String, Integer> replicas) {
     protocols.forEach((name, protocol) -> {
       if (!groups.contains(name)) {
-        calls.await(calls.create(sites.getFirst(), name, protocol));
+        calls.await(calls.create(sites.getFirst(), name, protocol, replicas.getOrDefault(name, 0)));
         groups.add(name);
       }
     });
@@ -250,6 +289,10 @@ public final class SimulatedCluster {
       if (!call.isDone() || !isSettled(call.response(), members)) {
         return "%s answers %s".formatted(site, call.isDone() ? call.response() : call);
       }
+      var flaw = isPlacing ? new PlacementRules(this, call.response()).firstFlaw() : "";
+      if (!flaw.isEmpty()) {
+        return "%s, as %s answers %s".formatted(flaw, site, call.response());
+      }
     }
     for (var site : sites()) {
       long node = site.host.nodeId();
@@ -264,7 +307,8 @@ public final class SimulatedCluster {
     return "";
   }
 
-  /// Whether a list shows no change, and each group has given each node its listed role.
+  /// Whether a list shows no change, and each group has given each node its listed role. With
+  /// placement, [PlacementRules] checks the roles.
   private boolean isSettled(ChangesResponse changes, Set<Long> members) {
     var listed = new TreeSet<Long>();
     var voters = new TreeSet<Long>();
@@ -279,37 +323,69 @@ public final class SimulatedCluster {
     }
     return changes.getGroupsCount() == 0
         && listed.equals(members)
-        && groups.stream()
-            .map(group -> watch.era(numberOf(group)))
-            .allMatch(era ->
-                nodesOf(era.voters()).equals(voters) && nodesOf(era.members()).equals(listed));
+        && (isPlacing
+            || groups.stream()
+                .map(group -> watch.era(numberOf(group)))
+                .allMatch(era ->
+                    nodesOf(era.voters()).equals(voters) && nodesOf(era.members()).equals(listed)));
   }
 
-  private static Set<Long> nodesOf(List<ReplicaId> ids) {
+  static Set<Long> nodesOf(List<ReplicaId> ids) {
     return ids.stream().map(ReplicaId::node).collect(Collectors.toCollection(TreeSet::new));
   }
 
   public boolean hasBegunEverywhere() {
-    return members().stream()
-        .allMatch(host -> groups.stream().allMatch(group -> World.hasBegun(host, numberOf(group))));
+    return groups.stream()
+        .map(this::numberOf)
+        .allMatch(group -> holders(group).stream().allMatch(host -> World.hasBegun(host, group)));
   }
 
-  /// Whether all members have the same groups, and have applied the same entries of each.
+  /// The members that should have a replica of a group.
+  private List<SimulatedHost> holders(int group) {
+    boolean isEverywhere = !isPlacing || group == Node.DEFAULT_GROUP;
+    return members().stream()
+        .filter(host -> isEverywhere || watch.isMember(group, host.nodeId()))
+        .toList();
+  }
+
+  /// The numbers of the groups that any running member has.
+  private Set<Integer> openGroups() {
+    return members().stream()
+        .flatMap(host -> Stream.ofNullable(host.node()))
+        .flatMap(node -> node.groups().stream())
+        .map(Group::number)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Whether each member has exactly its groups, and all have applied the same entries of each.
   public boolean isCaughtUp() {
-    return world.areCaughtUp(members());
+    if (!isPlacing) {
+      return world.areCaughtUp(members());
+    }
+    return members().stream().allMatch(host -> host.isUp() && !machines.hasPendingDeletes(host))
+        && openGroups().stream().allMatch(this::isCaughtUp);
+  }
+
+  private boolean isCaughtUp(int group) {
+    var having = members().stream().filter(host -> World.progressOf(host).containsKey(group));
+    var holders = holders(group);
+    return having.toList().equals(holders)
+        && holders.stream().map(host -> World.progressOf(host).get(group)).distinct().count() == 1;
   }
 
   /// Whether each group has a quorum without any one member.
   public boolean hasSpareNode() {
     var intact = members().stream().map(SimulatedHost::nodeId).toList();
-    return requireNonNull(serving().host.node()).groups().stream()
-        .map(group -> group.replica().era())
-        .allMatch(era -> {
-          int majority = era.voters().size() / 2 + 1;
-          int chosen = Math.max(era.options().electing(), era.options().deciding());
-          return nodesOf(era.voters()).stream().filter(intact::contains).count()
-              > Math.max(majority, chosen);
-        });
+    return (isPlacing ? members() : List.of(serving().host))
+        .stream()
+            .flatMap(host -> requireNonNull(host.node()).groups().stream())
+            .map(group -> group.replica().era())
+            .allMatch(era -> {
+              int majority = era.voters().size() / 2 + 1;
+              int chosen = Math.max(era.options().electing(), era.options().deciding());
+              return nodesOf(era.voters()).stream().filter(intact::contains).count()
+                  > Math.max(majority, chosen);
+            });
   }
 
   /// C16: all members run, and reach the same state in each group.
@@ -321,19 +397,24 @@ public final class SimulatedCluster {
         world.runUntil(this::isCaughtUp, 10 * MILLISECOND, 10 * SECOND),
         "C16",
         "the members do not reach the same entries");
-    for (var group : requireNonNull(members().getFirst().node()).groups()) {
-      var digests = members().stream().map(host -> machines.of(host, group.number()).digest());
-      check(
-          digests.distinct().count() == 1,
-          "C16",
-          "the final states of group %d differ",
-          group.number());
+    for (int group : openGroups()) {
+      var digests = holders(group).stream().map(host -> machines.of(host, group).digest());
+      check(digests.distinct().count() == 1, "C16", "the final states of group %d differ", group);
     }
+  }
+
+  /// N8: no group begins a further era in this time.
+  public void checkAtRest(long nanos) {
+    var before = openGroups().stream().map(watch::era).toList();
+    world.run(nanos);
+    var after = openGroups().stream().map(watch::era).toList();
+    check(
+        before.equals(after), "N8", "replicas move without a cause, from %s to %s", before, after);
   }
 
   /// The stores of a group on all members that have opened it.
   public List<KvStore> stores(String group) {
-    return members().stream()
+    return holders(numberOf(group)).stream()
         .flatMap(host -> Stream.ofNullable(machines.all(host).get(numberOf(group))))
         .toList();
   }

@@ -386,6 +386,10 @@ public final class World {
 
   /// Called after each turn of a node.
   void onTurn(SimulatedHost host, Node<Outcome> node) {
+    var ofDefault = machines.all(host).get(Node.DEFAULT_GROUP);
+    if (ofDefault != null && ofDefault.plan().topology().isInUse()) {
+      watch.onPlan(node.id(), ofDefault.plan());
+    }
     for (var group : node.groups()) {
       watch.onTurn(node.id(), group, () -> machines.digest(host, group.number()));
     }
@@ -430,7 +434,7 @@ public final class World {
   }
 
   /// The applied index of each group of a running node.
-  private static Map<Integer, Long> progressOf(SimulatedHost host) {
+  static Map<Integer, Long> progressOf(SimulatedHost host) {
     var applied = new TreeMap<Integer, Long>();
     for (var group : requireNonNull(host.node()).groups()) {
       applied.put(group.number(), group.replica().applied());

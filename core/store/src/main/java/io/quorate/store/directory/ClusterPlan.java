@@ -115,6 +115,8 @@ public record ClusterPlan(
           learners.add(node);
         }
       }
+    } else {
+      learners.removeAll(topology.drained());
     }
     learners.removeAll(voters);
     return new Placement(voters, learners);

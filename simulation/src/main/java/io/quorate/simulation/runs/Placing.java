@@ -1,0 +1,40 @@
+package io.quorate.simulation.runs;
+
+import io.quorate.simulation.world.Draw;
+import io.quorate.store.command.GroupEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// How a run uses placement.
+///
+/// @param isRedundant whether no group asks for fewer than three replicas. Only then may a disk be
+///   lost
+/// @param deadAfter nanoseconds after which the replicas of a node that is down are replaced
+/// @param replicas those with which the groups beside `default` begin; 0 for one that is not placed
+record Placing(boolean isRedundant, long deadAfter, Map<String, Integer> replicas) {
+  private static final long MILLISECOND = 1_000_000;
+
+  static Placing draw(Draw draw, List<String> groups) {
+    boolean isRedundant = draw.chance(0.6);
+    var replicas = new TreeMap<String, Integer>();
+    for (var group : groups) {
+      if (!group.equals(GroupEntry.DEFAULT)) {
+        replicas.put(group, someReplicas(draw, isRedundant));
+      }
+    }
+    return new Placing(isRedundant, (long) (draw.magnitude(200, 3_000) * MILLISECOND), replicas);
+  }
+
+  /// Mostly 3; sometimes 0, which ends the placement of a group.
+  int someReplicas(Draw draw) {
+    return someReplicas(draw, isRedundant);
+  }
+
+  private static int someReplicas(Draw draw, boolean isRedundant) {
+    if (draw.chance(0.5)) {
+      return 3;
+    }
+    return draw.chance(0.2) ? 0 : isRedundant ? 3 + draw.below(3) : 1 + draw.below(5);
+  }
+}
