@@ -23,6 +23,7 @@ public final class KvHistory {
     private long end = NEVER;
     private @Nullable KvAnswer answer;
     private boolean refused;
+    private boolean isForwarded;
     private AlarmHistory.@Nullable Kind refusedFor;
 
     private Call(int number, KvRequest request, int life, long call) {
@@ -35,6 +36,15 @@ public final class KvHistory {
     public void onAnswer(long time, KvAnswer what) {
       end = time;
       answer = what;
+    }
+
+    /// The replica of another node has given the answer.
+    public void onForwarded() {
+      isForwarded = true;
+    }
+
+    boolean isForwarded() {
+      return isForwarded;
     }
 
     /// The call was refused: it never takes effect.

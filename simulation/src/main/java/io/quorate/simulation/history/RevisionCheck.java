@@ -294,11 +294,11 @@ public final class RevisionCheck {
     }
   }
 
-  /// The revision of one run of a node never decreases (C2).
+  /// The revision of one run of a node never decreases (C2). Forwarded calls show other nodes.
   private void checkRuns() {
     var byLife = new TreeMap<Integer, List<Call>>();
     for (var call : calls) {
-      if (call.answer() != null) {
+      if (call.answer() != null && !call.isForwarded()) {
         byLife.computeIfAbsent(call.run, life -> new ArrayList<>()).add(call);
       }
     }

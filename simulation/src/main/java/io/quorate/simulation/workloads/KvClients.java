@@ -181,6 +181,9 @@ public final class KvClients {
             public void onResponse(Bytes response) throws InvalidProtocolBufferException {
               var answer = KvWire.answer(request, response);
               call.onAnswer(host.trueTime(), answer);
+              if (KvWire.servingNode(response) != host.nodeId()) {
+                call.onForwarded();
+              }
               requests.onRevision(answer.revision());
               if (attempt > 1) {
                 world.coverage().record("answer to a second attempt");

@@ -31,6 +31,9 @@ final class KvWatchers {
   private static final long MILLISECOND = 1_000_000;
   private static final String ALL = "\0";
 
+  /// The bytes of a forwarded stream that may be on their way to a client that does not read.
+  private static final long FORWARDED_WINDOW = 256 << 10;
+
   private final World world;
   private final Caller caller;
   private final Draw draw;
@@ -244,6 +247,7 @@ final class KvWatchers {
       if (through != null && !through.ready) {
         world.coverage().record("watch of a slow client");
         through.ready = true;
+        through.unreadBytes = 0;
         through.tell(StreamRpc.Requests::onReady);
       }
     }
@@ -281,6 +285,9 @@ final class KvWatchers {
   private final class Through extends WatchCall {
     private final Client client;
 
+    /// The events that have arrived since the client stopped reading.
+    private long unreadBytes;
+
     Through(SimulatedHost host, Node<Outcome> node, Client client) {
       super(caller, world.trace(), host, node);
       this.client = client;
@@ -289,7 +296,11 @@ final class KvWatchers {
     @Override
     protected void take(WatchResponse response) {
       if (!ready && response.getEventsCount() > 0) {
-        throw new ViolationException("W7", "a client that reads nothing received events");
+        boolean isForwarded = response.getHeader().getMemberId() != host.nodeId();
+        if (unreadBytes >= (isForwarded ? FORWARDED_WINDOW : 0)) {
+          throw new ViolationException("W7", "a client that reads nothing received events");
+        }
+        unreadBytes += response.getSerializedSize();
       }
       if (client.stream == this) {
         client.take(response);

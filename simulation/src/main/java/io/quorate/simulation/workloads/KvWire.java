@@ -3,6 +3,7 @@ package io.quorate.simulation.workloads;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.quorate.api.CompactionResponse;
 import io.quorate.api.Compare;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
@@ -175,6 +176,11 @@ public final class KvWire {
       results.add(result(steps.get(i), answer.getResponses(i)));
     }
     return new KvAnswer(answer.getHeader().getRevision(), answer.getSucceeded(), results);
+  }
+
+  /// The node whose replica has given a response. Each response begins with the header.
+  static long servingNode(Bytes response) throws InvalidProtocolBufferException {
+    return CompactionResponse.parseFrom(response.asByteBuffer()).getHeader().getMemberId();
   }
 
   private static Result result(Step step, ResponseOp response) {

@@ -1,0 +1,206 @@
+package io.quorate.simulation;
+
+import static io.quorate.simulation.ChangeScenario.GROUP_A;
+import static io.quorate.simulation.ChangeScenario.GROUP_B;
+import static io.quorate.simulation.ChangeScenario.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.consensus.raft.Raft;
+import io.quorate.node.Node;
+import io.quorate.simulation.world.Site;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.PlanChange;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// The groups `a` and `b` are placed on nodes in three zones.
+class PlacementTest {
+  private static final long DEAD_AFTER = 6 * SECOND;
+
+  private static ChangeScenario placed(int nodes, int replicas) {
+    var scenario = new ChangeScenario(nodes, Raft.PROTOCOL);
+    scenario.cluster.useZones(DEAD_AFTER);
+    scenario.cluster.found(
+        ChangeScenario.groups(Raft.PROTOCOL), Map.of("a", replicas, "b", replicas));
+    scenario.write(scenario.site(1));
+    scenario.world.run(5 * SECOND); // until the cluster counts as healthy
+    scenario.settle();
+    return scenario;
+  }
+
+  /// A voter of `a` that does not lead `default`, so that the placer outlives it.
+  private static Site voterOfA(ChangeScenario scenario) {
+    return scenario.voters(GROUP_A).stream()
+        .map(node -> requireNonNull(scenario.cluster.siteOf(node)))
+        .filter(site -> !site.host.equals(scenario.world.leader()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Site placer(ChangeScenario scenario) {
+    return requireNonNull(
+        scenario.cluster.siteOf(requireNonNull(scenario.world.leader()).nodeId()));
+  }
+
+  private static ClusterPlan plan(ChangeScenario scenario) {
+    return scenario.cluster.machines.of(placer(scenario).host, Node.DEFAULT_GROUP).plan();
+  }
+
+  private static int replicasOn(Site site) {
+    return Scenario.nodeOf(site.host).groups().size() - 1;
+  }
+
+  @Test
+  void newNodeGetsItsShare() {
+    var scenario = placed(3, 3);
+    var added = scenario.site(4);
+
+    scenario.calls.await(scenario.calls.add(scenario.site(1), added, false));
+    scenario.join(added);
+
+    scenario.verify();
+    assertThat(replicasOn(added)).isEqualTo(1);
+    scenario.cluster.checkAtRest(3 * SECOND);
+  }
+
+  @Test
+  void deadNodeIsReplacedAfterTheDeadTime() {
+    var scenario = placed(5, 3);
+    var dead = voterOfA(scenario);
+    long node = dead.host.nodeId();
+
+    dead.host.switchOff();
+    scenario.world.run(DEAD_AFTER - SECOND);
+    assertThat(scenario.voters(GROUP_A)).contains(node);
+    scenario.world.run(6 * SECOND);
+
+    assertThat(scenario.voters(GROUP_A)).hasSize(3).doesNotContain(node);
+    assertThat(plan(scenario).isMember(node)).isTrue();
+    dead.host.switchOn();
+    scenario.verify();
+  }
+
+  @Test
+  void noVoterIsReplacedWhileAThirdIsDown() {
+    var scenario = placed(6, 3);
+    var before = plan(scenario).topology();
+    var dead = voterOfA(scenario);
+    var other =
+        scenario.cluster.sites(Site.Use.MEMBER).stream()
+            .filter(site -> !scenario.voters(GROUP_A).contains(site.host.nodeId()))
+            .filter(site -> !site.equals(placer(scenario)))
+            .findFirst()
+            .orElseThrow();
+
+    dead.host.switchOff();
+    other.host.switchOff();
+    scenario.world.run(2 * DEAD_AFTER);
+    assertThat(plan(scenario).topology()).isEqualTo(before);
+
+    other.host.switchOn();
+    scenario.until("it is replaced", () -> !scenario.voters(GROUP_A).contains(dead.host.nodeId()));
+  }
+
+  @Test
+  void deadVoterStaysWithoutASubstitute() {
+    var scenario = placed(4, 4);
+
+    voterOfA(scenario).host.switchOff();
+    scenario.world.run(2 * DEAD_AFTER);
+
+    assertThat(scenario.voters(GROUP_A)).hasSize(4);
+  }
+
+  @Test
+  void nodeThatIsDownGetsNoReplica() {
+    var scenario = placed(5, 3);
+    var down = voterOfA(scenario);
+    down.host.switchOff();
+    scenario.world.run(3 * SECOND);
+
+    scenario.calls.await(scenario.calls.create(placer(scenario), "c", "raft", 5));
+    scenario.world.run(SECOND);
+
+    assertThat(plan(scenario).placement(GROUP_B + 1).voters())
+        .hasSize(4)
+        .doesNotContain(down.host.nodeId());
+  }
+
+  @Test
+  void groupsSurviveTheLossOfAnyZone() {
+    var scenario = placed(7, 3);
+
+    for (var zone : scenario.cluster.hostsByZone()) {
+      var lost = zone.stream().map(scenario.world::host).filter(host -> host.isUp()).toList();
+      lost.forEach(host -> host.switchOff());
+      scenario.world.run(4 * SECOND);
+      scenario.write(scenario.cluster.serving());
+      lost.forEach(host -> host.switchOn());
+      scenario.settle();
+    }
+
+    scenario.verify();
+  }
+
+  @Test
+  void drainEmptiesANodeUntilItIsUndone() {
+    var scenario = placed(4, 3);
+    var drained = voterOfA(scenario);
+
+    scenario.calls.await(scenario.calls.drain(drained, drained.host.nodeId()));
+    scenario.verify();
+    assertThat(replicasOn(drained)).isZero();
+    assertThat(scenario.voters(Node.DEFAULT_GROUP)).doesNotContain(drained.host.nodeId());
+
+    scenario.write(drained);
+    scenario.calls.await(scenario.calls.undrain(drained, drained.host.nodeId()));
+    scenario.verify();
+    assertThat(replicasOn(drained)).isPositive();
+  }
+
+  @Test
+  void drainIsRefusedIfTooFewNodesRemain() {
+    var scenario = placed(4, 4);
+
+    var call = scenario.calls.drain(scenario.site(1), scenario.id(2));
+    scenario.until("it is answered", call::isOver);
+
+    assertThat(call.toString()).contains("the groups need 4 nodes");
+  }
+
+  @Test
+  void removalKeepsTheRedundancy() {
+    var scenario = placed(5, 3);
+    var removed = voterOfA(scenario);
+    long node = removed.host.nodeId();
+
+    var call = scenario.beginRemoval(placer(scenario), removed);
+    scenario.until(
+        "it is removed",
+        () -> {
+          assertThat(scenario.voters(GROUP_A)).hasSizeGreaterThanOrEqualTo(3);
+          return call.isDone();
+        });
+
+    scenario.cluster.onRemoved(node);
+    scenario.verify();
+  }
+
+  @Test
+  void staleMoveHasNoEffect() {
+    var scenario = placed(5, 3);
+    var earlier = plan(scenario).placement(GROUP_A).voters();
+    scenario.calls.await(scenario.calls.drain(scenario.site(1), voterOfA(scenario).host.nodeId()));
+    scenario.settle();
+    var before = plan(scenario).topology();
+
+    var stale = new PlanChange.Move(GROUP_A, earlier, new TreeSet<>(List.of(earlier.first())));
+    scenario.propose(
+        placer(scenario), Node.DEFAULT_GROUP, new PlanChange.Place(List.of(stale)).command());
+
+    assertThat(plan(scenario).topology()).isEqualTo(before);
+  }
+}
