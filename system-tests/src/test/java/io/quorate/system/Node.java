@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 
 /// A connection to one node that uses etcd's API directly.
 public final class Node implements AutoCloseable {
+  /// In place of a group: calls name none, like those of etcd's clients.
+  public static final String UNNAMED = "";
+
   private static final int SECONDS = 5;
 
   private final ManagedChannel channel;
@@ -34,6 +37,9 @@ public final class Node implements AutoCloseable {
 
   /// A connection whose calls go to a group.
   public static Node at(String endpoint, String group) {
+    if (group.equals(UNNAMED)) {
+ return at(endpoint);
+}
     var headers = new Metadata();
     headers.put(Metadata.Key.of(Headers.GROUP, Metadata.ASCII_STRING_MARSHALLER), group);
     return new Node(

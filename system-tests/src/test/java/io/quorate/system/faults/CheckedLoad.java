@@ -16,7 +16,7 @@ import org.awaitility.Awaitility;
 
 /// Writers, readers and a watch at all nodes of a cluster, also at those that are added later. No
 /// acknowledged write may be lost, no linearizable read may be stale, and all nodes must end with
-/// equal data. Nobody else may write to the group `default`.
+/// equal data. Nobody else may write to the group.
 final class CheckedLoad implements AutoCloseable {
   private static final int SHARED_KEYS = 5;
 
@@ -24,6 +24,7 @@ final class CheckedLoad implements AutoCloseable {
   private static final int PROGRESS = 100;
 
   private final Cluster cluster;
+  private final String group;
   private final long seed;
   private final Ledger ledger = new Ledger();
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -31,8 +32,13 @@ final class CheckedLoad implements AutoCloseable {
   private final Thread watching;
   private volatile boolean over;
 
-  /// Starts the writers, and half as many readers.
+  /// Starts the writers, and half as many readers, in the group `default`.
   CheckedLoad(Cluster cluster, int writers, long seed) {
+    this(cluster, Node.UNNAMED, writers, seed);
+  }
+
+  CheckedLoad(Cluster cluster, String group, int writers, long seed) {
+    this.group = group;
     this.cluster = cluster;
     this.seed = seed;
     for (int i = 0; i < writers; i++) {
@@ -43,7 +49,7 @@ final class CheckedLoad implements AutoCloseable {
       int number = i;
       threads.execute(() -> read(number));
     }
-    watch = new WatchFromTheStart(cluster, ledger, new Random(seed - 100));
+    watch = new WatchFromTheStart(cluster, group, ledger, new Random(seed - 100));
     watching = Thread.ofPlatform().start(watch::run);
   }
 
@@ -100,7 +106,7 @@ final class CheckedLoad implements AutoCloseable {
 
     Node any(Random choices) {
       while (nodes.size() < cluster.size()) {
-        nodes.add(Node.at(cluster.endpoint(nodes.size() + 1)));
+        nodes.add(Node.at(cluster.endpoint(nodes.size() + 1), group));
       }
       return nodes.get(choices.nextInt(nodes.size()));
     }
@@ -136,7 +142,7 @@ final class CheckedLoad implements AutoCloseable {
   }
 
   private int checkedHash(int node) {
-    try (var client = Node.at(cluster.endpoint(node))) {
+    try (var client = Node.at(cluster.endpoint(node), group)) {
       Awaitility.await("node " + node + " answers a linearizable read")
           .atMost(Cluster.PATIENCE)
           .ignoreException(StatusRuntimeException.class)

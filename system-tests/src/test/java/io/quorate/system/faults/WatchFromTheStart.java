@@ -16,12 +16,14 @@ final class WatchFromTheStart {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   private final Cluster cluster;
+  private final String group;
   private final Ledger ledger;
   private final Random choices;
   private volatile long seen;
   private volatile @Nullable String ended;
 
-  WatchFromTheStart(Cluster cluster, Ledger ledger, Random choices) {
+  WatchFromTheStart(Cluster cluster, String group, Ledger ledger, Random choices) {
+ this.group = group;
     this.cluster = cluster;
     this.ledger = ledger;
     this.choices = choices;
@@ -41,7 +43,7 @@ final class WatchFromTheStart {
   void run() {
     while (!Thread.currentThread().isInterrupted() && ended == null) {
       int node = 1 + choices.nextInt(cluster.size());
-      try (var client = Node.at(cluster.endpoint(node));
+      try (var client = Node.at(cluster.endpoint(node), group);
           var call = WatchCall.open(client)) {
         call.send(WatchCall.of("\0").setRangeEnd(ALL).setStartRevision(seen + 1).setPrevKv(true));
         while (!call.isOver()) {
