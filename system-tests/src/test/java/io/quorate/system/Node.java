@@ -38,8 +38,8 @@ public final class Node implements AutoCloseable {
   /// A connection whose calls go to a group.
   public static Node at(String endpoint, String group) {
     if (group.equals(UNNAMED)) {
- return at(endpoint);
-}
+      return at(endpoint);
+    }
     var headers = new Metadata();
     headers.put(Metadata.Key.of(Headers.GROUP, Metadata.ASCII_STRING_MARSHALLER), group);
     return new Node(

@@ -171,7 +171,8 @@ class PlacementIT {
     assertThat(cluster.command("defrag", "--group=orders").success().lines()).hasSize(1 + 3);
 
     var voters = IntStream.of(votersOf(cluster, "orders")).boxed().toList();
-    int other = IntStream.rangeClosed(1, NODES).filter(n -> !voters.contains(n)).min().orElseThrow();
+    int other =
+        IntStream.rangeClosed(1, NODES).filter(n -> !voters.contains(n)).min().orElseThrow();
     cluster.command("move-leader", "n" + voters.getFirst(), "--group=orders").success();
     assertThat(cluster.command("move-leader", "n" + other, "--group=orders").err())
         .contains("does not vote in the group orders");

@@ -23,7 +23,7 @@ final class WatchFromTheStart {
   private volatile @Nullable String ended;
 
   WatchFromTheStart(Cluster cluster, String group, Ledger ledger, Random choices) {
- this.group = group;
+    this.group = group;
     this.cluster = cluster;
     this.ledger = ledger;
     this.choices = choices;
