@@ -54,6 +54,21 @@ class PlacementTest {
   }
 
   @Test
+  void votersLieInDifferentZones() {
+    var scenario = placed(5, 3);
+
+    var topology = plan(scenario).topology();
+    for (int group : List.of(GROUP_A, GROUP_B)) {
+      assertThat(scenario.voters(group)).map(topology::zoneOf).hasSize(3).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void movesComeToRest() {
+    placed(7, 3).cluster.checkAtRest(3 * SECOND);
+  }
+
+  @Test
   void newNodeGetsItsShare() {
     var scenario = placed(3, 3);
     var added = scenario.site(4);
