@@ -108,6 +108,9 @@ public final class Group<R> {
   /// Barriers that the replica was asked for, by the number of their [ReadId].
   private final Map<Long, RequestId> openBarriers = new TreeMap<>();
 
+  /// How many groups each node has last said that it leads. Only in the group `default`.
+  private final Map<Long, Long> ledGroups = new TreeMap<>();
+
   private final Set<RequestId> openLeaseRequests = new TreeSet<>();
   private final List<Runnable> progressListeners = new ArrayList<>();
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
@@ -339,6 +342,10 @@ public final class Group<R> {
     leadersStayUntil = Math.max(leadersStayUntil, clock.getAsLong() + nanos);
   }
 
+  Map<Long, Long> ledGroups() {
+    return ledGroups;
+  }
+
   /// Until then, a node has asked to keep the leaders of all groups.
   long leadersStayUntil() {
     return leadersStayUntil;
@@ -463,6 +470,7 @@ public final class Group<R> {
       case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Ping _ -> replica.wake();
+      case GroupMessage.Leading(long groups) -> ledGroups.put(from.node(), groups);
       case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);

@@ -84,6 +84,9 @@ sealed interface GroupMessage {
   /// @param report in a format of the services
   record Activity(long number, Bytes report) implements GroupMessage {}
 
+  /// The number of groups that the sender leads. Sent in the group `default`.
+  record Leading(long groups) implements GroupMessage {}
+
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
@@ -106,6 +109,7 @@ sealed interface GroupMessage {
       case Positions _ -> 19;
       case AskActivity _ -> 20;
       case Activity _ -> 21;
+      case Leading _ -> 23;
     };
   }
 
@@ -158,6 +162,7 @@ sealed interface GroupMessage {
             }
             case AskTransfer(long node) -> out.u64(node);
             case AskActivity(long number) -> out.varint(number);
+            case Leading(long groups) -> out.varint(groups);
             case Activity(long number, var report) -> {
               out.varint(number);
               out.bytes(report);
@@ -201,6 +206,7 @@ sealed interface GroupMessage {
             case 19 -> new Positions(in.count(), positions(in));
             case 20 -> new AskActivity(in.count());
             case 21 -> new Activity(in.count(), in.bytes());
+            case 23 -> new Leading(in.count());
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// the numbers differ by one, and never back and forth. The group `default` counts, but stays where
 /// it is, because operators place it.
 ///
+/// With placement, no node sees all leaders. So each tells the others its own number.
+///
 /// Groups that sleep are handed over, too. That wakes each of them once, for a few seconds. If they
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
 /// their clients wait.
@@ -80,6 +82,9 @@ final class LeaderSpread<R> {
   private void turn() {
     waitForNext();
     long now = node.now();
+    if (node.usesPlacement()) {
+      node.group().sendToOthers(new GroupMessage.Leading(led(node.id(), false)));
+    }
     if (node.groups().stream().anyMatch(each -> each.replica().isImpaired())) {
       node.keepLeaders(TROUBLE_NANOS);
     }
@@ -97,12 +102,12 @@ final class LeaderSpread<R> {
   private void handOverOne() {
     long here = led(node.id(), false);
     var others =
-        node.group().replica().voters().stream()
+        node.group().replica().era().members().stream()
             .filter(each -> each.node() != node.id())
-            .sorted(Comparator.comparingLong(each -> led(each.node(), false)))
+            .sorted(Comparator.comparingLong(each -> ledByOther(each.node())))
             .toList();
     for (var other : others) {
-      long there = led(other.node(), false);
+      long there = ledByOther(other.node());
       var chosen = here - there < 2 ? null : choose(other.node());
       if (chosen != null) {
         var to = requireNonNull(chosen.replica().era().memberOn(other.node()));
@@ -111,6 +116,14 @@ final class LeaderSpread<R> {
         return;
       }
     }
+  }
+
+  /// A report may be a few seconds old. The groups on this node show more recent hand-overs.
+  private long ledByOther(long other) {
+    long seen = led(other, false);
+    return node.usesPlacement()
+        ? Math.max(seen, node.group().ledGroups().getOrDefault(other, Long.MAX_VALUE))
+        : seen;
   }
 
   private long led(long by, boolean isOnlyAwake) {

@@ -509,6 +509,12 @@ public final class Node<R> implements Scheduler {
     return roster == null ? group().replica().isLearner(node) : roster.learners().contains(node);
   }
 
+  /// Whether a node may lack groups for good.
+  boolean usesPlacement() {
+    var roster = peers.roster();
+    return roster != null && roster.usesPlacement();
+  }
+
   /// Whether a node is this one, or has an open link and is not known to be down.
   public boolean isReachable(long node) {
     return node == id() || (detector.isReachable(node) && !peers.isGone(node));

@@ -10,9 +10,11 @@ import java.util.SortedMap;
 /// @param nodes all nodes that are not removed
 /// @param disks the data directories that belong to their ids, as far as they are known
 /// @param learners the nodes that have the role of a learner
+/// @param usesPlacement whether a node may lack groups for good
 public record Roster(
     List<Members.Member> nodes,
     SortedMap<Long, DiskId> disks,
     NavigableSet<Long> learners,
     NavigableSet<Long> leaving,
-    NavigableSet<Long> removed) {}
+    NavigableSet<Long> removed,
+    boolean usesPlacement) {}

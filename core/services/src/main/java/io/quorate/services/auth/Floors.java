@@ -1,9 +1,11 @@
 package io.quorate.services.auth;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
+import io.quorate.services.commit.Parties;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.groups.GroupKeeper;
@@ -29,6 +31,7 @@ public final class Floors {
   private final Node<Outcome> node;
   private final ServedGroup ofDefault;
   private final GroupKeeper groups;
+  private final Parties parties;
 
   /// The groups that this node leads, and whose floor it is raising.
   private final Set<Integer> raising = new TreeSet<>();
@@ -41,7 +44,8 @@ public final class Floors {
   private boolean isPlanned;
 
   /// @param ofDefault that of the group `default`
-  public Floors(ServedGroup ofDefault, GroupKeeper groups) {
+  public Floors(ServedGroup ofDefault, GroupKeeper groups, Parties parties) {
+    this.parties = parties;
     this.node = ofDefault.node();
     this.ofDefault = ofDefault;
     this.groups = groups;
@@ -105,8 +109,7 @@ public final class Floors {
   }
 
   private void raise(GroupServices group, Runnable then, Consumer<RpcError> failed) {
-    var floor = new Floor(policy().version(), policy().isEnabled());
-    var command = Command.of(Command.Type.RAISE_FLOOR, Floor.CODEC.encode(floor)).encode();
+    var command = raising();
     var call = step(then, failed);
     group
         .served()
@@ -115,6 +118,11 @@ public final class Floors {
             Failure.NO_USERS_YET,
             call,
             () -> group.group().propose(command, call));
+  }
+
+  private Bytes raising() {
+    var floor = new Floor(policy().version(), policy().isEnabled());
+    return Command.of(Command.Type.RAISE_FLOOR, Floor.CODEC.encode(floor)).encode();
   }
 
   private static Callback<Outcome> step(Runnable then, Consumer<RpcError> failed) {
@@ -132,20 +140,20 @@ public final class Floors {
   /// Continues when all groups have a floor of at least this node's present version.
   public void whenRaised(Runnable then, Consumer<RpcError> failed) {
     groups.whenCurrent(() -> {
-      if (!groups.isComplete()) {
-        failed.accept(unfinished("this node lacks a replica of some groups"));
-        return;
-      }
+      var numbers = new TreeSet<Integer>();
+      groups.all().stream().filter(this::isLow).forEach(group -> numbers.add(group.number()));
+      groups.unserved().forEach(entry -> numbers.add(entry.number()));
       var missed = new ArrayList<String>();
       Countdown.forAll(
-          groups.all().stream().filter(this::isLow).toList(),
-          (group, done) ->
+          List.copyOf(numbers),
+          (number, done) ->
               raise(
-                  group,
+                  number,
                   done,
                   _ -> {
-                    if (ofDefault.store().groups().exists(group.number())) {
-                      missed.add(group.name());
+                    var name = ofDefault.store().groups().nameOf(number);
+                    if (name != null) {
+                      missed.add(name);
                     }
                     done.run();
                   }),
@@ -158,6 +166,15 @@ public final class Floors {
             }
           });
     });
+  }
+
+  private void raise(int number, Runnable then, Consumer<RpcError> failed) {
+    var here = groups.numbered(number);
+    if (here == null || groups.lacks(number)) {
+      parties.proposeElsewhere(number, raising(), step(then, failed));
+    } else {
+      raise(here, then, failed);
+    }
   }
 
   private static RpcError unfinished(String why) {

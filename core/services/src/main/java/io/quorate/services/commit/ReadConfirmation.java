@@ -4,13 +4,11 @@ import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Result;
 import io.quorate.services.commit.TransactionCommit.Share;
-import io.quorate.store.commit.SeenRange;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Commits a transaction across groups that only reads. The groups confirm the reads in parallel,
@@ -18,20 +16,18 @@ import java.util.function.Consumer;
 /// locked, then all reads saw the state at the start of the commit.
 final class ReadConfirmation {
   private final Result result;
-  private final BooleanSupplier isAbandoned;
 
   /// By the number of the group.
   private final Map<Integer, Long> revisions = new TreeMap<>();
 
   private boolean hasFailed;
 
-  private ReadConfirmation(BooleanSupplier isAbandoned, Result result) {
-    this.isAbandoned = isAbandoned;
+  private ReadConfirmation(Result result) {
     this.result = result;
   }
 
-  static void begin(List<Share> shares, BooleanSupplier isAbandoned, Result result) {
-    var confirmation = new ReadConfirmation(isAbandoned, result);
+  static void begin(List<Share> shares, Result result) {
+    var confirmation = new ReadConfirmation(result);
     Countdown.forAll(shares, confirmation::begin, () -> result.onCommitted(confirmation.revisions));
   }
 
@@ -50,9 +46,9 @@ final class ReadConfirmation {
         };
     share
         .group()
-        .group()
-        .barrier(
-            Callback.of(index -> confirm(share, then), why -> fail(() -> result.onFailure(why))));
+        .take(
+            new Step.Confirm(share.part().reads()),
+            Callback.of(then, why -> fail(() -> result.onFailure(why))));
   }
 
   private void fail(Runnable answer) {
@@ -60,19 +56,5 @@ final class ReadConfirmation {
       hasFailed = true;
       answer.run();
     }
-  }
-
-  private void confirm(Share share, Consumer<Outcome> then) {
-    var store = share.group().store();
-    var reads = share.part().reads();
-    var guard = store.transactions().guard(SeenRange.keysOf(reads));
-    store.confirm(
-        reads,
-        isAbandoned,
-        outcome -> {
-          guard.close();
-          var by = guard.lockedBy();
-          then.accept(by == null ? outcome : new Outcome.Locked(by));
-        });
   }
 }

@@ -19,6 +19,8 @@ import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -67,11 +69,18 @@ final class TransactionAccess {
 
   /// The coordinator, if it exists.
   static List<String> groupsOf(ResolveTransactionRequest request, GroupDirectory groups) {
+    return coordinatorOf(request).stream()
+        .mapToObj(groups::nameOf)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /// Empty if the id is not valid.
+  static OptionalInt coordinatorOf(ResolveTransactionRequest request) {
     try {
-      var name = groups.nameOf(TransactionId.parse(request.getId()).coordinator());
-      return name == null ? List.of() : List.of(name);
+      return OptionalInt.of(TransactionId.parse(request.getId()).coordinator());
     } catch (IllegalArgumentException e) {
-      return List.of();
+      return OptionalInt.empty();
     }
   }
 

@@ -16,9 +16,7 @@ import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.commit.TransactionRecord.Participant;
-import io.quorate.store.commit.TransactionRecord.Reserved;
 import io.quorate.store.request.Failure;
-import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
@@ -35,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// client repeats the call at another node, both nodes may drive it: the first decision counts.
 final class TransactionCommit {
   /// A group's share in the transaction.
-  record Share(GroupServices group, TransactionPart part) {}
+  record Share(Party group, TransactionPart part) {}
 
   /// Takes the end of the transaction. One of its methods is called, once.
   interface Result {
@@ -56,7 +54,7 @@ final class TransactionCommit {
   private final SessionId.Sequence sequence;
   private final TransactionId id;
   private final List<Share> shares;
-  private final Share coordinator;
+  private final GroupServices coordinator;
   private final List<Share> participants;
   private final Result result;
 
@@ -69,38 +67,38 @@ final class TransactionCommit {
   private @Nullable CallFailure lost;
 
   /// @param shares the coordinator's first
-  TransactionCommit(Caller caller, SessionId.Sequence sequence, List<Share> shares, Result result) {
+  TransactionCommit(
+      Caller caller,
+      SessionId.Sequence sequence,
+      GroupServices coordinator,
+      List<Share> shares,
+      Result result) {
     this.caller = caller;
     this.sequence = sequence;
-    this.coordinator = shares.getFirst();
+    this.coordinator = coordinator;
     this.participants = shares.subList(1, shares.size());
     this.shares = shares;
     this.id =
-        new TransactionId(
-            coordinator.group.number(), sequence.session().number(), sequence.number());
+        new TransactionId(coordinator.number(), sequence.session().number(), sequence.number());
     this.result = result;
   }
 
-  void begin() {
-    if (shares.stream().anyMatch(this::hasLocks)) {
+  /// @param holds what the transaction holds in each group, by its number
+  void begin(Map<Integer, Step.Holds> holds) {
+    if (holds.values().stream().anyMatch(Step.Holds::hasLocks)) {
       // Claims may be waiting for these locks.
-      prepare(shares.stream().allMatch(this::isReserved));
+      prepare(holds.values().stream().allMatch(Step.Holds.RESERVATION::equals));
       return;
     }
-    var earlier = new ArrayList<>(coordinator.group.notices().pauses());
-    for (var share : participants) {
-      earlier.addAll(share.group.notices().claimsOn(() -> Footprint.of(share.part)));
-    }
-    Hold.afterAll(earlier, () -> prepare(false));
-  }
-
-  private boolean hasLocks(Share share) {
-    return share.group.store().transactions().holding(id) != null;
-  }
-
-  private boolean isReserved(Share share) {
-    return share.group.store().transactions().holding(id) instanceof Reserved held
-        && Footprint.of(share.part).isCoveredBy(new KeySet(held.ranges()));
+    var claimed =
+        participants.stream()
+            .filter(share -> holds.get(share.group.number()) == Step.Holds.NOTHING_BESIDE_CLAIMS)
+            .toList();
+    var pauses = coordinator.notices().pauses();
+    Countdown.forAll(
+        claimed,
+        (share, done) -> share.group.awaitClaims(Footprint.of(share.part), done),
+        () -> Hold.afterAll(pauses, () -> prepare(false)));
   }
 
   /// A transaction that has reserved all its keys waits for their readers instead of being aborted.
@@ -126,18 +124,13 @@ final class TransactionCommit {
               }
             },
             done);
-    var served = share.group.served();
-    served.authorize(
+    share.group.authorize(
         caller,
         command,
         call,
-        encoded -> {
-          if (waits) {
-            served.locks().propose(encoded, () -> hasLocks(share), call);
-          } else {
-            served.group().propose(encoded, call);
-          }
-        });
+        encoded ->
+            share.group.take(
+                waits ? new Step.ProposeReserved(id, encoded) : new Step.Propose(encoded), call));
   }
 
   /// The callback for one of several parallel commands.
@@ -170,9 +163,10 @@ final class TransactionCommit {
       int group = share.group.number();
       prepares.add(new Participant(group, requireNonNull(positions.get(group))));
     }
-    var request = Decide.CODEC.encode(new Decide(id.coordinator(), coordinator.part, prepares));
+    var request =
+        Decide.CODEC.encode(new Decide(id.coordinator(), shares.getFirst().part, prepares));
     var command = SessionService.command(Command.Type.TXN_DECIDE, sequence, request);
-    var served = coordinator.group.served();
+    var served = coordinator.served();
     var call =
         Callback.<Outcome>of(
             outcome -> {
@@ -194,7 +188,7 @@ final class TransactionCommit {
     }
     TransactionEnd.settle(
         caller,
-        coordinator.group,
+        coordinator,
         id,
         sequence.acknowledged(),
         Callback.of(this::onDecided, result::onFailure));
@@ -207,8 +201,8 @@ final class TransactionCommit {
       result.onRefused(outcome);
       return;
     }
-    if (hasLocks(coordinator)) {
-      TransactionEnd.finish(coordinator.group, id, 0, TransactionEnd.UNOBSERVED);
+    if (coordinator.store().transactions().holding(id) != null) {
+      TransactionEnd.finish(shares.getFirst().group, id, 0, TransactionEnd.UNOBSERVED);
     }
     if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
       commit(revision);
@@ -221,7 +215,7 @@ final class TransactionCommit {
 
   private void follow(Share participant, Callback<Outcome> call) {
     long position =
-        coordinator.group.store().transactions().decidedPosition(id, participant.group.number());
+        coordinator.store().transactions().decidedPosition(id, participant.group.number());
     TransactionEnd.finish(participant.group, id, position, call);
   }
 

@@ -1,30 +1,31 @@
 package io.quorate.services.commit;
 
 import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
 import io.quorate.node.Scheduler;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.groups.GroupKeeper;
-import io.quorate.services.rpc.Caller;
 import io.quorate.services.upkeep.GroupTasks;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands;
 import io.quorate.store.commit.TransactionRecord.Committed;
 import io.quorate.store.commit.TransactionRecord.Holding;
-import io.quorate.store.commit.TransactionRecord.Participant;
-import io.quorate.store.commit.TransactionRecord.Prepared;
+import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// Ends the transactions across groups whose node no longer drives them, and forgets decisions that
 /// no group needs. The leader of each group does this for the group.
 ///
-/// A node that joins or leaves may lead a group while it lacks the replica of a coordinator. The
-/// followers then end the transactions of that coordinator.
+/// A node of version 0.3.0 may lead a group while it lacks the replica of a coordinator, and
+/// forwards no step. So the followers also end the transactions of such a coordinator.
 public final class TransactionResolver {
   private static final long INTERVAL_NANOS = 500_000_000;
 
@@ -33,12 +34,15 @@ public final class TransactionResolver {
 
   private final Scheduler node;
   private final GroupKeeper groups;
+  private final Parties parties;
   private final GroupServices own;
 
   /// When this node first saw each transaction, or last tried to end it.
   private final Map<TransactionId, Long> since = new TreeMap<>();
 
-  public TransactionResolver(Scheduler node, GroupKeeper groups, GroupServices own) {
+  public TransactionResolver(
+      Scheduler node, GroupKeeper groups, Parties parties, GroupServices own) {
+    this.parties = parties;
     this.node = node;
     this.groups = groups;
     this.own = own;
@@ -74,7 +78,7 @@ public final class TransactionResolver {
   private boolean isInCharge(TransactionId id) {
     var leader = own.group().leadership().leader();
     return own.group().isLeader()
-        || (leader != null && !groups.isSurelyOn(id.coordinator(), leader.node()));
+        || (leader != null && !groups.surelyReaches(leader.node(), id.coordinator()));
   }
 
   private boolean isOverdue(TransactionId id) {
@@ -89,114 +93,93 @@ public final class TransactionResolver {
   /// Follows the coordinator's decision. If it is deleted, it has decided nothing that counts.
   private void resolve(Holding held) {
     var id = held.id();
-    groups.find(
+    parties.find(
         id.coordinator(),
-        why -> {},
+        () -> {},
         coordinator -> {
           if (coordinator == null) {
-            TransactionEnd.finish(own, id, 0, TransactionEnd.UNOBSERVED);
+            finish(id, 0);
             return;
           }
-          TransactionEnd.settle(
-              Caller.NODE,
-              coordinator,
-              id,
-              held.acknowledged(),
+          coordinator.take(
+              new Step.Settle(id, held.acknowledged(), own.number()),
               Callback.of(
                   outcome -> {
-                    if (!TransactionEnd.isOpen(outcome)) {
-                      var decided = coordinator.store().transactions();
-                      long position = decided.decidedPosition(id, own.number());
-                      TransactionEnd.finish(own, id, position, TransactionEnd.UNOBSERVED);
+                    if (outcome instanceof Outcome.Done decided) {
+                      finish(id, decided.position());
                     }
                   },
                   _ -> {}));
         });
   }
 
+  private void finish(TransactionId id, long position) {
+    TransactionEnd.finish(new LocalParty(own), id, position, TransactionEnd.UNOBSERVED);
+  }
+
   // Decisions
 
-  /// Looks at all participants, then forgets the decisions that they have followed.
+  /// Asks all participants, then forgets the decisions that they have followed.
   private void follow(List<Committed> decisions) {
-    var numbers = new TreeSet<Integer>();
-    decisions.forEach(each -> each.participants().forEach(one -> numbers.add(one.group())));
-    var states = new TreeMap<Integer, State>();
-    for (int number : numbers) {
-      look(
-          number,
-          state -> {
-            states.put(number, state);
-            if (states.size() == numbers.size()) {
-              forget(decisions, states);
-            }
-          });
+    var byGroup = new TreeMap<Integer, List<Step.Decided>>();
+    var followed = new LinkedHashSet<TransactionId>();
+    for (var decision : decisions) {
+      followed.add(decision.id());
+      boolean isOverdue = isOverdue(decision.id());
+      for (var each : decision.participants()) {
+        byGroup
+            .computeIfAbsent(each.group(), _ -> new ArrayList<>())
+            .add(new Step.Decided(decision.id(), each.position(), isOverdue));
+      }
     }
+    Countdown.forAll(
+        List.copyOf(byGroup.entrySet()),
+        (group, done) ->
+            findOpen(
+                group.getKey(),
+                group.getValue(),
+                open -> {
+                  open.forEach(each -> followed.remove(each.id()));
+                  done.run();
+                }),
+        () -> forget(List.copyOf(followed)));
   }
 
-  /// A participant, as far as this node knows it after a barrier.
-  private sealed interface State {
-    record Open(GroupServices services) implements State {}
-
-    record Deleted() implements State {}
-
-    record Unknown() implements State {}
-  }
-
-  private void look(int number, Consumer<State> then) {
-    groups.find(
+  /// Passes on the prepares that a participant may still hold: all if it does not answer, and none
+  /// if it is deleted.
+  private void findOpen(
+      int number, List<Step.Decided> prepares, Consumer<List<Step.Decided>> then) {
+    Runnable silent = () -> then.accept(prepares);
+    parties.find(
         number,
-        why -> then.accept(new State.Unknown()),
-        services -> {
-          if (services == null) {
-            then.accept(new State.Deleted());
-            return;
+        silent,
+        participant -> {
+          if (participant == null) {
+            then.accept(List.of());
+          } else {
+            participant.take(
+                new Step.FindHeld(prepares),
+                Callback.of(answer -> then.accept(heldOf(prepares, answer)), _ -> silent.run()));
           }
-          services
-              .group()
-              .barrier(
-                  Callback.of(
-                      _ -> then.accept(new State.Open(services)),
-                      _ -> then.accept(new State.Unknown())));
         });
   }
 
-  private void forget(List<Committed> decisions, Map<Integer, State> states) {
-    var followed = new ArrayList<TransactionId>();
-    for (var decision : decisions) {
-      boolean isOverdue = isOverdue(decision.id());
-      boolean isFollowed = true;
-      for (var each : decision.participants()) {
-        var state = states.getOrDefault(each.group(), new State.Unknown());
-        isFollowed &= hasFollowed(decision.id(), each, state, isOverdue);
-      }
-      if (isFollowed) {
-        followed.add(decision.id());
-      }
+  private static List<Step.Decided> heldOf(List<Step.Decided> prepares, Outcome answer) {
+    if (!(answer instanceof Outcome.Done(_, var isHeld))) {
+      return prepares;
     }
+    return IntStream.range(0, prepares.size())
+        .filter(place -> isHeld.at(place) != 0)
+        .mapToObj(prepares::get)
+        .toList();
+  }
+
+  private void forget(List<TransactionId> followed) {
     if (!followed.isEmpty()) {
       var request = TransactionCommands.FORGET_CODEC.encode(followed);
       own.group()
           .propose(
               Command.of(Command.Type.TXN_FORGET, request).encode(), TransactionEnd.UNOBSERVED);
     }
-  }
-
-  /// A participant forgets a transaction when it ends. So it has followed the decision if it no
-  /// longer holds the prepare that the decision names.
-  private static boolean hasFollowed(
-      TransactionId id, Participant participant, State state, boolean isOverdue) {
-    return switch (state) {
-      case State.Deleted _ -> true;
-      case State.Unknown _ -> false;
-      case State.Open(var services) -> {
-        boolean isHeld =
-            services.store().transactions().holding(id) instanceof Prepared held
-                && held.position() == participant.position();
-        if (isHeld && isOverdue) {
-          TransactionEnd.finish(services, id, participant.position(), TransactionEnd.UNOBSERVED);
-        }
-        yield !isHeld;
-      }
-    };
   }
 }

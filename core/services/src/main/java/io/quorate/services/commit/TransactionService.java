@@ -10,9 +10,9 @@ import io.quorate.api.quorate.ReserveResponse;
 import io.quorate.api.quorate.ReservedPart;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
+import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Share;
 import io.quorate.services.contention.Hold;
 import io.quorate.services.etcd.EtcdServices;
@@ -24,6 +24,7 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.command.Command;
@@ -56,20 +57,21 @@ public final class TransactionService {
                   Scope.CLUSTER,
                   call -> TransactionAccess.toCommit(call.metadata(), call.request()))
               .auditGroups(TransactionAccess::groupsOf)
-              .needsReplicas(
-                  request -> request.getPartsList().stream().map(GroupPart::getGroup).toList())
+              .needsReplica((request, numberOf) ->
+                  numberOf.apply(coordinatorOf(request.getPartsList(), GroupPart::getGroup)))
               .unaryWithBytes(TransactionService::commit),
           ApiMethod.of(
                   TransactionsGrpc.getReserveMethod(),
                   Scope.CLUSTER,
                   call -> TransactionAccess.toReserve(call.request()))
               .auditGroups(TransactionAccess::groupsOf)
-              .needsReplicas(
-                  request -> request.getPartsList().stream().map(ReservedPart::getGroup).toList())
+              .needsReplica((request, numberOf) ->
+                  numberOf.apply(coordinatorOf(request.getPartsList(), ReservedPart::getGroup)))
               .unaryWithBytes(TransactionService::reserve));
 
   private final ServedGroup served;
   private final GroupKeeper groups;
+  private final Parties parties;
   private final TransactionLatencies latencies;
   private final EtcdServices.Settings settings;
 
@@ -77,12 +79,19 @@ public final class TransactionService {
   public TransactionService(
       ServedGroup served,
       GroupKeeper groups,
+      Parties parties,
       TransactionLatencies latencies,
       EtcdServices.Settings settings) {
     this.latencies = latencies;
     this.served = served;
     this.groups = groups;
+    this.parties = parties;
     this.settings = settings;
+  }
+
+  /// The group whose name comes first. A node with its replica drives the transaction.
+  private static <P> String coordinatorOf(List<P> parts, Function<P, String> nameOf) {
+    return parts.stream().map(nameOf).sorted().findFirst().orElse("");
   }
 
   static void refuse(String why, Rpc.Reply reply) {
@@ -112,7 +121,7 @@ public final class TransactionService {
   /// What a transaction does in a group.
   private interface Reader<P, T> {
     /// Returns null and fails the call if the part is not valid.
-    @Nullable T read(P part, GroupServices group);
+    @Nullable T read(P part, Party group);
   }
 
   /// Finds the groups of all parts, and reads the parts in the order of the groups' names.
@@ -144,7 +153,7 @@ public final class TransactionService {
       Consumer<List<T>> then) {
     while (!left.isEmpty()) {
       var name = left.firstKey();
-      var group = groups.named(name);
+      var group = parties.named(name, reply::isCancelled);
       if (group == null) {
         whenOpen(name, reply, () -> collect(left, found, reader, reply, then));
         return;
@@ -162,7 +171,13 @@ public final class TransactionService {
   private void whenOpen(String name, Rpc.Reply reply, Runnable then) {
     groups.find(
         name,
-        why -> reply.fail(why),
+        why -> {
+          if (why == CallFailure.NO_REPLICA && parties.named(name, reply::isCancelled) != null) {
+            then.run();
+          } else {
+            reply.fail(why);
+          }
+        },
         group -> {
           if (group == null) {
             // Another code than for the session, which this call has reached.
@@ -206,51 +221,102 @@ public final class TransactionService {
   ///   groups one always commits
   private void begin(
       CommitRequest request, Rpc.Metadata metadata, List<Share> shares, Rpc.Reply reply) {
-    var answer = new Answer(request, shares, reply);
+    var coordinator = coordinator(shares.getFirst().group(), reply);
+    if (coordinator == null) {
+      return;
+    }
+    var answer = new Answer(request, coordinator.served(), shares, reply);
     boolean isGone = request.getPartsList().stream().anyMatch(this::hasReadAnotherGroup);
     if (metadata.sequence() == null && shares.stream().allMatch(each -> each.part().isReadOnly())) {
       if (isGone) {
         answer.onConflict();
       } else {
-        ReadConfirmation.begin(shares, reply::isCancelled, answer);
+        ReadConfirmation.begin(shares, answer);
       }
       return;
     }
-    for (var share : shares) {
-      if (!share.group().quota().admits(share.part().writes(), reply)) {
-        return;
-      }
-    }
     admit(
         metadata,
-        shares.stream().map(Share::group).toList(),
+        coordinator,
         reply,
         sequence -> {
-          var commit = new TransactionCommit(metadata.caller(), sequence, shares, answer);
-          if (isGone) {
-            commit.giveUp();
+          var commit =
+              new TransactionCommit(metadata.caller(), sequence, coordinator, shares, answer);
+          inspect(
+              idOf(coordinator, sequence),
+              shares,
+              reply,
+              isGone ? _ -> commit.giveUp() : commit::begin);
+        });
+  }
+
+  /// Returns null and fails the call if the replica has moved away since the call was routed.
+  private static @Nullable GroupServices coordinator(Party first, Rpc.Reply reply) {
+    if (first instanceof LocalParty local) {
+      return local.group();
+    }
+    reply.fail(CallFailure.NO_REPLICA);
+    return null;
+  }
+
+  private static TransactionId idOf(GroupServices coordinator, SessionId.Sequence sequence) {
+    return new TransactionId(coordinator.number(), sequence.session().number(), sequence.number());
+  }
+
+  /// Continues if all groups have room for their parts. Otherwise the first refusal fails the call.
+  ///
+  /// @param then takes what the transaction holds in each group, by its number
+  private static void inspect(
+      TransactionId id,
+      List<Share> shares,
+      Rpc.Reply reply,
+      Consumer<Map<Integer, Step.Holds>> then) {
+    var holds = new TreeMap<Integer, Step.Holds>();
+    var refusals = new ArrayList<RpcError>();
+    Countdown.forAll(
+        shares,
+        (share, done) -> {
+          var refusal =
+              Rpc.Reply.of(
+                  _ -> {},
+                  (code, text) -> {
+                    refusals.add(new RpcError(code, text));
+                    done.run();
+                  });
+          share
+              .group()
+              .inspect(
+                  id,
+                  share.part(),
+                  refusal,
+                  held -> {
+                    holds.put(share.group().number(), held);
+                    done.run();
+                  });
+        },
+        () -> {
+          if (refusals.isEmpty()) {
+            then.accept(holds);
           } else {
-            commit.begin();
+            refusals.getFirst().sendTo(reply);
           }
         });
   }
 
   /// Whether the group was deleted after the reads, and created again with the same name.
   private boolean hasReadAnotherGroup(GroupPart part) {
-    var group = groups.named(part.getGroup());
-    return part.getNumber() != 0 && group != null && group.number() != part.getNumber();
+    var number = groups.numberOf(part.getGroup());
+    return part.getNumber() != 0 && number.isPresent() && number.getAsInt() != part.getNumber();
   }
 
-  /// Continues if the session of the call can decide a transaction over these groups.
-  ///
-  /// @param all in the order of their names
+  /// Continues if the session of the call can decide a transaction, and store its outcome.
   private void admit(
       Rpc.Metadata metadata,
-      List<GroupServices> all,
+      GroupServices coordinator,
       Rpc.Reply reply,
       Consumer<SessionId.Sequence> then) {
     var sequence = metadata.sequence();
-    var coordinator = all.getFirst();
+
     if (sequence == null) {
       refuse("a transaction that writes needs the metadata " + Headers.SESSION, reply);
     } else if (sequence.session().cluster() == served.node().members().cluster()
@@ -270,11 +336,10 @@ public final class TransactionService {
       var call = coordinator.served().replyTo(reply);
       Runnable begin =
           () -> {
-            var full = lackOfRoom(metadata.caller(), sequence, all);
-            if (full == null) {
-              whenSupported(all, reply, () -> then.accept(sequence));
+            if (sessions.hasRoom(metadata.caller(), sequence)) {
+              then.accept(sequence);
             } else {
-              reply.fail(full);
+              reply.fail(Failure.TOO_MANY_ANSWERS);
             }
           };
       sessions.admit(
@@ -284,47 +349,18 @@ public final class TransactionService {
     }
   }
 
-  /// Why a transaction must not lock more keys or store its outcome now; null if it may.
-  private static @Nullable Failure lackOfRoom(
-      Caller caller, SessionId.Sequence sequence, List<GroupServices> all) {
-    if (!all.getFirst().served().sessions().hasRoom(caller, sequence)) {
-      return Failure.TOO_MANY_ANSWERS;
-    }
-    boolean isFull = all.stream().anyMatch(group -> group.store().transactions().isFull());
-    return isFull ? Failure.TOO_MANY_TRANSACTIONS : null;
-  }
-
-  private void whenSupported(List<GroupServices> all, Rpc.Reply reply, Runnable then) {
-    var behind =
-        all.stream()
-            .filter(each -> !FeatureLevel.TRANSACTIONS.isReachedAt(each.store().featureLevel()))
-            .toList();
-    if (behind.isEmpty()) {
-      then.run();
-      return;
-    }
-    var next = behind.getFirst().served();
-    next.whenSupported(
-        FeatureLevel.TRANSACTIONS,
-        Failure.NO_TRANSACTIONS_YET,
-        next.replyTo(reply),
-        () -> whenSupported(behind, reply, then));
-  }
-
   private final class Answer implements TransactionCommit.Result {
     private final CommitRequest request;
+    private final ServedGroup coordinator;
     private final List<Share> shares;
     private final Rpc.Reply reply;
     private final long start = served.node().now();
 
-    Answer(CommitRequest request, List<Share> shares, Rpc.Reply reply) {
+    Answer(CommitRequest request, ServedGroup coordinator, List<Share> shares, Rpc.Reply reply) {
+      this.coordinator = coordinator;
       this.request = request;
       this.shares = shares;
       this.reply = reply;
-    }
-
-    private ServedGroup coordinator() {
-      return shares.getFirst().group().served();
     }
 
     @Override
@@ -336,7 +372,7 @@ public final class TransactionService {
       }
       var response =
           CommitResponse.newBuilder()
-              .setHeader(coordinator().header(byGroup.firstEntry().getValue()))
+              .setHeader(coordinator.header(byGroup.firstEntry().getValue()))
               .setCommitted(true);
       request
           .getPartsList()
@@ -347,13 +383,13 @@ public final class TransactionService {
     @Override
     public void onConflict() {
       latencies.onEnd(false, served.node().now() - start);
-      var header = coordinator().header(coordinator().store().revision());
+      var header = coordinator.header(coordinator.store().revision());
       reply.complete(CommitResponse.newBuilder().setHeader(header));
     }
 
     @Override
     public void onRefused(Outcome outcome) {
-      coordinator().answer(outcome, reply);
+      coordinator.answer(outcome, reply);
     }
 
     @Override
@@ -364,7 +400,7 @@ public final class TransactionService {
 
   // Reservations
 
-  private record Reservation(GroupServices group, List<KeyRange> ranges) {}
+  private record Reservation(Party group, List<KeyRange> ranges) {}
 
   private void reserve(
       Rpc.Metadata metadata, ReserveRequest request, Bytes bytes, Rpc.Reply reply) {
@@ -394,34 +430,39 @@ public final class TransactionService {
                     .filter(metadata.caller().permit().rights().writable(group.number())::covers)
                     .toList()),
         reply,
-        all ->
-            admit(
-                metadata,
-                all.stream().map(Reservation::group).toList(),
-                reply,
-                sequence -> {
-                  var id =
-                      new TransactionId(
-                          all.getFirst().group.number(),
-                          sequence.session().number(),
-                          sequence.number());
-                  Hold.afterAll(
-                      earlierThan(id, all),
-                      () -> reserve(metadata.caller(), id, sequence.acknowledged(), all, reply));
-                }));
+        all -> beginReservation(metadata, all, reply));
   }
 
-  /// What a reservation has to wait for. A repeated call does not wait, because claims may be
-  /// waiting for its locks.
-  private static List<Hold> earlierThan(TransactionId id, List<Reservation> all) {
-    var earlier = new ArrayList<Hold>();
-    if (all.getFirst().group.store().transactions().holding(id) == null) {
-      earlier.addAll(all.getFirst().group.notices().pauses());
-      for (var each : all) {
-        earlier.addAll(each.group.notices().claimsOn(() -> Footprint.writing(each.ranges)));
-      }
+  private void beginReservation(Rpc.Metadata metadata, List<Reservation> all, Rpc.Reply reply) {
+    var coordinator = coordinator(all.getFirst().group, reply);
+    if (coordinator == null) {
+      return;
     }
-    return earlier;
+    var shares = all.stream().map(each -> new Share(each.group, TransactionPart.EMPTY)).toList();
+    admit(
+        metadata,
+        coordinator,
+        reply,
+        sequence -> {
+          var id = idOf(coordinator, sequence);
+          Runnable reserving =
+              () -> reserve(metadata.caller(), id, sequence.acknowledged(), all, reply);
+          inspect(id, shares, reply, _ -> awaitEarlier(coordinator, id, all, reserving));
+        });
+  }
+
+  /// A repeated call does not wait, because claims may be waiting for its locks.
+  private static void awaitEarlier(
+      GroupServices coordinator, TransactionId id, List<Reservation> all, Runnable then) {
+    if (coordinator.store().transactions().holding(id) != null) {
+      then.run();
+      return;
+    }
+    var pauses = coordinator.notices().pauses();
+    Countdown.forAll(
+        all,
+        (each, done) -> each.group.awaitClaims(Footprint.writing(each.ranges), done),
+        () -> Hold.afterAll(pauses, then));
   }
 
   /// Reserves in the order of the groups' names, so that transactions cannot deadlock.
@@ -438,19 +479,17 @@ public final class TransactionService {
         Command.of(
             Command.Type.TXN_RESERVE,
             Reserve.CODEC.encode(new Reserve(id, acknowledged, next.ranges)));
-    next.group
-        .served()
-        .propose(
-            caller,
-            command,
-            ServedGroup.replyTo(
-                reply,
-                outcome -> {
-                  if (outcome instanceof Outcome.Done) {
-                    reserve(caller, id, acknowledged, left.subList(1, left.size()), reply);
-                  } else {
-                    next.group.served().answer(outcome, reply);
-                  }
-                }));
+    var call =
+        ServedGroup.replyTo(
+            reply,
+            outcome -> {
+              if (outcome instanceof Outcome.Done) {
+                reserve(caller, id, acknowledged, left.subList(1, left.size()), reply);
+              } else {
+                served.answer(outcome, reply);
+              }
+            });
+    next.group.authorize(
+        caller, command, call, encoded -> next.group.take(new Step.ProposeUnlocked(encoded), call));
   }
 }

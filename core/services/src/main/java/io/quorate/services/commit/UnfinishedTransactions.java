@@ -42,6 +42,7 @@ public final class UnfinishedTransactions {
               .unary(UnfinishedTransactions::list),
           ApiMethod.of(TransactionsGrpc.getResolveMethod(), Scope.CLUSTER, _ -> Demand.ANY_USER)
               .auditGroups(TransactionAccess::groupsOf)
+              .needsReplica((request, _) -> TransactionAccess.coordinatorOf(request))
               .unary(UnfinishedTransactions::resolve));
 
   /// Keys of a transaction that are listed for each group.
@@ -130,10 +131,9 @@ public final class UnfinishedTransactions {
   }
 
   private TransactionStatus.Builder statusOf(TransactionId id) {
-    var coordinator = groups.numbered(id.coordinator());
     return TransactionStatus.newBuilder()
         .setId(id.toString())
-        .setCoordinator(coordinator == null ? "" : coordinator.name());
+        .setCoordinator(groups.nameOf(id.coordinator()));
   }
 
   /// Whether the coordinator has decided to commit a transaction, and still keeps the decision.
@@ -222,7 +222,7 @@ public final class UnfinishedTransactions {
             : coordinator.store().transactions().decidedPosition(id, next.number());
     boolean isCommitted = isCommitted(id);
     TransactionEnd.finish(
-        next,
+        new LocalParty(next),
         id,
         position,
         ServedGroup.replyTo(

@@ -16,6 +16,7 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Failure;
@@ -245,10 +246,8 @@ public final class ServedGroup {
   public void authorize(
       Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {
     var authority = caller.authority(group.number(), command);
-    if (caller.isOutdated()) {
-      call.onResult(new Outcome.Failed(Failure.POLICY_CHANGED));
-    } else if (authority.isTooLarge()) {
-      call.onResult(new Outcome.Failed(Failure.TOO_MANY_WRITABLE_RANGES));
+    if (!isUsable(caller, authority, call)) {
+      return;
     } else if (authority.version() == 0 || FeatureLevel.USERS.isReachedAt(store.featureLevel())) {
       then.accept(command.by(authority).encode());
     } else {
@@ -258,6 +257,18 @@ public final class ServedGroup {
           call,
           () -> authorize(caller, command, call, then));
     }
+  }
+
+  /// Whether a command may carry an authority. Otherwise the call gets the failure.
+  public static boolean isUsable(Caller caller, Authority authority, Callback<Outcome> call) {
+    if (caller.isOutdated()) {
+      call.onResult(new Outcome.Failed(Failure.POLICY_CHANGED));
+      return false;
+    } else if (authority.isTooLarge()) {
+      call.onResult(new Outcome.Failed(Failure.TOO_MANY_WRITABLE_RANGES));
+      return false;
+    }
+    return true;
   }
 
   /// Answers a call with the result of its command.

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The way of one call to a serving node. It tries each voter once, until one has the replicas.
+/// The way of one call to a serving node. It tries each voter once, until one has the replica.
 final class Attempts implements Call.Receiver {
   /// No call is forwarded on a connection on which this much waits.
   private static final long MAX_BACKLOG_BYTES = 32 << 20;
@@ -48,9 +48,9 @@ final class Attempts implements Call.Receiver {
   /// All calls for a group prefer the same voter, so that successive weak reads rarely go back in
   /// time. Groups prefer different voters.
   private void tryNext() {
-    var voters = replicas.votersOf(open.groups());
+    var voters = replicas.votersOf(open.group());
     for (int i = 0; i < voters.size(); i++) {
-      long voter = voters.get((open.groups().getFirst() + i) % voters.size());
+      long voter = voters.get((open.group() + i) % voters.size());
       if (!tried.contains(voter)) {
         tried.add(voter);
         call = node.calls().open(voter, this);

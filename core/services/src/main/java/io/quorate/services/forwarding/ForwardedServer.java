@@ -66,20 +66,20 @@ public final class ForwardedServer implements Call.Receiver {
 
   private void onMessage(Message message) {
     if (message instanceof Message.Open open) {
-      replicas.checkOwn(open.groups(), hasReplicas -> serve(open, hasReplicas));
+      replicas.checkOwn(open.group(), hasReplica -> serve(open, hasReplica));
     } else if (requests != null) {
       onMessage(message, requests);
     }
   }
 
-  private void serve(Message.Open open, boolean hasReplicas) {
+  private void serve(Message.Open open, boolean hasReplica) {
     var unary = rpcs.unary().get(open.method());
     var stream = rpcs.streams().get(open.method());
     if (isOver) {
       return;
-    } else if (hasReplicas && unary != null) {
+    } else if (hasReplica && unary != null) {
       unary.call(open.metadata(), open.request(), new Reply());
-    } else if (hasReplicas && stream != null) {
+    } else if (hasReplica && stream != null) {
       var opened = stream.open(open.metadata(), new Responses());
       requests = isOver ? null : opened;
     } else {

@@ -4,9 +4,8 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.StreamRpc;
-import java.util.List;
 
-/// Passes calls on to a node that has the replicas of their groups.
+/// Passes calls on to a node that has the replica of their group.
 public final class Forwarder {
   private final Node<?> node;
   private final Replicas replicas;
@@ -17,10 +16,10 @@ public final class Forwarder {
   }
 
   /// @param method the full name of a unary method
-  /// @param groups the numbers of the groups whose replicas the call needs
-  public Rpc unary(String method, List<Integer> groups) {
+  /// @param group the number of the group whose replica the call needs
+  public Rpc unary(String method, int group) {
     return (metadata, request, reply) -> {
-      var open = new Message.Open(method, groups, metadata, request);
+      var open = new Message.Open(method, group, metadata, request);
       new ForwardedCall(new Attempts(node, replicas, open), reply).begin();
     };
   }
@@ -28,7 +27,7 @@ public final class Forwarder {
   /// @param method the full name of a method with a stream
   public StreamRpc stream(String method, int group) {
     return (metadata, responses) -> {
-      var open = new Message.Open(method, List.of(group), metadata, Bytes.EMPTY);
+      var open = new Message.Open(method, group, metadata, Bytes.EMPTY);
       return new ForwardedStream(new Attempts(node, replicas, open), responses).begin();
     };
   }

@@ -7,7 +7,6 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,10 +16,9 @@ sealed interface Message {
 
   /// Begins a call.
   ///
-  /// @param groups the numbers of the groups whose replicas the call needs
+  /// @param group the number of the group whose replica the call needs
   /// @param request that of a unary method; empty for a stream
-  record Open(String method, List<Integer> groups, Rpc.Metadata metadata, Bytes request)
-      implements Message {}
+  record Open(String method, int group, Rpc.Metadata metadata, Bytes request) implements Message {}
 
   /// A request of a stream. Each follows a [Next].
   record Request(Bytes bytes) implements Message {}
@@ -57,10 +55,10 @@ sealed interface Message {
 
   private static void write(Message message, WireWriter out) {
     switch (message) {
-      case Open(var method, var groups, var metadata, var request) -> {
+      case Open(var method, int group, var metadata, var request) -> {
         out.u8(1);
         out.string(method);
-        out.list(groups, (group, to) -> to.u32(group));
+        out.u32(group);
         MetadataCodec.CODEC.write(metadata, out);
         out.bytes(request);
       }
@@ -96,12 +94,7 @@ sealed interface Message {
   private static Message read(WireReader in) throws MalformedException {
     int kind = in.u8();
     return switch (kind) {
-      case 1 ->
-          new Open(
-              in.string(),
-              in.list(Integer.BYTES, WireReader::u32),
-              MetadataCodec.CODEC.read(in),
-              in.bytes());
+      case 1 -> new Open(in.string(), in.u32(), MetadataCodec.CODEC.read(in), in.bytes());
       case 2 -> new Request(in.bytes());
       case 3 -> new EndOfRequests();
       case 4 -> new Taken(in.count());

@@ -5,10 +5,10 @@ import java.util.function.Consumer;
 
 /// Where the replicas of groups are, as this node knows it.
 public interface Replicas {
-  /// The nodes that vote in the confirmed eras of all these groups.
-  List<Long> votersOf(List<Integer> groups);
+  /// The nodes that vote in the confirmed era of a group.
+  List<Long> votersOf(int group);
 
-  /// Finds out whether this node can answer a call for these groups itself. It can if a group is
+  /// Finds out whether this node can answer a call for a group itself. It can if the group is
   /// deleted.
-  void checkOwn(List<Integer> groups, Consumer<Boolean> then);
+  void checkOwn(int group, Consumer<Boolean> then);
 }

@@ -18,7 +18,9 @@ import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.request.Outcome;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -298,10 +300,11 @@ public final class GroupKeeper {
     return plan.hasBegun();
   }
 
-  /// Whether a node is known to have its replica of a group, because it votes there.
-  public boolean isSurelyOn(int number, long other) {
+  /// Whether a node is known to reach a group. It does if it votes there. With placement, all nodes
+  /// run a version that reaches the replicas of others.
+  public boolean surelyReaches(long other, int number) {
     var its = plan.groups().get(number);
-    return its == null || its.confirmed().hasVoterOn(other);
+    return its == null || plan.topology().isInUse() || its.confirmed().hasVoterOn(other);
   }
 
   /// Whether this node's directory has a group, with or without a replica here.
@@ -310,27 +313,48 @@ public final class GroupKeeper {
         || directory.groups().stream().anyMatch(entry -> entry.number() == number);
   }
 
-  /// False if [#lacks] is false for all groups.
+  /// Whether this node has never heard of a group with this number.
+  boolean isUnheardOf(int number) {
+    return number > directory.lastNumber();
+  }
+
+  /// False if [#lacks] is false for all groups that have a name.
   boolean mayLackSome() {
     var seat = plan.seats().get(node.id());
     return !isComplete() || plan.topology().isInUse() || (seat != null && seat.isLeaving());
   }
 
   /// Whether a group exists, but this node has no replica that serves it or is about to.
-  boolean lacks(int number) {
+  public boolean lacks(int number) {
     var here = served.get(number);
     return here == null
-        ? exists(number) && !loading.containsKey(number)
+        ? (exists(number) || directory.restores().pending().containsKey(number))
+            && !loading.containsKey(number)
         : number != Node.DEFAULT_GROUP && here.group().isStopped();
   }
 
   /// The number of the group that a caller means by a name; empty if this node knows none.
   OptionalInt numberOf(String name, Caller caller) {
+    boolean isHome = name.equals(GroupEntry.DEFAULT) && caller.home() != User.NO_HOME;
+    return isHome ? OptionalInt.of(caller.home()) : numberOf(name);
+  }
+
+  /// Empty if this node knows no group with this name.
+  public OptionalInt numberOf(String name) {
     var here = byName.get(name);
-    if (name.equals(GroupEntry.DEFAULT) && caller.home() != User.NO_HOME) {
-      return OptionalInt.of(caller.home());
-    }
     return here == null ? directory.numberOf(name) : OptionalInt.of(here.number());
+  }
+
+  /// Empty if this node knows no group with this number.
+  public String nameOf(int number) {
+    return Objects.requireNonNullElse(directory.nameOf(number), "");
+  }
+
+  /// The groups that exist, but that this node does not serve.
+  public List<GroupEntry> unserved() {
+    return directory.groups().stream()
+        .filter(entry -> !served.containsKey(entry.number()) || lacks(entry.number()))
+        .toList();
   }
 
   /// The number of transactions across groups that have locked keys on this node. One that has

@@ -1,37 +1,52 @@
 package io.quorate.services.groups;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.AlarmMember;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.GroupLimits;
+import java.util.ArrayList;
+import java.util.function.Consumer;
 
-/// Lists the groups that a caller may use, with the state of their replicas on this node.
+/// Lists the groups that a caller may use, with the state of their replicas on this node. For a
+/// placed group without a replica here, a voter reports the state.
 final class GroupListService {
   static final MethodTable<GroupListService> METHODS =
       MethodTable.of(
           ApiMethod.of(GroupsGrpc.getListMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
               .unary(GroupListService::list));
 
+  /// A method that only nodes can call. Its request is the name of a group.
+  private static final String STATUS = "node/GroupStatus";
+
   private final ServedGroup served;
+  private final Forwarder forwarder;
   private final GroupKeeper groups;
   private final GroupLimits ofNode;
 
   /// @param served that of the group `default`
   /// @param ofNode the limits of groups that have none of their own
-  GroupListService(ServedGroup served, GroupKeeper groups, GroupLimits ofNode) {
+  GroupListService(
+      ServedGroup served, GroupKeeper groups, Forwarder forwarder, GroupLimits ofNode) {
+    this.forwarder = forwarder;
     this.served = served;
     this.groups = groups;
     this.ofNode = ofNode;
@@ -62,7 +77,50 @@ final class GroupListService {
         response.addGroups(status.setSettings(settings(number, owners.getOrDefault(number, ""))));
       }
     }
-    reply.complete(response);
+    var elsewhere = new ArrayList<>(response.getGroupsBuilderList());
+    elsewhere.removeIf(
+        each -> !store.plan().topology().isInUse() || groups.named(each.getName()) != null);
+    Countdown.forAll(elsewhere, this::askVoter, () -> reply.complete(response));
+  }
+
+  /// Without an answer, the group shows no leader.
+  private void askVoter(GroupStatus.Builder status, Runnable done) {
+    var number = groups.numberOf(status.getName());
+    if (number.isEmpty()) {
+      done.run();
+      return;
+    }
+    Consumer<Bytes> answered =
+        answer -> {
+          try {
+            status.mergeFrom(answer.toArray()).clearApplied();
+          } catch (InvalidProtocolBufferException e) {
+            served.node().log("a node has sent an unreadable status of a group");
+          }
+          done.run();
+        };
+    forwarder
+        .unary(STATUS, number.getAsInt())
+        .call(
+            Rpc.Metadata.NONE,
+            Bytes.utf8(status.getName()),
+            Rpc.Reply.of(answered, (_, _) -> done.run()));
+  }
+
+  /// Adds the method for other nodes.
+  void addTo(RpcMethods forNodes) {
+    forNodes
+        .unary()
+        .put(
+            STATUS,
+            (_, request, reply) -> {
+              var here = groups.named(request.toUtf8());
+              if (here == null) {
+                reply.fail(CallFailure.NO_REPLICA);
+              } else {
+                reply.complete(status(here));
+              }
+            });
   }
 
   private GroupSettings.Builder settings(int group, String owner) {

@@ -28,6 +28,7 @@ import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /// Creates, configures and deletes groups. Only the group `default` has this service, because it
@@ -41,7 +42,8 @@ final class GroupService {
               .unary(GroupService::create),
           ApiMethod.of(GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
-              .needsReplicas(request -> request.getForce() ? List.of() : List.of(request.getName()))
+              .needsReplica((request, numberOf) ->
+                  request.getForce() ? OptionalInt.empty() : numberOf.apply(request.getName()))
               .unary(GroupService::delete),
           ApiMethod.of(GroupsGrpc.getConfigureMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))

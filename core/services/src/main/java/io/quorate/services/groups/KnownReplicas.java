@@ -1,10 +1,9 @@
 package io.quorate.services.groups;
 
-import io.quorate.node.Countdown;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Replicas;
-import io.quorate.store.directory.Placement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -19,35 +18,25 @@ final class KnownReplicas implements Replicas {
   }
 
   @Override
-  public List<Long> votersOf(List<Integer> numbers) {
+  public List<Long> votersOf(int number) {
     var store = groups.ofDefault().store();
-    var voters = new ArrayList<>(node.members().nodes().keySet());
-    for (var entry : store.groups().withReplicas()) {
-      if (numbers.contains(entry.number())) {
-        voters.retainAll(Placement.of(store.plan().confirmed(entry)).voters());
-      }
-    }
-    return voters;
+    return store.groups().withReplicas().stream()
+        .filter(entry -> entry.number() == number)
+        .flatMap(entry -> store.plan().confirmed(entry).voters().stream())
+        .map(ReplicaId::node)
+        .toList();
   }
 
   @Override
-  public void checkOwn(List<Integer> numbers, Consumer<Boolean> then) {
-    if (node.outOfService() != null || numbers.stream().anyMatch(groups::lacks)) {
+  public void checkOwn(int number, Consumer<Boolean> then) {
+    if (node.outOfService() != null) {
       then.accept(false);
-      return;
+    } else if (groups.numbered(number) != null || groups.loading(number) != null) {
+      then.accept(!groups.lacks(number));
+    } else {
+      // The other node's directory may be ahead of this one.
+      Runnable look = () -> then.accept(!groups.lacks(number));
+      node.group().barrier(Callback.of(_ -> groups.whenCurrent(look), _ -> then.accept(false)));
     }
-    // The other node's directory may be ahead of this one.
-    var missing = new ArrayList<Integer>();
-    Countdown.forAll(
-        numbers,
-        (number, done) ->
-            groups.find(
-                number,
-                _ -> {
-                  missing.add(number);
-                  done.run();
-                },
-                _ -> done.run()),
-        () -> then.accept(missing.isEmpty()));
   }
 }

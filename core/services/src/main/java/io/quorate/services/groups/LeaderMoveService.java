@@ -19,7 +19,7 @@ final class LeaderMoveService {
       MethodTable.of(
           ApiMethod.of(GroupsGrpc.getMoveLeaderMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, _) -> List.of(request.getName()))
-              .needsReplicas(request -> List.of(request.getName()))
+              .needsReplica((request, numberOf) -> numberOf.apply(request.getName()))
               .unary(LeaderMoveService::move));
 
   private final ServedGroup ofDefault;

@@ -100,7 +100,8 @@ final class OverviewService {
       if (applied != null) {
         groups.forEach((number, name) -> {
           long lag = furthest.getOrDefault(number, 0L) - applied.getOrDefault(number, 0L);
-          if (lag > 0) {
+          if (lag > 0
+              && (applied.containsKey(number) || shouldHave(each.id(), number.intValue()))) {
             overview.addLags(ReplicaLag.newBuilder().setGroup(name).setEntries(lag));
           }
         });
@@ -108,6 +109,11 @@ final class OverviewService {
       response.addNodes(overview);
     }
     return response;
+  }
+
+  private boolean shouldHave(long node, int group) {
+    var plan = served.store().plan();
+    return !plan.topology().isInUse() || plan.placement(group).contains(node);
   }
 
   /// The names of the groups that the caller may use, by number.

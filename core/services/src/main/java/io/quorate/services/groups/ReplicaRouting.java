@@ -7,8 +7,7 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.OptionalInt;
 
 /// Chooses the node that serves a call: this one, unless it lacks a replica that the call needs.
 final class ReplicaRouting {
@@ -30,29 +29,52 @@ final class ReplicaRouting {
 
   private Rpc unary(ApiMethod<?> method, Rpc own) {
     return (metadata, request, reply) -> {
-      var needed = toForward(method, metadata, request);
-      var rpc = needed.isEmpty() ? own : forwarder.unary(method.name(), needed);
-      rpc.call(metadata, request, reply);
+      if (isLocal(method)) {
+        own.call(metadata, request, reply);
+        return;
+      }
+      Runnable route =
+          () -> {
+            var lacking = lacking(method, metadata, request);
+            var rpc = lacking.isEmpty() ? own : forwarder.unary(method.name(), lacking.getAsInt());
+            rpc.call(metadata, request, reply);
+          };
+      if (mayBeNew(method, metadata, request)) {
+        groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(route));
+      } else {
+        route.run();
+      }
     };
   }
 
+  /// A stream for a group that this node has not heard of fails, and its client tries again.
   private StreamRpc stream(ApiMethod<?> method, StreamRpc own) {
     return (metadata, responses) -> {
-      var needed = toForward(method, metadata, Bytes.EMPTY);
-      var rpc = needed.isEmpty() ? own : forwarder.stream(method.name(), needed.getFirst());
+      var lacking = isLocal(method) ? OptionalInt.empty() : lacking(method, metadata, Bytes.EMPTY);
+      var rpc = lacking.isEmpty() ? own : forwarder.stream(method.name(), lacking.getAsInt());
       return rpc.open(metadata, responses);
     };
   }
 
-  /// The numbers of the groups that a call needs; empty if this node answers it.
-  private List<Integer> toForward(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
-    if (!groups.mayLackSome() || method.isAboutReplica() || node.outOfService() != null) {
-      return List.of();
-    }
-    var numbers = new LinkedHashSet<Integer>();
-    for (var name : new LinkedHashSet<>(method.neededGroups(metadata, request))) {
-      groups.numberOf(name, metadata.caller()).ifPresent(numbers::add);
-    }
-    return numbers.stream().anyMatch(groups::lacks) ? List.copyOf(numbers) : List.of();
+  private boolean isLocal(ApiMethod<?> method) {
+    return !groups.mayLackSome() || !method.mayBeForwarded() || node.outOfService() != null;
+  }
+
+  /// Whether the call may concern a group that was created after this node's directory.
+  private boolean mayBeNew(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
+    var number =
+        method.neededGroup(
+            metadata,
+            request,
+            name ->
+                OptionalInt.of(groups.numberOf(name, metadata.caller()).orElse(Integer.MAX_VALUE)));
+    return number.isPresent() && groups.isUnheardOf(number.getAsInt());
+  }
+
+  /// The group whose replica a call needs, if this node lacks it.
+  private OptionalInt lacking(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
+    var number =
+        method.neededGroup(metadata, request, name -> groups.numberOf(name, metadata.caller()));
+    return number.isPresent() && groups.lacks(number.getAsInt()) ? number : OptionalInt.empty();
   }
 }

@@ -26,6 +26,7 @@ import io.quorate.store.command.RestoreStep;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /// Restores a group from a snapshot while the cluster runs. The snapshot passes through the log of
@@ -40,9 +41,11 @@ final class RestoreService {
               .unary(RestoreService::begin),
           ApiMethod.of(GroupsGrpc.getContinueRestoreMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .needsReplica((request, _) -> OptionalInt.of(request.getId()))
               .unary(RestoreService::load),
           ApiMethod.of(GroupsGrpc.getFinishRestoreMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .needsReplica((request, _) -> OptionalInt.of(request.getId()))
               .unary(RestoreService::finish),
           ApiMethod.of(GroupsGrpc.getCancelRestoreMethod(), Scope.CLUSTER, Right.ROOT)
               .auditGroups((request, directory) -> nameOf(request.getId(), directory))
@@ -68,7 +71,7 @@ final class RestoreService {
     served.afterBarrier(
         reply,
         () -> {
-          var creation = new NewGroups(served).of(withProtocol(request.getGroup()), reply);
+          var creation = new NewGroups(served).of(inheriting(request.getGroup()), reply);
           if (creation != null) {
             propose(
                 metadata.caller(),
@@ -83,14 +86,19 @@ final class RestoreService {
         });
   }
 
-  /// By default, a group has the protocol of the one that it replaces.
-  private CreateGroupRequest withProtocol(CreateGroupRequest request) {
-    var replaced = served.store().groups().named(request.getName());
-    return replaced == null || !request.getProtocol().isEmpty()
-        ? request
-        : request.toBuilder()
-            .setProtocol(served.store().plan().confirmed(replaced).protocol())
-            .build();
+  /// By default, a group has the protocol and the number of replicas of the one that it replaces.
+  private CreateGroupRequest inheriting(CreateGroupRequest request) {
+    var directory = served.store().groups();
+    var replaced = directory.named(request.getName());
+    var complete = request.toBuilder();
+    if (replaced != null && request.getProtocol().isEmpty()) {
+      complete.setProtocol(served.store().plan().confirmed(replaced).protocol());
+    }
+    int replicas = replaced == null ? 0 : directory.replicasOf(replaced.number());
+    if (replicas > 0 && !request.getSettings().hasReplicas()) {
+      complete.getSettingsBuilder().setReplicas(replicas);
+    }
+    return complete.build();
   }
 
   private void load(Rpc.Metadata metadata, ContinueRestoreRequest request, Rpc.Reply reply) {

@@ -8,6 +8,7 @@ import io.quorate.node.Node;
 import io.quorate.services.auth.AuthPorts;
 import io.quorate.services.auth.Floors;
 import io.quorate.services.auth.Gate;
+import io.quorate.services.commit.Parties;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.commit.TransactionResolver;
 import io.quorate.services.commit.TransactionService;
@@ -78,6 +79,9 @@ public final class ServedGroups {
   private final Parts ofDefault;
   private final GroupKeeper keeper;
   private final MemberServices members;
+  private final KnownReplicas replicas;
+  private final Forwarder forwarder;
+  private final Parties parties;
   private final Floors floors;
   private final RpcMethods rpcs;
 
@@ -96,7 +100,10 @@ public final class ServedGroups {
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.keeper =
         new GroupKeeper(node, ofDefault.services(), stores, this::start, this::startLoading);
-    this.floors = new Floors(ofDefault.services().served(), keeper);
+    this.replicas = new KnownReplicas(node, keeper);
+    this.forwarder = new Forwarder(node, replicas);
+    this.parties = new Parties(keeper, forwarder);
+    this.floors = new Floors(ofDefault.services().served(), keeper, parties);
     this.members =
         new MemberServices(
             ofDefault.services().served(),
@@ -116,21 +123,24 @@ public final class ServedGroups {
     var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
 
     served.offer(GroupService.METHODS, new GroupService(served, keeper, floors));
-    served.offer(GroupListService.METHODS, new GroupListService(served, keeper, settings.limits()));
+    var lists = new GroupListService(served, keeper, forwarder, settings.limits());
+    served.offer(GroupListService.METHODS, lists);
     served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
     served.offer(OverviewService.METHODS, new OverviewService(served, history));
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
     served.offer(
         TransactionService.METHODS,
-        new TransactionService(served, keeper, reports.transactions(), settings.services()));
+        new TransactionService(
+            served, keeper, parties, reports.transactions(), settings.services()));
     served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
     served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper));
     served.offer(DevService.METHODS, dev);
     var own = GroupRouting.of(node, served.rpcs(), keeper);
-    var replicas = new KnownReplicas(node, keeper);
-    ForwardedServer.listen(node, replicas, gate.guard(own, ClientApi::named));
-    var all = ReplicaRouting.of(node, own, keeper, new Forwarder(node, replicas));
-    return gate.guard(all, ClientApi::named);
+    var forNodes = gate.guard(own, ClientApi::named);
+    parties.addTo(forNodes);
+    lists.addTo(forNodes);
+    ForwardedServer.listen(node, replicas, forNodes);
+    return gate.guard(ReplicaRouting.of(node, own, keeper, forwarder), ClientApi::named);
   }
 
   private GroupServices start(String name, Group<Outcome> group) {
@@ -198,7 +208,7 @@ public final class ServedGroups {
       new CorruptionCheck(node, services.name(), group, store)
           .addTo(tasks, settings.corruptionCheckNanos());
     }
-    new TransactionResolver(node, keeper, services).addTo(tasks);
+    new TransactionResolver(node, keeper, parties, services).addTo(tasks);
     new DeletionResolver(node, services).addTo(tasks);
   }
 

@@ -127,6 +127,11 @@ public final class MemberServices {
       }
     }
     return new Roster(
-        listed, disks, plan.nodes(Seat::isLearner), plan.nodes(Seat::isLeaving), plan.removed());
+        listed,
+        disks,
+        plan.nodes(Seat::isLearner),
+        plan.nodes(Seat::isLeaving),
+        plan.removed(),
+        plan.topology().isInUse());
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,12 @@ public final class ApiMethod<Q> {
     StreamRpc.Requests open(S service, Rpc.Metadata metadata, StreamRpc.Responses responses);
   }
 
+  /// Finds the group whose replica a request needs; empty if there is none, or if it is unknown.
+  public interface Needs<Q> {
+    /// @param numberOf finds a group by the name that the caller has for it
+    OptionalInt of(Q request, Function<String, OptionalInt> numberOf);
+  }
+
   private final MethodDescriptor<?, ?> descriptor;
   private final Reader<Q> reader;
   private final Scope scope;
@@ -53,7 +60,7 @@ public final class ApiMethod<Q> {
   private List<String> paths = List.of();
   private boolean heedsLeader = true;
   private boolean isAboutReplica;
-  private @Nullable Function<Q, List<String>> needed;
+  private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
   private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
 
@@ -98,9 +105,9 @@ public final class ApiMethod<Q> {
     return this;
   }
 
-  /// Sets the groups whose replicas a request needs, for a method that the metadata do not route.
-  public ApiMethod<Q> needsReplicas(Function<Q, List<String>> ofRequest) {
-    needed = ofRequest;
+  /// Sets the group whose replica a request needs, for a method that the metadata do not route.
+  public ApiMethod<Q> needsReplica(Needs<Q> ofRequest) {
+    needs = ofRequest;
     return this;
   }
 
@@ -185,20 +192,21 @@ public final class ApiMethod<Q> {
     return paths;
   }
 
-  /// See [#aboutReplica].
-  public boolean isAboutReplica() {
-    return isAboutReplica;
+  /// Whether its calls need a replica, and any replica will do.
+  public boolean mayBeForwarded() {
+    return scope.isRouted() ? !isAboutReplica : needs != null;
   }
 
-  /// The names of the groups whose replicas a call needs, as the client has written them.
-  public List<String> neededGroups(Rpc.Metadata metadata, Bytes bytes) {
+  /// See [Needs].
+  public OptionalInt neededGroup(
+      Rpc.Metadata metadata, Bytes bytes, Function<String, OptionalInt> numberOf) {
     if (scope.isRouted()) {
-      return List.of(metadata.groupName());
-    } else if (needed == null) {
-      return List.of();
+      return numberOf.apply(metadata.groupName());
+    } else if (needs == null) {
+      return OptionalInt.empty();
     }
     var request = decoded(bytes);
-    return request == null ? List.of() : needed.apply(request);
+    return request == null ? OptionalInt.empty() : needs.of(request, numberOf);
   }
 
   /// Whether all requests need a user.

@@ -27,6 +27,10 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
             return of(reads, in.bytes());
           });
 
+  /// Reads and writes nothing.
+  public static final TransactionPart EMPTY =
+      new TransactionPart(List.of(), new Request.Txn(List.of(), List.of(), List.of()), Bytes.EMPTY);
+
   public TransactionPart {
     reads = List.copyOf(reads);
   }

@@ -1,0 +1,145 @@
+package io.quorate.services.commit;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.WireWriter;
+import io.quorate.node.Callback;
+import io.quorate.services.contention.Hold;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.command.Command;
+import io.quorate.store.commit.Footprint;
+import io.quorate.store.commit.SeenRange;
+import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.commit.TransactionRecord.Prepared;
+import io.quorate.store.commit.TransactionRecord.Reserved;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.KeySet;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Takes the steps of transactions in a group that has a replica on this node.
+///
+/// @param isAbandoned whether the client has gone; any thread may ask
+record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements Party {
+  LocalParty(GroupServices group) {
+    this(group, () -> false);
+  }
+
+  @Override
+  public int number() {
+    return group.number();
+  }
+
+  @Override
+  public String name() {
+    return group.name();
+  }
+
+  @Override
+  public void authorize(
+      Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {
+    group.served().authorize(caller, command, call, then);
+  }
+
+  @Override
+  public void take(Step step, Callback<Outcome> call) {
+    var served = group.served();
+    switch (step) {
+      case Step.Propose(var command) -> group.group().propose(command, call);
+      case Step.ProposeUnlocked(var command) -> served.locks().propose(command, call);
+      case Step.ProposeReserved(var id, var command) ->
+          served
+              .locks()
+              .propose(command, () -> group.store().transactions().holding(id) != null, call);
+      case Step.AwaitClaims(var keys) ->
+          Hold.afterAll(
+              group.notices().claimsOn(() -> keys), () -> call.onResult(done(Bytes.EMPTY)));
+      case Step.Confirm(var reads) -> served.afterBarrier(call, () -> confirm(reads, call));
+      case Step.Settle settle -> settle(settle, call);
+      case Step.FindHeld(var prepares) ->
+          served.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
+    }
+  }
+
+  private Outcome done(Bytes body) {
+    return new Outcome.Done(group.store().revision(), body);
+  }
+
+  @Override
+  public void inspect(
+      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
+    if (!group.quota().admits(part.writes(), reply)) {
+      return;
+    } else if (group.store().transactions().isFull()) {
+      reply.fail(Failure.TOO_MANY_TRANSACTIONS);
+      return;
+    }
+    var served = group.served();
+    served.whenSupported(
+        FeatureLevel.TRANSACTIONS,
+        Failure.NO_TRANSACTIONS_YET,
+        served.replyTo(reply),
+        () -> then.accept(holds(id, part)));
+  }
+
+  private Step.Holds holds(TransactionId id, TransactionPart part) {
+    var held = group.store().transactions().holding(id);
+    if (held == null) {
+      return group.notices().claimsOn(() -> Footprint.of(part)).isEmpty()
+          ? Step.Holds.NOTHING
+          : Step.Holds.NOTHING_BESIDE_CLAIMS;
+    }
+    return held instanceof Reserved reserved
+            && Footprint.of(part).isCoveredBy(new KeySet(reserved.ranges()))
+        ? Step.Holds.RESERVATION
+        : Step.Holds.SOME_LOCKS;
+  }
+
+  private void confirm(List<SeenRange> reads, Callback<Outcome> call) {
+    var store = group.store();
+    var guard = store.transactions().guard(SeenRange.keysOf(reads));
+    store.confirm(
+        reads,
+        isAbandoned,
+        outcome -> {
+          guard.close();
+          var by = guard.lockedBy();
+          call.onResult(by == null ? outcome : new Outcome.Locked(by));
+        });
+  }
+
+  private void settle(Step.Settle step, Callback<Outcome> call) {
+    Consumer<Outcome> then =
+        outcome -> {
+          long position =
+              group.store().transactions().decidedPosition(step.id(), step.participant());
+          call.onResult(
+              TransactionEnd.isOpen(outcome)
+                  ? outcome
+                  : Outcome.Done.ofPosition(group.store().revision(), position));
+        };
+    TransactionEnd.settle(
+        Caller.NODE, group, step.id(), step.acknowledged(), Callback.of(then, call::onFailure));
+  }
+
+  /// A participant forgets a transaction when it ends. So it has followed the decision if it no
+  /// longer holds the prepare that the decision names.
+  private Outcome findHeld(List<Step.Decided> prepares) {
+    var answers = new WireWriter(prepares.size());
+    for (var each : prepares) {
+      boolean isHeld =
+          group.store().transactions().holding(each.id()) instanceof Prepared held
+              && held.position() == each.position();
+      if (isHeld && each.isOverdue()) {
+        TransactionEnd.finish(this, each.id(), each.position(), TransactionEnd.UNOBSERVED);
+      }
+      answers.bool(isHeld);
+    }
+    return done(answers.toBytes());
+  }
+}

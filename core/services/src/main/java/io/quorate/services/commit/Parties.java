@@ -1,0 +1,114 @@
+package io.quorate.services.commit;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reaches any group for the steps of transactions, and takes the steps that other nodes send.
+public final class Parties {
+  // Methods that only nodes can call. Their requests begin with the number of the group.
+  static final String STEP = "node/Step";
+  static final String INSPECT = "node/Inspect";
+
+  private final GroupKeeper groups;
+  private final Forwarder forwarder;
+
+  public Parties(GroupKeeper groups, Forwarder forwarder) {
+    this.groups = groups;
+    this.forwarder = forwarder;
+  }
+
+  /// Proposes an encoded command in a group of which this node has no replica.
+  public void proposeElsewhere(int number, Bytes command, Callback<Outcome> call) {
+    remote(number).take(new Step.Propose(command), call);
+  }
+
+  private Party remote(int number) {
+    return new RemoteParty(number, groups.nameOf(number), forwarder);
+  }
+
+  /// A group by its name; null if this node knows none, or is still loading it.
+  @Nullable Party named(String name, BooleanSupplier isAbandoned) {
+    var number = groups.numberOf(name);
+    if (number.isPresent() && groups.lacks(number.getAsInt())) {
+      return remote(number.getAsInt());
+    }
+    var here = groups.named(name);
+    return here == null ? null : new LocalParty(here, isAbandoned);
+  }
+
+  /// Finds a group that exists or existed.
+  ///
+  /// @param then takes null if the group is deleted
+  void find(int number, Runnable failed, Consumer<@Nullable Party> then) {
+    if (groups.lacks(number)) {
+      then.accept(remote(number));
+    } else {
+      groups.find(
+          number,
+          _ -> failed.run(),
+          here -> then.accept(here == null ? null : new LocalParty(here)));
+    }
+  }
+
+  /// Adds the methods for other nodes.
+  public void addTo(RpcMethods forNodes) {
+    forNodes.unary().put(STEP, (_, request, reply) -> serve(request, reply, Parties::take));
+    forNodes.unary().put(INSPECT, (_, request, reply) -> serve(request, reply, Parties::inspect));
+  }
+
+  private interface Handler {
+    void handle(LocalParty party, WireReader request, Rpc.Reply reply) throws MalformedException;
+  }
+
+  private void serve(Bytes request, Rpc.Reply reply, Handler handler) {
+    try {
+      var in = new WireReader(request);
+      var here = groups.numbered(in.u32());
+      if (here == null) {
+        reply.fail(CallFailure.NO_REPLICA);
+      } else {
+        handler.handle(new LocalParty(here, reply::isCancelled), in, reply);
+      }
+    } catch (MalformedException e) {
+      reply.fail(Failure.MALFORMED_REQUEST);
+    }
+  }
+
+  /// The command may carry the rights of a user, and a new group may not support them yet.
+  private static void take(LocalParty party, WireReader request, Rpc.Reply reply)
+      throws MalformedException {
+    var step = Step.CODEC.read(request);
+    var call =
+        ServedGroup.replyTo(reply, outcome -> reply.complete(OutcomeCodec.CODEC.encode(outcome)));
+    party
+        .group()
+        .served()
+        .whenSupported(
+            FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> party.take(step, call));
+  }
+
+  private static void inspect(LocalParty party, WireReader request, Rpc.Reply reply)
+      throws MalformedException {
+    party.inspect(
+        TransactionId.CODEC.read(request),
+        TransactionPart.CODEC.read(request),
+        reply,
+        holds -> reply.complete(Bytes.utf8(holds.name())));
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.services.commit;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Callback;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.command.Command;
+import io.quorate.store.commit.Footprint;
+import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+import java.util.function.Consumer;
+
+/// A group in a transaction, with or without a replica on this node.
+sealed interface Party permits LocalParty, RemoteParty {
+  int number();
+
+  String name();
+
+  void take(Step step, Callback<Outcome> call);
+
+  /// Continues when the present claims on some keys have ended, or the group has not answered.
+  default void awaitClaims(Footprint keys, Runnable then) {
+    take(new Step.AwaitClaims(keys), Callback.of(_ -> then.run(), _ -> then.run()));
+  }
+
+  /// Continues if the group has room for a part. Otherwise the call fails.
+  void inspect(TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then);
+
+  /// See [io.quorate.services.etcd.ServedGroup#authorize].
+  void authorize(Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then);
+}
