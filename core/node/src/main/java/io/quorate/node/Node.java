@@ -262,6 +262,9 @@ public final class Node<R> implements Scheduler {
   public void follow(Roster roster) {
     peers.follow(roster);
     roster.removed().forEach(admission::forget);
+    if (roster.usesPlacement()) {
+      beginHeartbeats(); // also without a second group, or the others would count this node as down
+    }
   }
 
   /// Sets who answers empty nodes that ask to join.
@@ -277,6 +280,14 @@ public final class Node<R> implements Scheduler {
 
   private boolean sendsHeartbeats(long node) {
     return handshake.understands(node, new GroupMessage.Ping().kind());
+  }
+
+  private void beginHeartbeats() {
+    if (!sendsHeartbeats) {
+      sendsHeartbeats = true;
+      after(0, this::heartbeat);
+      leaderSpread.begin();
+    }
   }
 
   private void heartbeat() {
@@ -372,11 +383,7 @@ public final class Node<R> implements Scheduler {
 
     @Override
     public void onOtherGroup() {
-      if (!sendsHeartbeats) {
-        sendsHeartbeats = true;
-        after(0, Node.this::heartbeat);
-        leaderSpread.begin();
-      }
+      beginHeartbeats();
     }
 
     @Override
