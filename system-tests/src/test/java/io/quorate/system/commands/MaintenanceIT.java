@@ -367,8 +367,8 @@ class MaintenanceIT {
           .hasMessageContaining("database space exceeded");
 
       var advice =
-          "run quorate compact REVISION --group big, quorate defrag --group big and quorate alarm"
-              + " disarm --group big";
+          "run quorate compact REVISION --group big, quorate defrag --group big (not as an owner)"
+              + " and quorate alarm disarm --group big";
       assertThat(cluster.log(1)).contains("group big: storage takes up ", advice);
       var status = run(cluster, "status");
       assertThat(status.exit()).isEqualTo(1);
