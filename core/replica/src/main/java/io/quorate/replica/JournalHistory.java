@@ -32,6 +32,10 @@ public final class JournalHistory {
   private long checkpointFrame = Long.MAX_VALUE;
   private String directory = FIRST_DIRECTORY;
 
+  /// Whether records came without an era. The last records of a deleted replica can begin a segment
+  /// without a checkpoint. The segments before them are kept until its deletion is durable.
+  private boolean awaitsDeletion;
+
   public JournalHistory(Function<String, Protocol> protocols) {
     this.protocols = protocols;
   }
@@ -48,6 +52,14 @@ public final class JournalHistory {
   ///
   /// @throws MalformedException if no replica writes such an item
   public void add(long frame, int type, Bytes content) throws MalformedException {
+    if (era == null && type == JournalItems.RECORD) {
+      awaitsDeletion = true;
+    } else if (type == JournalItems.DELETED) {
+      awaitsDeletion = false;
+    }
+    if (awaitsDeletion) {
+      return;
+    }
     switch (type) {
       case JournalItems.RECORD -> addRecord(frame, content);
       case JournalItems.DECIDED -> raiseDecided(new WireReader(content).count());
@@ -140,7 +152,12 @@ public final class JournalHistory {
   }
 
   /// The era in which the group was last; null if it has not begun, or is deleted.
-  public @Nullable Era era() {
+  ///
+  /// @throws DamageException if the journal has records of the group, but not their era
+  public @Nullable Era era() throws DamageException {
+    if (awaitsDeletion) {
+      throw new DamageException("journal", 0, "it has records of a group, but not their era");
+    }
     return era;
   }
 

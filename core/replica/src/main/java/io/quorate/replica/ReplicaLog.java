@@ -7,6 +7,7 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
+import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
 import java.util.List;
 
@@ -65,7 +66,8 @@ final class ReplicaLog {
       CatchUpReaders readers,
       StateMachine<?> stateMachine,
       long flushBytes,
-      long decided) {
+      long decided)
+      throws DamageException {
     this.journal = journal;
     this.group = group;
     this.addedIn = addedIn;
