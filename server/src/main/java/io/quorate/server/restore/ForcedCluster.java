@@ -220,7 +220,8 @@ public final class ForcedCluster {
 
   private Map<String, Restored> fill(Path next, Survivor survivor, Members members)
       throws IOException, DamageException, MalformedException {
-    var stores = new GroupStores(members, 0, false);
+    long self = members.nodes().keySet().iterator().next();
+    var stores = new GroupStores(members, self, 0, false);
     Map<String, Restored> restored;
     try (var disk = Restore.open(next)) {
       restored =
@@ -231,7 +232,6 @@ public final class ForcedCluster {
                 return Bytes.utf8(members.cluster() + "/" + number);
               },
               survivor.others());
-      long self = members.nodes().keySet().iterator().next();
       var identity = Identity.create(disk, self, members.cluster(), random, journal);
       long origin = requireNonNull(restored.get(GroupEntry.DEFAULT)).origin();
       Survivor.found(disk, identity, journal, stores.firstEra(survivor.era()).withOrigin(origin));

@@ -6,33 +6,43 @@ import io.quorate.consensus.Era;
 import io.quorate.node.FirstEra;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
+import io.quorate.server.disk.Trees;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.Target;
+import io.quorate.store.engine.Engines;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.snapshot.SnapshotReader;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
 import io.quorate.store.snapshot.StoreImport;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Creates the stores of a new cluster's groups from snapshots.
 ///
 /// @param members of the new cluster
+/// @param self the id of the node that gets the stores
 /// @param bump number by which the revisions are increased
 /// @param markCompacted whether history up to the new revisions counts as compacted
-record GroupStores(Members members, long bump, boolean markCompacted) {
+record GroupStores(Members members, long self, long bump, boolean markCompacted) {
   /// The names of a new node's files.
   static final String STORE = "store";
 
   static final String GROUPS = "groups";
   private static final String FIRST = "1";
+
+  /// Holds the store of a group that this node does not get, while its origin is computed.
+  private static final String SCRATCH = "scratch";
 
   /// Has a snapshot of each group.
   interface Source {
@@ -46,17 +56,20 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
   /// @param groups the groups beside `default` to restore
   /// @return the initial state of each group, by its name
   Map<String, Restored> fill(Path building, Source source, GroupDirectory groups)
-      throws MalformedException {
+      throws IOException, MalformedException {
     var restored = new LinkedHashMap<String, Restored>();
     try (var engines = new RocksEngines(building.resolve(STORE))) {
       var others = new GroupEngines(engines.in(building.resolve(GROUPS)));
       var entries = new ArrayList<GroupEntry>();
+      var turns = new ArrayDeque<>(members.nodes().values());
       for (var entry : groups.groups()) {
-        var reader = new SnapshotReader(others.of(entry.number()), FIRST);
-        var trailer = source.readInto(entry.number(), entry.name(), reader);
-        var its = reader.finish(trailer, bump, markCompacted, GroupDirectory.EMPTY);
+        var hosts = next(groups.replicasOf(entry.number()), turns);
+        var its =
+            hosts.nodes().containsKey(self)
+                ? restore(entry, source, others.of(entry.number()))
+                : restoreAndDiscard(entry, source, building.resolve(SCRATCH));
         restored.put(entry.name(), its);
-        var era = firstEra(entry.firstEra()).withOrigin(its.origin());
+        var era = firstEra(entry.firstEra(), hosts).withOrigin(its.origin());
         entries.add(new GroupEntry(entry.number(), entry.name(), era));
       }
       var directory = groups.withEntries(entries);
@@ -65,6 +78,41 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
       restored.put(GroupEntry.DEFAULT, reader.finish(trailer, bump, markCompacted, directory));
     }
     return restored;
+  }
+
+  /// The nodes of the next group. They take turns in the order of their ids, so all nodes choose
+  /// the same.
+  ///
+  /// @param replicas 0 for all nodes
+  private Members next(int replicas, Deque<Members.Member> turns) {
+    if (replicas == 0 || replicas >= turns.size()) {
+      return members;
+    }
+    var chosen = new TreeMap<Long, Members.Member>(Long::compareUnsigned);
+    while (chosen.size() < replicas) {
+      var node = turns.removeFirst();
+      turns.addLast(node);
+      chosen.put(node.id(), node);
+    }
+    return new Members(members.cluster(), chosen);
+  }
+
+  private Restored restore(GroupEntry entry, Source source, Engines into)
+      throws MalformedException {
+    var reader = new SnapshotReader(into, FIRST);
+    var trailer = source.readInto(entry.number(), entry.name(), reader);
+    return reader.finish(trailer, bump, markCompacted, GroupDirectory.EMPTY);
+  }
+
+  /// The directory of groups has the origin of each group. It depends on the revision after the
+  /// removal of the sessions, which only a store can tell.
+  private Restored restoreAndDiscard(GroupEntry entry, Source source, Path scratch)
+      throws IOException, MalformedException {
+    try (var engines = new RocksEngines(scratch)) {
+      return restore(entry, source, engines);
+    } finally {
+      Trees.delete(scratch);
+    }
   }
 
   /// Creates the store of `default` from a file of etcd.
@@ -87,7 +135,11 @@ record GroupStores(Members members, long bump, boolean markCompacted) {
   /// The group's protocol and options with the new members. Quorum sizes are kept only for the same
   /// number of voters.
   Era firstEra(Era old) {
-    var options = Target.of(old).optionsFor(members.nodes().size());
-    return new FirstEra(old.protocol(), List.of(), options).among(members);
+    return firstEra(old, members);
+  }
+
+  private static Era firstEra(Era old, Members hosts) {
+    var options = Target.of(old).optionsFor(hosts.nodes().size());
+    return new FirstEra(old.protocol(), List.of(), options).among(hosts);
   }
 }

@@ -155,7 +155,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       Membership.keep(disk, members);
     }
     try {
-      var stores = new GroupStores(members, bump, markCompacted);
+      var stores = new GroupStores(members, self, bump, markCompacted);
       var first = found.firstEntry().getValue();
       var restored =
           first.isOfEtcd()

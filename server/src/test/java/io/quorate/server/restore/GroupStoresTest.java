@@ -1,0 +1,113 @@
+package io.quorate.server.restore;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.peers.Members;
+import io.quorate.replica.StateMachine;
+import io.quorate.server.rocksdb.RocksEngines;
+import io.quorate.store.KvStore;
+import io.quorate.store.StoreHarness;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.GroupLimits;
+import io.quorate.store.engine.GroupEngines;
+import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.snapshot.SnapshotFormat;
+import io.quorate.store.snapshot.SnapshotReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Restores groups with numbers of replicas onto four nodes.
+class GroupStoresTest {
+  /// 0 means all nodes.
+  private static final List<Integer> REPLICAS = List.of(3, 0, 3, 5, 1, 1);
+
+  @TempDir Path root = Path.of("");
+
+  private static Members members() {
+    var urls = new TreeMap<String, List<String>>();
+    for (int i = 1; i <= 4; i++) {
+      urls.put("n" + i, List.of("http://n" + i + ":2380"));
+    }
+    return Members.of("new", urls);
+  }
+
+  private static GroupDirectory saved() {
+    var groups = GroupDirectory.EMPTY;
+    var old = Era.first("raft", List.of(new ReplicaId(7, 1)));
+    for (int replicas : REPLICAS) {
+      groups = groups.with(new GroupEntry(0, "g" + groups.lastNumber(), old));
+      var limits =
+          new GroupLimits(
+              GroupLimits.OF_NODE.quotaBytes(), GroupLimits.OF_NODE.retention(), replicas);
+      groups = groups.withLimits(groups.lastNumber(), limits);
+    }
+    return groups;
+  }
+
+  /// The snapshot of a store whose key `name` has the name of the group.
+  private static Bytes read(int number, String group, SnapshotReader reader)
+      throws MalformedException {
+    var harness = new StoreHarness(new HeapEngines(), KvStore.Limits.DEFAULT, "1");
+    harness.put("name", group);
+    var store = harness.store;
+    var head = new SnapshotFormat.Head(1, store.revision(), store.compacted());
+    reader.add(SnapshotFormat.Head.CODEC.encode(head));
+    var taken = new ArrayList<StateMachine.Image>();
+    store.image(taken::add);
+    harness.settle();
+    try (var image = taken.getFirst()) {
+      for (var piece = image.next(1024); piece != null; piece = image.next(1024)) {
+        reader.add(piece);
+      }
+    }
+    return Bytes.utf8(group + number);
+  }
+
+  @Test
+  void nodesAgreeOnAnEvenPlacementAndWriteOnlyTheirStores() throws Exception {
+    var members = members();
+    var origins = new TreeSet<Long>();
+    for (long node : members.nodes().keySet()) {
+      var building = Files.createDirectory(root.resolve(Long.toHexString(node)));
+      var restored =
+          new GroupStores(members, node, 0, false).fill(building, GroupStoresTest::read, saved());
+      origins.add(requireNonNull(restored.get(GroupEntry.DEFAULT)).origin());
+
+      try (var engines = new RocksEngines(building.resolve(GroupStores.STORE))) {
+        var groups = new StoreHarness(engines, KvStore.Limits.DEFAULT, "1").store.groups();
+        assertThat(groups.limits()).isEqualTo(saved().limits());
+        assertThat(groups.groups())
+            .map(entry -> entry.firstEra().voters().size())
+            .containsExactly(3, 4, 3, 4, 1, 1);
+        assertThat(groups.groups()).filteredOn(each -> each.firstEra().hasVoterOn(node)).hasSize(4);
+        var others = new GroupEngines(engines.in(building.resolve(GroupStores.GROUPS)));
+        for (var entry : groups.groups()) {
+          var its = others.of(entry.number());
+          if (entry.firstEra().hasVoterOn(node)) {
+            var store = new StoreHarness(its, KvStore.Limits.DEFAULT, "1");
+            assertThat(store.store.origin()).isEqualTo(entry.firstEra().origin());
+            assertThat(store.range("a", "z").range().getKvs(0).getValue().toStringUtf8())
+                .isEqualTo(entry.name());
+          } else {
+            assertThat(its.list()).isEmpty();
+          }
+        }
+      }
+      assertThat(building.toFile().list())
+          .containsExactlyInAnyOrder(GroupStores.STORE, GroupStores.GROUPS);
+    }
+    assertThat(origins).hasSize(1);
+  }
+}
