@@ -1,11 +1,9 @@
 package io.quorate.services.groups;
 
-import io.quorate.api.SnapshotResponse;
 import io.quorate.api.quorate.BackupsGrpc;
-import io.quorate.api.quorate.SaveBackupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.GroupServices;
-import io.quorate.services.etcd.SnapshotSender;
+import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
@@ -31,9 +29,11 @@ final class BackupService {
 
   private final GroupServices ofDefault;
   private final GroupKeeper groups;
+  private final Forwarder forwarder;
   private final Set<Stream> streams = new LinkedHashSet<>();
 
-  BackupService(GroupServices ofDefault, GroupKeeper groups) {
+  BackupService(GroupServices ofDefault, GroupKeeper groups, Forwarder forwarder) {
+    this.forwarder = forwarder;
     this.ofDefault = ofDefault;
     this.groups = groups;
     ofDefault.notices().onPause(pause -> groups.all().forEach(group -> group.notices().add(pause)));
@@ -55,9 +55,11 @@ final class BackupService {
 
   private final class Stream implements StreamRpc.Requests {
     private final StreamRpc.Responses responses;
-    private final ArrayDeque<ConsistentCut.Part> unsent = new ArrayDeque<>();
+
+    /// The first one is being sent.
+    private final ArrayDeque<CutPart> unsent = new ArrayDeque<>();
+
     private @Nullable ConsistentCut cut;
-    private @Nullable SnapshotSender sender;
 
     Stream(StreamRpc.Responses responses) {
       this.responses = responses;
@@ -66,12 +68,12 @@ final class BackupService {
     @Override
     public void onRequest(Bytes request) {
       if (cut == null) {
-        cut = new ConsistentCut(ofDefault, groups, this::onCut, this::fail);
+        cut = new ConsistentCut(ofDefault, groups, forwarder, this::onCut, this::fail);
         cut.begin();
       }
     }
 
-    private void onCut(List<ConsistentCut.Part> parts) {
+    private void onCut(List<CutPart> parts) {
       unsent.addAll(parts);
       sendNextGroup();
     }
@@ -82,30 +84,18 @@ final class BackupService {
     }
 
     private void sendNextGroup() {
-      var next = unsent.poll();
-      if (next == null) {
+      if (unsent.isEmpty()) {
         streams.remove(this);
         responses.complete();
       } else {
-        sender =
-            new SnapshotSender(
-                next.snapshot(), responses, (piece, isLast) -> send(next.group(), piece, isLast));
-      }
-    }
-
-    private void send(String group, SnapshotResponse piece, boolean isLast) {
-      var response =
-          SaveBackupResponse.newBuilder().setGroup(group).setPiece(piece).setLast(isLast);
-      responses.send(Bytes.of(response.build().toByteArray()));
-      if (isLast) {
-        sendNextGroup();
+        unsent.getFirst().send(new OfGroup());
       }
     }
 
     @Override
     public void onReady() {
-      if (sender != null) {
-        sender.onReady();
+      if (!unsent.isEmpty()) {
+        unsent.getFirst().onReady();
       }
     }
 
@@ -119,11 +109,37 @@ final class BackupService {
       if (cut != null) {
         cut.close();
       }
-      if (sender != null) {
-        sender.close();
-      }
-      unsent.forEach(part -> part.snapshot().close());
+      unsent.forEach(CutPart::close);
       unsent.clear();
+    }
+
+    /// Takes the snapshot of one group.
+    private final class OfGroup implements StreamRpc.Responses {
+      @Override
+      public void requestNext() {}
+
+      @Override
+      public boolean isReady() {
+        return responses.isReady();
+      }
+
+      @Override
+      public void send(Bytes response) {
+        responses.send(response);
+      }
+
+      @Override
+      public void complete() {
+        if (unsent.poll() != null) {
+          sendNextGroup();
+        }
+      }
+
+      @Override
+      public void fail(int code, String text) {
+        onCancel();
+        responses.fail(code, text);
+      }
     }
   }
 }

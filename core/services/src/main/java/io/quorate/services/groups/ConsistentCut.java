@@ -1,16 +1,17 @@
 package io.quorate.services.groups;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.CutPart.Report;
+import io.quorate.services.groups.CutPart.State;
+import io.quorate.services.groups.CutPart.Step;
 import io.quorate.store.command.Notice;
 import io.quorate.store.request.Outcome;
-import io.quorate.store.snapshot.StoreSnapshot;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -24,6 +25,9 @@ import java.util.function.Consumer;
 /// If all groups confirm, the snapshots show the moment between the two steps. Otherwise the steps
 /// are repeated while all nodes pause new writes. The pause only helps to succeed: the result does
 /// not depend on it.
+///
+/// For a group that this node lacks, another node takes the steps. If a replica is lost, another
+/// one begins with a new snapshot.
 final class ConsistentCut {
   private static final long SECOND = 1_000_000_000;
 
@@ -38,141 +42,162 @@ final class ConsistentCut {
 
   private static final long TIMEOUT_NANOS = 60 * SECOND;
 
-  record Part(String group, StoreSnapshot snapshot) {}
+  /// The delay before another replica replaces a lost one.
+  private static final long REPLACE_NANOS = SECOND / 2;
+
+  /// How many replicas of one group may be lost.
+  private static final int MAX_LOSSES = 16;
 
   private final Node<Outcome> node;
   private final GroupServices ofDefault;
   private final GroupKeeper groups;
-  private final Consumer<List<Part>> then;
+  private final Forwarder forwarder;
+  private final Consumer<List<CutPart>> then;
   private final Consumer<String> failed;
+  private final LocalCutPart directory;
 
   /// By the number of the group.
-  private final TreeMap<Integer, Part> parts = new TreeMap<>();
+  private final TreeMap<Integer, CutPart> parts = new TreeMap<>();
 
+  private final Map<Integer, Integer> losses = new TreeMap<>();
   private int pauses;
   private long pausedUntil;
   private Runnable resume = () -> {};
   private boolean isOver;
 
-  /// @param then takes the snapshots, with that of `default` first, and has to close them
+  /// @param then takes the parts, with that of `default` first, and has to close them
   /// @param failed takes the reason if there is no cut
   ConsistentCut(
       GroupServices ofDefault,
       GroupKeeper groups,
-      Consumer<List<Part>> then,
+      Forwarder forwarder,
+      Consumer<List<CutPart>> then,
       Consumer<String> failed) {
     this.node = ofDefault.served().node();
     this.ofDefault = ofDefault;
     this.groups = groups;
+    this.forwarder = forwarder;
     this.then = then;
     this.failed = failed;
+    this.directory = new LocalCutPart(ofDefault);
+    parts.put(Node.DEFAULT_GROUP, directory);
   }
 
   void begin() {
     node.after(TIMEOUT_NANOS, () -> fail("the snapshots were not ready within a minute"));
-    // The snapshots also need recent leases, which have no revision.
+    run(Step.BARRIER, _ -> take());
+  }
+
+  /// Runs a step in all parts.
+  ///
+  /// @param next takes the reports, unless the cut has failed or has to replace a part
+  private void run(Step step, Consumer<Collection<Report>> next) {
+    var reports = new TreeMap<Integer, Report>();
     Countdown.forAll(
-        List.copyOf(groups.all()), this::barrier, () -> groups.whenCurrent(this::take));
+        List.copyOf(parts.keySet()),
+        (number, done) -> {
+          var part = parts.get(number);
+          if (part != null) {
+            part.run(
+                step,
+                report -> {
+                  reports.put(number, report);
+                  done.run();
+                });
+          }
+        },
+        () -> {
+          reports.forEach(this::dropIfUseless);
+          if (isOver) {
+            return;
+          } else if (parts.size() == reports.size()) {
+            next.accept(reports.values());
+          } else {
+            node.after(REPLACE_NANOS, this::take);
+          }
+        });
   }
 
-  private void barrier(GroupServices group, Runnable done) {
-    group
-        .group()
-        .barrier(
-            Callback.of(
-                index -> done.run(),
-                why -> {
-                  if (isDeleted(group)) {
-                    done.run();
-                  } else {
-                    fail("this node did not reach a leader of group " + group.name());
-                  }
-                }));
+  private void dropIfUseless(int number, Report report) {
+    if (isOver || (report.state() != State.LOST && report.state() != State.LEADERLESS)) {
+      return;
+    }
+    var name = ofDefault.store().groups().nameOf(number);
+    if (name != null && (report.state() == State.LEADERLESS || number == Node.DEFAULT_GROUP)) {
+      fail("this node did not reach a leader of group " + name);
+    } else if (name != null && losses.merge(number, 1, Integer::sum) > MAX_LOSSES) {
+      fail("this node did not reach a replica of group " + name);
+    } else {
+      drop(number);
+    }
   }
 
-  private boolean isDeleted(GroupServices group) {
-    return !groups.exists(group.number());
+  private void drop(int number) {
+    var part = parts.remove(number);
+    if (part != null) {
+      part.close();
+    }
   }
 
   private void take() {
-    if (isOver) {
-      return;
-    } else if (!groups.isComplete()) {
-      fail("this node lacks groups while it joins or leaves the cluster: use another node");
-      return;
-    }
-    for (int number : List.copyOf(parts.keySet())) {
-      var group = groups.numbered(number);
-      if (group == null || !isUnchanged(group)) {
-        requireNonNull(parts.remove(number)).snapshot.close();
+    groups.whenCurrent(() -> {
+      if (isOver) {
+        return;
+      } else if (addParts()) {
+        // The snapshots also need recent leases, which have no revision.
+        run(Step.BARRIER, _ -> take());
+      } else {
+        run(Step.TAKE, _ -> confirm());
       }
-    }
-    var all = List.copyOf(groups.all());
-    var missing = all.stream().filter(group -> !parts.containsKey(group.number())).toList();
-    Countdown.forAll(missing, this::take, () -> confirm(all));
+    });
   }
 
-  private void take(GroupServices group, Runnable done) {
-    group
-        .store()
-        .snapshot(
-            node.members().cluster(),
-            snapshot -> {
-              if (isOver) {
-                snapshot.close();
-              } else {
-                parts.put(group.number(), new Part(group.name(), snapshot));
-                done.run();
-              }
-            });
-  }
-
-  private boolean isUnchanged(GroupServices group) {
-    var part = parts.get(group.number());
-    return part != null
-        && part.snapshot.revision() == group.store().revision()
-        && part.snapshot.groups().equals(group.store().groups());
-  }
-
-  private static boolean hasPreparedWrites(GroupServices group) {
-    return group.store().transactions().hasPreparedWrites();
-  }
-
-  private boolean confirms(GroupServices group) {
-    return !isDeleted(group) && isUnchanged(group) && !hasPreparedWrites(group);
-  }
-
-  private void confirm(List<GroupServices> all) {
-    if (!matchesDirectory()) {
-      groups.whenCurrent(this::take);
-    } else if (all.size() == 1) {
-      succeed();
-    } else if (!all.stream().allMatch(this::confirms)) {
-      retry();
-    } else {
-      var answers = new ArrayList<Boolean>();
-      Countdown.forAll(
-          all,
-          (group, done) ->
-              barrier(
-                  group,
-                  () -> {
-                    answers.add(confirms(group));
-                    done.run();
-                  }),
-          () -> {
-            if (answers.contains(false)) {
-              retry();
-            } else {
-              succeed();
-            }
+  /// Gives exactly the groups of the directory a part.
+  ///
+  /// @return whether a part is new
+  private boolean addParts() {
+    var listed = ofDefault.store().groups();
+    List.copyOf(parts.keySet()).stream().filter(each -> !listed.exists(each)).forEach(this::drop);
+    int before = parts.size();
+    for (var entry : listed.groups()) {
+      parts.computeIfAbsent(
+          entry.number(),
+          number -> {
+            var here = groups.numbered(number);
+            return here == null || here.group().isStopped()
+                ? new RemoteCutPart(forwarder, number, entry.name())
+                : new LocalCutPart(here);
           });
     }
+    return parts.size() > before;
+  }
+
+  private void confirm() {
+    if (!matchesDirectory()) {
+      take();
+    } else if (parts.size() == 1) {
+      succeed();
+    } else {
+      // The first step saves the barriers if a group is known to have changed.
+      ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
+    }
+  }
+
+  private void ifConfirmed(Step step, Runnable next) {
+    run(
+        step,
+        reports -> {
+          if (reports.stream().allMatch(report -> report.state() == State.CONFIRMED)) {
+            next.run();
+          } else {
+            retry();
+          }
+        });
   }
 
   /// Whether the snapshot of `default` lists exactly the other groups that have a snapshot.
   private boolean matchesDirectory() {
-    var listed = parts.firstEntry().getValue().snapshot.groups().groups();
+    var listed = directory.groups().groups();
     return listed.size() == parts.size() - 1
         && listed.stream().allMatch(entry -> parts.containsKey(entry.number()));
   }
@@ -205,12 +230,15 @@ final class ConsistentCut {
   }
 
   private void takeWhenQuiet() {
-    long before = sumOfRevisions();
-    node.after(
-        QUIET_NANOS,
-        () -> {
-          if (sumOfRevisions() == before
-              && groups.all().stream().noneMatch(ConsistentCut::hasPreparedWrites)) {
+    run(Step.LOOK, before -> node.after(QUIET_NANOS, () -> takeIfQuiet(sumOfRevisions(before))));
+  }
+
+  private void takeIfQuiet(long before) {
+    run(
+        Step.LOOK,
+        reports -> {
+          if (sumOfRevisions(reports) == before
+              && reports.stream().noneMatch(report -> report.state() == State.PREPARED)) {
             take();
           } else {
             retry();
@@ -218,8 +246,8 @@ final class ConsistentCut {
         });
   }
 
-  private long sumOfRevisions() {
-    return groups.all().stream().mapToLong(group -> group.store().revision()).sum();
+  private static long sumOfRevisions(Collection<Report> reports) {
+    return reports.stream().mapToLong(Report::revision).sum();
   }
 
   private void succeed() {
@@ -242,7 +270,7 @@ final class ConsistentCut {
   void close() {
     isOver = true;
     resume.run();
-    parts.values().forEach(part -> part.snapshot.close());
+    parts.values().forEach(CutPart::close);
     parts.clear();
   }
 }

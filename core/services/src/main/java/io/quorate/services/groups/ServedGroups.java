@@ -133,10 +133,11 @@ public final class ServedGroups {
         new TransactionService(
             served, keeper, parties, reports.transactions(), settings.services()));
     served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
-    served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper));
+    served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper, forwarder));
     served.offer(DevService.METHODS, dev);
     var own = GroupRouting.of(node, served.rpcs(), keeper);
     var forNodes = gate.guard(own, ClientApi::named);
+    forNodes.streams().put(CutServer.METHOD, CutServer.of(keeper));
     parties.addTo(forNodes);
     lists.addTo(forNodes);
     ForwardedServer.listen(node, replicas, forNodes);
