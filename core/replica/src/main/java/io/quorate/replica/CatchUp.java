@@ -54,6 +54,9 @@ final class CatchUp implements ImageLimits.Receiver {
   /// Entries up to this index are decided somewhere.
   private long target;
 
+  /// An image of a lower index is ignored, so its request times out.
+  private long earliestImage;
+
   /// The member that is asked, as an index into `others` modulo their number.
   private int source;
 
@@ -123,6 +126,10 @@ final class CatchUp implements ImageLimits.Receiver {
   /// The highest index that another replica has reported as decided.
   long target() {
     return target;
+  }
+
+  void refuseImagesBefore(long index) {
+    earliestImage = index;
   }
 
   /// The replica is in another era. A request that is under way continues.
@@ -317,6 +324,7 @@ final class CatchUp implements ImageLimits.Receiver {
         || isStoring
         || isIdle()
         || offer.at().index() <= replica.decided()
+        || offer.at().index() < earliestImage
         || !mayReceive()) {
       return;
     }

@@ -228,7 +228,10 @@ public final class Replica<R> {
   /// @param hasPredecessor whether the node had another replica of the group in this life. That one
   ///   deletes its own data, once its last reader has finished
   public void join(boolean hasPredecessor) {
-    if (!hasPredecessor) {
+    if (hasPredecessor) {
+      // A member that lags may be behind the state that this node has shown its clients.
+      catchUp.refuseImagesBefore(era().base());
+    } else {
       stateMachine.deleteRemains();
     }
     eraChange.join();
