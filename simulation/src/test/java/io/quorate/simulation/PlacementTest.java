@@ -11,6 +11,8 @@ import io.quorate.node.Node;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -174,6 +176,42 @@ class PlacementTest {
     scenario.calls.await(scenario.calls.undrain(drained, drained.host.nodeId()));
     scenario.verify();
     assertThat(replicasOn(drained)).isPositive();
+  }
+
+  @Test
+  void returningReplicaTakesNoImageOfALaggingMember() {
+    var scenario = placed(4, 3);
+    var leader =
+        requireNonNull(
+            scenario.cluster.siteOf(requireNonNull(scenario.world.leaderOf(GROUP_A)).nodeId()));
+    scenario.lead(leader, Node.DEFAULT_GROUP);
+    var others = new ArrayList<>(scenario.cluster.sites(Site.Use.MEMBER));
+    others.remove(leader);
+    others.sort(Comparator.comparing(site -> scenario.find(site, GROUP_A) == null));
+    var returning = others.get(0);
+    var lagging = others.get(1);
+    var substitute = others.get(2);
+    scenario.calls.await(scenario.calls.drain(leader, returning.host.nodeId()));
+    for (var site : List.of(leader, substitute, returning)) {
+      scenario.cut(site, lagging);
+    }
+    scenario.calls.await(scenario.put(returning, "a"));
+    scenario.until("its replica is gone", () -> scenario.find(returning, GROUP_A) == null);
+    long shown = scenario.group(leader, GROUP_A).replica().era().base();
+
+    scenario.world.network().mend(returning.host.id(), lagging.host.id());
+    scenario.cut(substitute, returning);
+    scenario.world.run(3 * SECOND); // until it knows which voters it can reach
+    scenario.calls.await(scenario.calls.undrain(leader, returning.host.nodeId()));
+    scenario.calls.await(scenario.calls.setReplicas(leader, "a", 4));
+    scenario.until(
+        "it has an image",
+        () -> {
+          var group = scenario.find(returning, GROUP_A);
+          return group != null && group.replica().hasBegun();
+        });
+
+    assertThat(scenario.group(returning, GROUP_A).replica().applied()).isGreaterThan(shown);
   }
 
   @Test
