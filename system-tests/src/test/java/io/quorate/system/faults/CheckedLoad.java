@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.StatusRuntimeException;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,6 +26,7 @@ final class CheckedLoad implements AutoCloseable {
 
   private final Cluster cluster;
   private final String group;
+  private final long pauseMillis;
   private final long seed;
   private final Ledger ledger = new Ledger();
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -34,10 +36,12 @@ final class CheckedLoad implements AutoCloseable {
 
   /// Starts the writers, and half as many readers, in the group `default`.
   CheckedLoad(Cluster cluster, int writers, long seed) {
-    this(cluster, Node.UNNAMED, writers, seed);
+    this(cluster, Node.UNNAMED, writers, Duration.ZERO, seed);
   }
 
-  CheckedLoad(Cluster cluster, String group, int writers, long seed) {
+  /// @param pause between two calls of a writer or a reader
+  CheckedLoad(Cluster cluster, String group, int writers, Duration pause, long seed) {
+    this.pauseMillis = pause.toMillis();
     this.group = group;
     this.cluster = cluster;
     this.seed = seed;
@@ -70,6 +74,7 @@ final class CheckedLoad implements AutoCloseable {
         ledger.writes(key, value);
         try {
           ledger.wrote(key, value, nodes.any(choices).put(key, value));
+          pause(pauseMillis);
         } catch (StatusRuntimeException e) {
           // The outcome is unknown, so the call is not retried.
           pause(20);
@@ -86,6 +91,7 @@ final class CheckedLoad implements AutoCloseable {
         var least = ledger.readBegins(key);
         try {
           ledger.read(key, least, nodes.any(choices).get(key));
+          pause(pauseMillis);
         } catch (StatusRuntimeException e) {
           pause(20);
         }

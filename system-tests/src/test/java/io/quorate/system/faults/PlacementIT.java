@@ -26,6 +26,8 @@ class PlacementIT {
   private static final List<String> BANK_GROUPS = List.of("paxos", "raft", "zab");
   private static final Duration MOVES = Duration.ofMinutes(2);
 
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
   private record Load(CheckedLoad orders, CheckedLoad stock, LockedCounter counter, Bank bank) {
     void awaitProgress() {
       int transfers = bank.transfers();
@@ -45,8 +47,8 @@ class PlacementIT {
         Cluster.of(3, "placement", "--replace-dead-after=15s", "--snapshot-bytes=1048576")) {
       found(cluster);
       try (var bank = new Bank(cluster.runningEndpoints());
-          var orders = new CheckedLoad(cluster, "orders", 2, 1);
-          var stock = new CheckedLoad(cluster, "stock", 2, 2);
+          var orders = new CheckedLoad(cluster, "orders", 2, PAUSE, 1);
+          var stock = new CheckedLoad(cluster, "stock", 2, PAUSE, 2);
           var counter = new LockedCounter(cluster, "locks")) {
         open(cluster, bank);
         var teller = Thread.ofPlatform().daemon().start(bank::work);
@@ -73,10 +75,10 @@ class PlacementIT {
       start(cluster, node);
     }
     IntStream.rangeClosed(1, 3).forEach(cluster::awaitReady);
-    for (var group : NEW_GROUPS) {
-      cluster.command("group", "create", group, "--replicas=3").success();
+    try (var client = cluster.connect()) {
+      NEW_GROUPS.forEach(group -> client.groups().create(group, "", GroupOptions.NONE.replicas(3)));
     }
-    var refused = cluster.command("member", "drain", "n1");
+    var refused = run(cluster, "member", "drain", "n1");
     assertThat(refused.exit()).isEqualTo(1);
     assertThat(refused.err()).contains("add a node first");
   }
@@ -99,7 +101,9 @@ class PlacementIT {
   private static void grow(Cluster cluster, Load load) throws Exception {
     while (cluster.size() < NODES) {
       int node = cluster.extend();
-      cluster.command("member", "add", "n" + node, "--peer-urls", cluster.peerUrl(node)).success();
+      try (var client = cluster.connect()) {
+        client.within(Cluster.PATIENCE).membership().add(List.of(cluster.peerUrl(node)));
+      }
       start(cluster, node);
       cluster.awaitReady(node);
       await(cluster, now -> assertThat(now.changes().isSettled()).isTrue());
@@ -109,8 +113,7 @@ class PlacementIT {
   }
 
   private static void drain(Cluster cluster, Load load) throws Exception {
-    var command = new ProcessBuilder(cluster.commandLine("member", "drain", "n1"));
-    assertThat(Cluster.run(command, MOVES).success()).isEqualTo("drained n1");
+    assertThat(run(cluster, "member", "drain", "n1").success()).isEqualTo("drained n1");
     await(
         cluster,
         now ->
@@ -118,8 +121,8 @@ class PlacementIT {
                 .singleElement()
                 .satisfies(group -> assertThat(group.learners()).contains(idOf(now, 1))));
     load.awaitProgress();
-    assertThat(cluster.command("status").success()).contains("drained");
-    cluster.command("member", "drain", "n1", "--undo").success();
+    assertThat(run(cluster, "status").success()).contains("drained");
+    run(cluster, "member", "drain", "n1", "--undo").success();
     awaitBalance(cluster);
   }
 
@@ -164,21 +167,28 @@ class PlacementIT {
 
   /// No command takes a node without a replica for a problem.
   private static void checkCommands(Cluster cluster) throws Exception {
-    assertThat(cluster.command("status").success()).contains("(zone)", "L leader");
-    assertThat(cluster.command("group", "list").success()).contains("REPLICAS");
-    assertThat(cluster.command("group", "describe", "orders").success()).doesNotContain("stock");
-    assertThat(cluster.command("hashkv", "--group=orders").success()).endsWith("all agree");
-    assertThat(cluster.command("defrag", "--group=orders").success().lines()).hasSize(1 + 3);
+    assertThat(run(cluster, "status").success()).contains("(zone)", "L leader");
+    assertThat(run(cluster, "group", "list").success()).contains("REPLICAS");
+    assertThat(run(cluster, "group", "describe", "orders").success()).doesNotContain("stock");
+    assertThat(run(cluster, "hashkv", "--group=orders").success()).endsWith("all agree");
+    assertThat(run(cluster, "defrag", "--group=orders").success().lines()).hasSize(1 + 3);
 
     var voters = IntStream.of(votersOf(cluster, "orders")).boxed().toList();
     int other =
         IntStream.rangeClosed(1, NODES).filter(n -> !voters.contains(n)).min().orElseThrow();
-    cluster.command("move-leader", "n" + voters.getFirst(), "--group=orders").success();
-    assertThat(cluster.command("move-leader", "n" + other, "--group=orders").err())
+    run(cluster, "move-leader", "n" + voters.getFirst(), "--group=orders").success();
+    assertThat(run(cluster, "move-leader", "n" + other, "--group=orders").err())
         .contains("does not vote in the group orders");
     var elsewhere =
         Cluster.quorate("status", "--group=orders", "--endpoints=" + cluster.endpoint(other));
     assertThat(Cluster.run(elsewhere).err()).contains("no endpoint has a replica");
+  }
+
+  /// A command starts slowly beside seven nodes and their load.
+  private static Cluster.Ran run(Cluster cluster, String... arguments) throws Exception {
+    var command = cluster.commandLine(arguments);
+    command.add("--timeout=" + Cluster.PATIENCE.toSeconds());
+    return Cluster.run(new ProcessBuilder(command), MOVES);
   }
 
   private static void await(Cluster cluster, Consumer<Placement> check) {
