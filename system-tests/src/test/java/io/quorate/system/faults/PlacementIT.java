@@ -105,7 +105,6 @@ class PlacementIT {
         client.within(Cluster.PATIENCE).membership().add(List.of(cluster.peerUrl(node)));
       }
       start(cluster, node);
-      cluster.awaitReady(node);
       await(cluster, now -> assertThat(now.changes().isSettled()).isTrue());
     }
     awaitBalance(cluster);
@@ -132,7 +131,6 @@ class PlacementIT {
     load.awaitProgress();
     await(cluster, now -> assertThat(placedOn(now, idOf(now, 5))).isZero());
     start(cluster, 5);
-    cluster.awaitReady(5);
     awaitBalance(cluster);
   }
 
@@ -143,7 +141,6 @@ class PlacementIT {
     for (int node : zone) {
       start(cluster, node);
     }
-    zone.forEach(cluster::awaitReady);
     awaitBalance(cluster);
     load.awaitProgress();
   }
