@@ -8,6 +8,7 @@ import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ public final class PlacerTask {
   /// The delay after a change of the plan, which joins the changes that come in a burst.
   private static final long SOON_NANOS = 50_000_000;
 
+  /// For how many election timeouts a new node may take to write its zone into the plan.
+  private static final int ZONE_TIMEOUTS = 30;
+
   private final Node<Outcome> node;
   private final KvStore store;
   private final long deadAfterNanos;
@@ -32,6 +36,9 @@ public final class PlacerTask {
 
   /// Since when each node has been down, as far as this leader has seen it.
   private final Map<Long, Long> downSince = new TreeMap<>();
+
+  /// The nodes that this leader has seen before they joined, and when it last saw them so.
+  private final Map<Long, Long> unjoinedAt = new TreeMap<>();
 
   private long plannedAt = Long.MAX_VALUE;
   private boolean isProposing;
@@ -84,10 +91,23 @@ public final class PlacerTask {
     downSince.keySet().retainAll(down);
     var dead = new TreeSet<>(down);
     dead.removeIf(each -> now - downSince.computeIfAbsent(each, _ -> now) < deadAfterNanos);
+    down.addAll(awaitingZone(now));
     var moves = Placer.moves(store.plan(), store.groups(), down, dead);
     if (!moves.isEmpty()) {
       propose(moves);
     }
+  }
+
+  /// The new nodes that may yet name a zone. Until then they would pass for a zone of their own,
+  /// and could get a replica of a group that their real zone has already.
+  private Set<Long> awaitingZone(long now) {
+    var plan = store.plan();
+    plan.nodes(seat -> !seat.hasJoined()).forEach(each -> unjoinedAt.put(each, now));
+    unjoinedAt.values().removeIf(at -> now - at > ZONE_TIMEOUTS * node.timing().electionNanos());
+    var zones = plan.topology().zones();
+    var awaited = new TreeSet<>(unjoinedAt.keySet());
+    awaited.removeIf(each -> zones.isEmpty() || zones.containsKey(each));
+    return awaited;
   }
 
   private void propose(List<PlanChange.Move> moves) {
