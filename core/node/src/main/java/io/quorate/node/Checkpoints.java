@@ -21,7 +21,7 @@ final class Checkpoints<R> {
   }
 
   void onNewSegment() {
-    node.groups().forEach(each -> each.replica().onNewSegment());
+    node.table().onNewSegment();
     if (!isUnderWay) {
       isUnderWay = true;
       node.after(PAUSE_NANOS, this::turn);
