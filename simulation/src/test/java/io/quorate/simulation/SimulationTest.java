@@ -214,8 +214,16 @@ class SimulationTest {
 
   @Test
   void usersAndTransactionsMeetChanges() {
-    assertThat(runWith(3, Part.values()).coverage)
+    assertThat(runWith(3, Part.CHANGES, Part.TRANSACTIONS, Part.USERS, Part.MACHINES).coverage)
         .containsKeys("right lost", "transaction committed", "group switched");
+  }
+
+  @Tag("slow")
+  @Test
+  void placementMeetsAllWorkloads() {
+    assertThat(runWith(3, Part.values()).coverage)
+        .containsKeys(
+            "node drained", "replicas changed", "replica deleted", "transaction committed");
   }
 
   @Tag("slow")
