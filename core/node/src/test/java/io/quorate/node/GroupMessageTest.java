@@ -40,6 +40,7 @@ class GroupMessageTest {
                   new GroupMessage.AskTransfer(-5),
                   new GroupMessage.AskPositions(7),
                   new GroupMessage.AskActivity(8),
+                  new GroupMessage.Leading(12),
                   new GroupMessage.Activity(8, Bytes.utf8("a report")),
                   new GroupMessage.Positions(7, new TreeMap<>(Map.of(1L, 300L, 9L, 0L))),
                   new GroupMessage.Report(6, new NodeReport(1, 2, 3)),
