@@ -21,7 +21,7 @@ final class Checkpoints<R> {
   }
 
   void onNewSegment() {
-    node.table().onNewSegment();
+    node.groups().forEach(each -> each.replica().onNewSegment());
     if (!isUnderWay) {
       isUnderWay = true;
       node.after(PAUSE_NANOS, this::turn);

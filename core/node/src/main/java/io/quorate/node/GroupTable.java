@@ -343,12 +343,6 @@ public final class GroupTable<R> {
     }
   }
 
-  /// A new segment of the journal begins. Records of a retired replica may be waiting for it too.
-  void onNewSegment() {
-    groups.forEach(each -> each.replica().onNewSegment());
-    retired.values().forEach(each -> each.replica().onNewSegment());
-  }
-
   /// More frames of the journal are durable.
   void onDurable() {
     awake().forEach(each -> each.replica().onDurable());

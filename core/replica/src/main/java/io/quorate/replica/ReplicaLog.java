@@ -54,9 +54,6 @@ final class ReplicaLog {
   /// Whether the journal holds the group: it has begun, and is not deleted.
   private boolean isHeld;
 
-  /// Whether the journal held the group until its deletion was written.
-  private boolean wasHeld;
-
   /// @param flushBytes the state machine is flushed after this many journaled bytes, which bounds
   ///   how much a start replays
   /// @param decided the index up to which a start knows that entries are decided
@@ -174,7 +171,6 @@ final class ReplicaLog {
 
   /// From now on, a start ignores the group.
   long writeDeleted() {
-    wasHeld = isHeld;
     isHeld = false;
     isCheckpointDue = false; // it would undo the deletion
     journal.begin(group, JournalItems.DELETED);
@@ -201,10 +197,8 @@ final class ReplicaLog {
   /// @return whether the checkpoint must be written now, because items of the group wait for that
   ///   segment
   boolean onNewSegment() {
-    boolean hasWaitingItems = lastFrame > journal.durable();
-    // Records may wait together with the deletion. The checkpoint precedes both.
-    isCheckpointDue = isHeld || (wasHeld && hasWaitingItems);
-    return hasWaitingItems;
+    isCheckpointDue = isHeld;
+    return lastFrame > journal.durable();
   }
 
   boolean isCheckpointDue() {
