@@ -83,7 +83,8 @@ class ExtremeRequestsTest {
           "MemberRemove",
           "MemberUpdate",
           "MemberPromote",
-          "Replace", "Drain");
+          "Replace",
+          "Drain");
 
   /// A request that takes longer has made a node loop forever.
   private static final Duration HANG = Duration.ofMinutes(1);

@@ -175,7 +175,7 @@ public final class Simulation {
     world.trace().line(() -> "the seed draws " + mix);
     world.network().apart(mix.distance);
     slowDisks();
-    cluster.found(mix.protocols, mix.placing == null ? Map.of() : mix.placing.replicas());
+    cluster.found(mix.protocols, mix.placing == null ? new TreeMap<>() : mix.placing.replicas());
     world.focusOn(cluster.numberOf(mix.focus));
     workloads.forEach(Workload::prepare);
     check(world.timeline().now() <= mix.calm(), "C16", "a new cluster is too slow");

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,20 +89,18 @@ public final class SimulatedCluster {
 
   /// The numbers of the hosts in each zone, as [World#host] takes them.
   public List<List<Integer>> hostsByZone() {
-    var numbers = IntStream.range(0, world.hosts().size()).boxed();
-    return List.copyOf(
-        numbers
-            .collect(
-                Collectors.groupingBy(
-                    n -> zoneOf(world.host(n)), TreeMap::new, Collectors.toList()))
-            .values());
+    var zones = new TreeMap<String, List<Integer>>();
+    for (int number = 0; number < world.hosts().size(); number++) {
+      zones.computeIfAbsent(zoneOf(world.host(number)), _ -> new ArrayList<>()).add(number);
+    }
+    return List.copyOf(zones.values());
   }
 
   /// Starts the founders, and creates the groups beside `default`.
   ///
   /// @param protocols by the name of their group
   public void found(SequencedMap<String, String> protocols) {
-    found(protocols, Map.of());
+    found(protocols, new TreeMap<>());
   }
 
   /// @param replicas by name, for the groups that are placed
@@ -124,7 +121,7 @@ public final class SimulatedCluster {
   }
 
   public void createGroups(SequencedMap<String, String> protocols) {
-    createGroups(protocols, Map.of());
+    createGroups(protocols, new TreeMap<>());
   }
 
   private void createGroups(SequencedMap<String, String> protocols, Map<String, Integer> replicas) {
