@@ -33,7 +33,7 @@ final class Mix {
   private static final long FAR_MESSAGE = 200_000;
 
   /// The share of runs with placement.
-  private static final double PLACING = 0;
+  private static final double PLACING = 0.04;
 
   final List<Part> parts = new ArrayList<>();
 
