@@ -14,7 +14,7 @@ record DrainProgress(Step step, List<String> lines) {
   enum Step {
     /// No node answered.
     UNKNOWN,
-    /// The node that answered does not know of the drain.
+    /// The node that answered has not seen the drain.
     UNMARKED,
     MOVING,
     DONE

@@ -61,7 +61,7 @@ final class GroupSettingOptions {
   }
 
   /// Shows the limits that a group has now, if the options have changed any. A forgotten unit or
-  /// mode then stands out.
+  /// mode is then easy to see.
   void showLimits(QuorateClient client, String name, Output output) {
     if (quota == null && retention == null) {
       return;

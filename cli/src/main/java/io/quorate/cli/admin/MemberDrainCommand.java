@@ -32,8 +32,8 @@ final class MemberDrainCommand extends ClusterCommand {
   /// The shortest time between two entries of a log.
   private static final Duration LOG_INTERVAL = Duration.ofSeconds(2);
 
-  /// A node that lags does not know of the drain. So only this many answers in a row without the
-  /// mark mean that it is gone.
+  /// A node that lags has not seen the drain. So only this many answers in a row without the mark
+  /// mean that it is gone.
   private static final int MAX_UNMARKED = 40;
 
   @Parameters(index = "0", paramLabel = "MEMBER", description = MemberCommand.NAME_OR_ID)
