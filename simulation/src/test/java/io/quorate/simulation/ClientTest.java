@@ -97,7 +97,7 @@ class ClientTest extends ClientScenario {
       var effect =
           switch (failure) {
             case WRITTEN_BUT_RESPONSE_TOO_LARGE -> Effect.APPLIED;
-            case SESSION_ENDED, ACKNOWLEDGED -> Effect.UNKNOWN;
+            case SESSION_ENDED, ACKNOWLEDGED, REPLICA_MOVED -> Effect.UNKNOWN;
             default -> Effect.NONE;
           };
       boolean isTransient =

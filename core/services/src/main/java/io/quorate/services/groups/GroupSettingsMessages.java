@@ -56,11 +56,10 @@ final class GroupSettingsMessages {
   /// @param owner empty for none
   /// @param limits those that hold on this node
   static GroupSettings.Builder messageOf(String owner, GroupLimits limits) {
-    var settings =
-        GroupSettings.newBuilder()
-            .setOwner(owner)
-            .setQuotaBytes(limits.quotaBytes())
-            .setReplicas(limits.replicas());
+    var settings = GroupSettings.newBuilder().setOwner(owner).setQuotaBytes(limits.quotaBytes());
+    if (limits.replicas() > 0) {
+      settings.setReplicas(limits.replicas());
+    }
     return switch (limits.retention()) {
       case Retention.Time(long nanos) ->
           settings.setRetentionMillis(Math.ceilDiv(nanos, NANOS_PER_MILLI));

@@ -259,6 +259,7 @@ public enum Failure {
       Code.RESOURCE_EXHAUSTED,
       "quorate",
       "the write took effect, but its response would exceed the size limit of this node"),
+  /// A call that writes before it reads, such as that for a lock, may have taken effect.
   REPLICA_MOVED(
       Code.UNAVAILABLE, "quorate", "the group has left this node during the call: try again");
 
