@@ -384,7 +384,10 @@ class GatewayConnectionTest {
     var watching = send(post("/v3/watch", "{}"));
     var stream = next(streams);
     var idle = IdleStateEvent.FIRST_ALL_IDLE_STATE_EVENT;
-    onLoop(() -> connections.forEach(each -> each.pipeline().fireUserEventTriggered(idle)));
+    // On each connection's own loop, so that the end of the stream cannot overtake the event.
+    for (var each : connections) {
+      each.eventLoop().submit(() -> each.pipeline().fireUserEventTriggered(idle)).get(20, SECONDS);
+    }
     assertThat(unfinished.getInputStream().read()).isNegative();
     onLoop(stream.responses::complete);
     assertThat(readUntil(watching, "\r\n0\r\n\r\n")).startsWith("HTTP/1.1 200");
