@@ -1,6 +1,10 @@
 package io.quorate.system;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,14 +20,22 @@ public final class DebianPrograms {
   private DebianPrograms() {}
 
   public static synchronized Path find(String program, String debianPackage) {
-    var found =
-        Tools.onPath(program)
-            .or(() -> unpacked(program))
-            .orElseGet(() -> unpack(program, debianPackage));
+    var found = Tools.onPath(program).orElseGet(() -> unpackOnce(program, debianPackage));
     if (found != null) {
       return found;
     }
     throw Tools.missing(program, "install " + debianPackage);
+  }
+
+  /// Tests run in two processes. Neither may start a program that the other is still writing.
+  private static @Nullable Path unpackOnce(String program, String debianPackage) {
+    try (var file =
+            FileChannel.open(Files.createDirectories(UNPACKED).resolve("lock"), CREATE, WRITE);
+        var _ = file.lock()) {
+      return unpacked(program).orElseGet(() -> unpack(program, debianPackage));
+    } catch (IOException e) {
+      return null;
+    }
   }
 
   private static Optional<Path> unpacked(String program) {
@@ -32,7 +44,6 @@ public final class DebianPrograms {
 
   private static @Nullable Path unpack(String program, String debianPackage) {
     try {
-      Files.createDirectories(UNPACKED);
       if (!run(List.of("apt-get", "-q", "download", debianPackage))) {
         return null;
       }

@@ -33,7 +33,8 @@ class HangIT {
         for (int i = 0; i < 200; i++) {
           hanging.put("before", value);
         }
-        long leader = hanging.status().getLeader();
+        lead(cluster, 1); // a slow flush may have cost it the leadership
+        long leader = hanging.status().getHeader().getMemberId();
         disk.hang();
         try {
           threads.execute(() -> {
