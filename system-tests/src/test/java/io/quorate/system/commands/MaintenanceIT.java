@@ -366,13 +366,13 @@ class MaintenanceIT {
               })
           .hasMessageContaining("database space exceeded");
 
-      var advice =
-          "run quorate compact REVISION --group big, quorate defrag --group big (not as an owner)"
-              + " and quorate alarm disarm --group big";
-      assertThat(cluster.log(1)).contains("group big: storage takes up ", advice);
+      var advice = "run quorate compact REVISION --group big, quorate defrag --group big";
+      var lastStep = " and quorate alarm disarm --group big";
+      assertThat(cluster.log(1)).contains("group big: storage takes up ", advice + lastStep);
       var status = run(cluster, "status");
       assertThat(status.exit()).isEqualTo(1);
-      assertThat(status.err()).contains("alarm NOSPACE of n1 in group big: ", advice);
+      assertThat(status.err())
+          .contains("alarm NOSPACE of n1 in group big: ", advice + " (not as an owner)" + lastStep);
       assertThat(run(cluster, "status", "--group=default").exit()).isZero();
       assertThat(run(cluster, "alarm", "list", "-o=json").out())
           .contains("\"type\":\"NOSPACE\",\"group\":\"big\"");
