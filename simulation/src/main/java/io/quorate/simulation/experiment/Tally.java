@@ -13,6 +13,8 @@ import io.quorate.node.Node;
 import io.quorate.simulation.watch.Emission;
 import io.quorate.simulation.watch.Watch;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
@@ -30,6 +32,7 @@ final class Tally implements Watch {
   private long messages;
   private long bytes;
   private long flushes;
+  private final Map<Long, Testbed.Traffic> byNode = new TreeMap<>();
 
   /// The kinds of messages sent between [#learnUsualKinds()] and [#expectNewKinds()].
   private final TreeSet<String> usual = new TreeSet<>();
@@ -59,7 +62,13 @@ final class Tally implements Watch {
     return new Testbed.Traffic(messages, bytes, flushes);
   }
 
+  /// A message counts for its sender and for its receiver.
+  Testbed.Traffic trafficOf(long node) {
+    return byNode.getOrDefault(node, Testbed.Traffic.NONE);
+  }
+
   /// The number of leaderships.
+
   int leaderships() {
     return leaderships.size();
   }
@@ -117,11 +126,13 @@ final class Tally implements Watch {
   @Override
   public void onDurable(long node, Bytes frame) {
     flushes++;
+    byNode.merge(node, new Testbed.Traffic(0, 0, 1), Testbed.Traffic::plus);
   }
 
   @Override
   public void onSent(long from, long to, Bytes frame) {
     bytes += frame.length();
+    long before = messages;
     try {
       var in = new WireReader(frame.from(4));
       while (in.remaining() > 0) {
@@ -131,6 +142,9 @@ final class Tally implements Watch {
     } catch (MalformedException e) {
       throw new IllegalStateException("a node sent an unreadable message", e);
     }
+    var sent = new Testbed.Traffic(messages - before, frame.length(), 0);
+    byNode.merge(from, sent, Testbed.Traffic::plus);
+    byNode.merge(to, sent, Testbed.Traffic::plus);
   }
 
   private void message(WireReader in) throws MalformedException {

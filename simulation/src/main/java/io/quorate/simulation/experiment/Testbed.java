@@ -30,12 +30,18 @@ public final class Testbed extends NumberedCluster {
   private static final long MILLISECOND = 1_000_000;
   private static final long STEP = MILLISECOND / 10;
 
-  /// The totals of all nodes.
+  /// The totals of all nodes, or those of one.
   ///
   /// @param messages number of messages to other nodes
   /// @param bytes size of their frames
   /// @param flushes number of forced writes
   public record Traffic(long messages, long bytes, long flushes) {
+    static final Traffic NONE = new Traffic(0, 0, 0);
+
+    Traffic plus(Traffic more) {
+      return new Traffic(messages + more.messages, bytes + more.bytes, flushes + more.flushes);
+    }
+
     public Traffic since(Traffic earlier) {
       return new Traffic(
           messages - earlier.messages, bytes - earlier.bytes, flushes - earlier.flushes);

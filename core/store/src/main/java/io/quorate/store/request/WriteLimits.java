@@ -43,7 +43,7 @@ public final class WriteLimits {
   public static final int MAX_REPLICAS = 9;
 
   /// Nodes to which a cluster can grow.
-  public static final int MAX_NODES = 32;
+  public static final int MAX_NODES = 64;
 
   private WriteLimits() {}
 }
