@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
+import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
@@ -81,6 +82,22 @@ class PlacementTest {
     scenario.verify();
     assertThat(replicasOn(added)).isEqualTo(1);
     scenario.cluster.checkAtRest(3 * SECOND);
+  }
+
+  @Test
+  void nodeWithoutAZoneGetsItsShareOnlyAfterItHadTimeToNameOne() {
+    var scenario = placed(3, 3);
+    var added = scenario.site(4);
+    scenario.cluster.machines.placeWith(_ -> new PlacerTask.Settings("", DEAD_AFTER));
+
+    scenario.calls.await(scenario.calls.add(scenario.site(1), added, false));
+    scenario.join(added);
+    scenario.lead(voterOfA(scenario), Node.DEFAULT_GROUP);
+    scenario.world.run(20 * SECOND);
+    assertThat(replicasOn(added)).isZero();
+
+    scenario.world.run(20 * SECOND);
+    assertThat(replicasOn(added)).isPositive();
   }
 
   @Test

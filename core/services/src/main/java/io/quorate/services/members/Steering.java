@@ -5,6 +5,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
+import io.quorate.node.NextRun;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.GroupPlan;
@@ -49,6 +50,7 @@ final class Steering {
 
   private final Node<Outcome> node;
   private final KvStore store;
+  private final NextRun nextLook;
 
   /// By the number of the group. They count as lost after an election timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
@@ -57,13 +59,14 @@ final class Steering {
   private final Map<Integer, Long> moving = new TreeMap<>();
 
   private long intervalNanos = MIN_INTERVAL_NANOS;
-  private long plannedAt = Long.MAX_VALUE;
+
   private boolean isConfirming;
 
   /// @param store that of the group `default`
   Steering(Node<Outcome> node, KvStore store) {
     this.node = node;
     this.store = store;
+    this.nextLook = new NextRun(node, this::steer);
   }
 
   /// The plan or a leader has changed.
@@ -73,21 +76,9 @@ final class Steering {
     }
   }
 
-  /// Of several planned looks, only the earliest takes place.
   private void planIn(long delayNanos) {
     intervalNanos = delayNanos;
-    long at = node.now() + delayNanos;
-    if (at < plannedAt) {
-      plannedAt = at;
-      node.after(
-          delayNanos,
-          () -> {
-            if (plannedAt == at) {
-              plannedAt = Long.MAX_VALUE;
-              steer();
-            }
-          });
-    }
+    nextLook.planIn(delayNanos);
   }
 
   private void steer() {

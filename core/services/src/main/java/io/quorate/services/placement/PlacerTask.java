@@ -1,6 +1,7 @@
 package io.quorate.services.placement;
 
 import io.quorate.node.Callback;
+import io.quorate.node.NextRun;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.PlanChange;
@@ -33,14 +34,14 @@ public final class PlacerTask {
   private final KvStore store;
   private final long deadAfterNanos;
   private final Consumer<String> info;
+  private final NextRun nextRun;
 
   /// Since when each node has been down, as far as this leader has seen it.
   private final Map<Long, Long> downSince = new TreeMap<>();
 
-  /// The nodes that this leader has seen before they joined, and when it last saw them so.
-  private final Map<Long, Long> unjoinedAt = new TreeMap<>();
+  /// Since when this leader has seen each member without a zone.
+  private final Map<Long, Long> zonelessSince = new TreeMap<>();
 
-  private long plannedAt = Long.MAX_VALUE;
   private boolean isProposing;
 
   /// @param store that of the group `default`
@@ -50,6 +51,7 @@ public final class PlacerTask {
     this.store = store;
     this.deadAfterNanos = settings.deadAfterNanos;
     this.info = info;
+    this.nextRun = new NextRun(node, this::run);
     node.group()
         .onLeadership(_ -> {
           if (!node.group().isLeader()) {
@@ -64,19 +66,9 @@ public final class PlacerTask {
     planIn(SOON_NANOS);
   }
 
-  /// Of several planned runs, only the earliest takes place.
   private void planIn(long delayNanos) {
-    long at = node.now() + delayNanos;
-    if (at < plannedAt && node.group().isLeader() && store.plan().topology().isInUse()) {
-      plannedAt = at;
-      node.after(
-          delayNanos,
-          () -> {
-            if (plannedAt == at) {
-              plannedAt = Long.MAX_VALUE;
-              run();
-            }
-          });
+    if (node.group().isLeader() && store.plan().topology().isInUse()) {
+      nextRun.planIn(delayNanos);
     }
   }
 
@@ -98,15 +90,16 @@ public final class PlacerTask {
     }
   }
 
-  /// The new nodes that may yet name a zone. Until then they would pass for a zone of their own,
-  /// and could get a replica of a group that their real zone has already.
+  /// The nodes that may yet name a zone. Until then they would pass for a zone of their own, and
+  /// could get a replica of a group that their real zone has already.
   private Set<Long> awaitingZone(long now) {
     var plan = store.plan();
-    plan.nodes(seat -> !seat.hasJoined()).forEach(each -> unjoinedAt.put(each, now));
-    unjoinedAt.values().removeIf(at -> now - at > ZONE_TIMEOUTS * node.timing().electionNanos());
     var zones = plan.topology().zones();
-    var awaited = new TreeSet<>(unjoinedAt.keySet());
+    var awaited = plan.nodes(Seat::isMember);
     awaited.removeIf(each -> zones.isEmpty() || zones.containsKey(each));
+    zonelessSince.keySet().retainAll(awaited);
+    long patience = ZONE_TIMEOUTS * node.timing().electionNanos();
+    awaited.removeIf(each -> now - zonelessSince.computeIfAbsent(each, _ -> now) > patience);
     return awaited;
   }
 
