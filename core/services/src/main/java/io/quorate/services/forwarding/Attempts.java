@@ -45,12 +45,12 @@ final class Attempts implements Call.Receiver {
     tryNext();
   }
 
-  /// All calls for a group prefer the same voter, so that successive weak reads rarely go back in
-  /// time. Groups prefer different voters.
+  /// A node's calls for a group prefer the same voter, so that successive weak reads rarely go back
+  /// in time. Groups and nodes prefer different voters, which spreads the load.
   private void tryNext() {
     var voters = replicas.votersOf(open.group());
     for (int i = 0; i < voters.size(); i++) {
-      long voter = voters.get((open.group() + i) % voters.size());
+      long voter = voters.get(Math.floorMod(node.id() + open.group() + i, voters.size()));
       if (!tried.contains(voter)) {
         tried.add(voter);
         call = node.calls().open(voter, this);
