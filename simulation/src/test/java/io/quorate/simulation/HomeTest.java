@@ -115,6 +115,26 @@ class HomeTest extends AuthFixture {
   }
 
   @Test
+  void ownerGetsTheStatusOfAPlacedHomeFromEachNode() {
+    var ann = ann();
+    ann.puts("key");
+    root.does(
+        "quorate.v1.Groups/Configure",
+        ConfigureGroupRequest.newBuilder()
+            .setName(OTHER)
+            .setSettings(GroupSettings.newBuilder().setReplicas(1)));
+    world.run(10 * SECOND);
+
+    var status = StatusRequest.newBuilder();
+    assertThat(List.of(0, 1, 2))
+        .map(node -> ann.at(node).get(MAINTENANCE + "Status", status, StatusResponse.parser()))
+        .allSatisfy(each -> assertThat(each.getHeader().getRevision()).isEqualTo(2));
+    assertThat(List.of(0, 1, 2))
+        .map(node -> root.in(OTHER).at(node).tries(MAINTENANCE + "Status", status))
+        .containsOnlyOnce(ALLOWED);
+  }
+
+  @Test
   void onlyTheOwnerMaintainsItsHome() {
     enable();
     var writer = owner("bob").in(OTHER);

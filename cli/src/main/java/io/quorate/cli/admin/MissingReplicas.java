@@ -2,13 +2,15 @@ package io.quorate.cli.admin;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.node.CallFailure;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.store.command.GroupEntry;
 import java.util.List;
 
 /// Serves a command that asks each node about one group. With placement, it is no problem that a
 /// node has no replica of that group.
 final class MissingReplicas {
-  private static final String NO_REPLICA = "no replica of the group";
+  private static final String NO_REPLICA = RpcError.of(CallFailure.NO_REPLICA).text();
 
   private final String group;
   private int excused;

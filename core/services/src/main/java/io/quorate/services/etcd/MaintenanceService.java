@@ -26,7 +26,7 @@ final class MaintenanceService {
           ApiMethod.of(
                   MaintenanceGrpc.getStatusMethod(), Reader.UNREAD, Scope.DIAGNOSTIC, Right.USER)
               .at("maintenance/status")
-              .aboutReplica()
+              .aboutReplicaUnlessAtHome()
               .unary(MaintenanceService::status),
           ApiMethod.of(MaintenanceGrpc.getHashKVMethod(), Scope.GROUP, Right.OWNER_READS)
               .at("maintenance/hashkv")

@@ -58,6 +58,11 @@ public final class GroupKeeper {
   /// The directory that [#served] follows.
   private GroupDirectory directory = GroupDirectory.EMPTY;
 
+  /// The groups of that directory, by number and by name. Each forwarded call looks them up.
+  private final Map<Integer, GroupEntry> listed = new TreeMap<>();
+
+  private final Map<String, GroupEntry> listedByName = new TreeMap<>();
+
   private ClusterPlan plan = ClusterPlan.NONE;
   private boolean isPlanned;
 
@@ -162,7 +167,7 @@ public final class GroupKeeper {
 
   private void update() throws DamageException {
     var limits = directory.limits();
-    directory = store.groups();
+    index(store.groups());
     plan = store.plan();
     mayOpenSuccessor = false;
     if (!limits.equals(directory.limits())) {
@@ -187,6 +192,16 @@ public final class GroupKeeper {
       // A restart takes the directory back to its durable state, which must not name these
       // replicas.
       store.makeDurable(() -> ended.forEach(this::delete));
+    }
+  }
+
+  private void index(GroupDirectory now) {
+    directory = now;
+    listed.clear();
+    listedByName.clear();
+    for (var entry : now.groups()) {
+      listed.put(entry.number(), entry);
+      listedByName.put(entry.name(), entry);
     }
   }
 
@@ -291,7 +306,7 @@ public final class GroupKeeper {
   }
 
   /// Whether this node serves all groups of its directory.
-  public boolean isComplete() {
+  private boolean isComplete() {
     return served.size() > directory.groups().size();
   }
 
@@ -309,8 +324,7 @@ public final class GroupKeeper {
 
   /// Whether this node's directory has a group, with or without a replica here.
   public boolean exists(int number) {
-    return served.containsKey(number)
-        || directory.groups().stream().anyMatch(entry -> entry.number() == number);
+    return served.containsKey(number) || listed.containsKey(number);
   }
 
   /// Whether this node has never heard of a group with this number.
@@ -342,7 +356,11 @@ public final class GroupKeeper {
   /// Empty if this node knows no group with this name.
   public OptionalInt numberOf(String name) {
     var here = byName.get(name);
-    return here == null ? directory.numberOf(name) : OptionalInt.of(here.number());
+    if (here != null) {
+      return OptionalInt.of(here.number());
+    }
+    var entry = listedByName.get(name);
+    return entry == null ? OptionalInt.empty() : OptionalInt.of(entry.number());
   }
 
   /// Empty if this node knows no group with this number.

@@ -4,8 +4,10 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Replicas;
+import io.quorate.store.command.GroupEntry;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Finds the replicas of groups in this node's directory.
 final class KnownReplicas implements Replicas {
@@ -20,11 +22,14 @@ final class KnownReplicas implements Replicas {
   @Override
   public List<Long> votersOf(int number) {
     var store = groups.ofDefault().store();
-    return store.groups().withReplicas().stream()
-        .filter(entry -> entry.number() == number)
-        .flatMap(entry -> store.plan().confirmed(entry).voters().stream())
-        .map(ReplicaId::node)
-        .toList();
+    var planned = store.plan().groups().get(number);
+    var eras =
+        planned != null
+            ? Stream.of(planned.confirmed())
+            : store.groups().withReplicas().stream()
+                .filter(entry -> entry.number() == number)
+                .map(GroupEntry::firstEra);
+    return eras.flatMap(era -> era.voters().stream()).map(ReplicaId::node).toList();
   }
 
   @Override

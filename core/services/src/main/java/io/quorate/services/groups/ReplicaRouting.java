@@ -8,9 +8,13 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import java.util.OptionalInt;
+import java.util.function.IntConsumer;
 
 /// Chooses the node that serves a call: this one, unless it lacks a replica that the call needs.
 final class ReplicaRouting {
+  /// Stands for a name that this node does not know. No group has this number.
+  private static final int UNKNOWN = Integer.MAX_VALUE;
+
   private final Node<?> node;
   private final GroupKeeper groups;
   private final Forwarder forwarder;
@@ -29,20 +33,22 @@ final class ReplicaRouting {
 
   private Rpc unary(ApiMethod<?> method, Rpc own) {
     return (metadata, request, reply) -> {
-      if (isLocal(method)) {
+      if (isLocal(method, metadata)) {
         own.call(metadata, request, reply);
         return;
       }
-      Runnable route =
-          () -> {
-            var lacking = lacking(method, metadata, request);
-            var rpc = lacking.isEmpty() ? own : forwarder.unary(method.name(), lacking.getAsInt());
+      IntConsumer route =
+          number -> {
+            var rpc = groups.lacks(number) ? forwarder.unary(method.name(), number) : own;
             rpc.call(metadata, request, reply);
           };
-      if (mayBeNew(method, metadata, request)) {
-        groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(route));
+      int number = neededGroup(method, metadata, request);
+      if (groups.isUnheardOf(number)) {
+        // The group may be newer than this node's directory.
+        Runnable again = () -> route.accept(neededGroup(method, metadata, request));
+        groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(again));
       } else {
-        route.run();
+        route.accept(number);
       }
     };
   }
@@ -50,31 +56,26 @@ final class ReplicaRouting {
   /// A stream for a group that this node has not heard of fails, and its client tries again.
   private StreamRpc stream(ApiMethod<?> method, StreamRpc own) {
     return (metadata, responses) -> {
-      var lacking = isLocal(method) ? OptionalInt.empty() : lacking(method, metadata, Bytes.EMPTY);
-      var rpc = lacking.isEmpty() ? own : forwarder.stream(method.name(), lacking.getAsInt());
+      int number =
+          isLocal(method, metadata)
+              ? Node.DEFAULT_GROUP
+              : neededGroup(method, metadata, Bytes.EMPTY);
+      var rpc = groups.lacks(number) ? forwarder.stream(method.name(), number) : own;
       return rpc.open(metadata, responses);
     };
   }
 
-  private boolean isLocal(ApiMethod<?> method) {
-    return !groups.mayLackSome() || !method.mayBeForwarded() || node.outOfService() != null;
+  private boolean isLocal(ApiMethod<?> method, Rpc.Metadata metadata) {
+    return !groups.mayLackSome() || !method.mayBeForwarded(metadata) || node.outOfService() != null;
   }
 
-  /// Whether the call may concern a group that was created after this node's directory.
-  private boolean mayBeNew(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
-    var number =
-        method.neededGroup(
+  /// The group whose replica a call needs; `default`, which each node has, if it needs none.
+  private int neededGroup(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
+    return method
+        .neededGroup(
             metadata,
             request,
-            name ->
-                OptionalInt.of(groups.numberOf(name, metadata.caller()).orElse(Integer.MAX_VALUE)));
-    return number.isPresent() && groups.isUnheardOf(number.getAsInt());
-  }
-
-  /// The group whose replica a call needs, if this node lacks it.
-  private OptionalInt lacking(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
-    var number =
-        method.neededGroup(metadata, request, name -> groups.numberOf(name, metadata.caller()));
-    return number.isPresent() && groups.lacks(number.getAsInt()) ? number : OptionalInt.empty();
+            name -> OptionalInt.of(groups.numberOf(name, metadata.caller()).orElse(UNKNOWN)))
+        .orElse(Node.DEFAULT_GROUP);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Group;
 import io.quorate.store.auth.Policy;
+import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The declaration of a method of the client API. The gate, the routing, the audit log and the JSON
@@ -59,7 +61,7 @@ public final class ApiMethod<Q> {
   private Right.@Nullable ToOpen toOpen;
   private List<String> paths = List.of();
   private boolean heedsLeader = true;
-  private boolean isAboutReplica;
+  private Predicate<Rpc.Metadata> isAboutReplica = _ -> false;
   private @Nullable Needs<Q> needs;
   private @Nullable BiFunction<Q, Policy, String> target;
   private @Nullable BiFunction<Q, GroupDirectory, List<String>> groups;
@@ -101,7 +103,16 @@ public final class ApiMethod<Q> {
 
   /// The method concerns the replica on the node that is asked, so its calls are never forwarded.
   public ApiMethod<Q> aboutReplica() {
-    isAboutReplica = true;
+    isAboutReplica = _ -> true;
+    return this;
+  }
+
+  /// Like [#aboutReplica], except for owners. Their clients expect the home on each node.
+  public ApiMethod<Q> aboutReplicaUnlessAtHome() {
+    isAboutReplica =
+        metadata ->
+            metadata.caller().home() == User.NO_HOME
+                || !metadata.groupName().equals(GroupEntry.DEFAULT);
     return this;
   }
 
@@ -192,9 +203,9 @@ public final class ApiMethod<Q> {
     return paths;
   }
 
-  /// Whether its calls need a replica, and any replica will do.
-  public boolean mayBeForwarded() {
-    return scope.isRouted() ? !isAboutReplica : needs != null;
+  /// Whether a call needs a replica, and any replica will do.
+  public boolean mayBeForwarded(Rpc.Metadata metadata) {
+    return scope.isRouted() ? !isAboutReplica.test(metadata) : needs != null;
   }
 
   /// See [Needs].
