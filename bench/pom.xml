@@ -54,6 +54,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-simulation</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <!-- Only to launch nodes. Its native transport would change the measuring client. -->
       <groupId>io.quorate</groupId>
       <artifactId>quorate-server</artifactId>
