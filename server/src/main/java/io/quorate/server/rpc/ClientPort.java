@@ -38,7 +38,7 @@ public final class ClientPort {
 
   /// Maximum number of bytes read from a connection before the next turn. It bounds the delay of a
   /// turn, and so the delay for other nodes.
-  private static final int READ_BYTES = 32 << 10;
+  static final int READ_BYTES = 32 << 10;
 
   /// A connection that cancels more calls within [#RESET_SECONDS] is closed, because each costs the
   /// node more than the client. The limit is high, because etcd's client cancels a stream for each

@@ -134,9 +134,10 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
       return context.withValue(TRACER, this);
     }
 
+    /// gRPC copies no piece of a message, so each piece keeps the buffer into which it was read.
     @Override
     public void inboundWireSize(long more) {
-      share.add(more);
+      share.add(Math.max(more, ClientPort.READ_BYTES));
     }
 
     @Override

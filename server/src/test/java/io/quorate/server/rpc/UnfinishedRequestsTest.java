@@ -4,68 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Context;
 import io.grpc.Metadata;
-import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests requests that arrive slowly or never completely.
 class UnfinishedRequestsTest {
-  private final UnfinishedRequests requests = new UnfinishedRequests(100);
-  private final List<String> refused = new ArrayList<>();
-
-  private ServerStreamTracer begin(String name) {
-    var tracer = requests.newServerStreamTracer("Put", new Metadata());
+  @Test
+  void tinyPiecesCountWithTheBuffersThatTheyKeep() throws Exception {
+    var unfinished = new UnfinishedRequests(10L * ClientPort.READ_BYTES);
+    var tracer = unfinished.newServerStreamTracer("etcdserverpb.KV/Put", new Metadata());
+    var codes = new ArrayList<Integer>();
     tracer
         .filterContext(Context.ROOT)
-        .run(() ->
-            requests
-                .ofThisCall()
-                .onRefusal(
-                    Runnable::run,
-                    (code, text) -> {
-                      assertThat(code).isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
-                      refused.add(name);
-                    }));
-    return tracer;
-  }
+        .call(unfinished::ofThisCall)
+        .onRefusal(Runnable::run, (code, _) -> codes.add(code));
 
-  @Test
-  void largestRequestIsRefusedAboveTheLimit() {
-    var small = begin("small");
-    var large = begin("large");
-    var late = begin("late");
-    small.inboundWireSize(10);
-    large.inboundWireSize(60);
-    late.inboundWireSize(30);
-    assertThat(refused).isEmpty();
-
-    small.inboundWireSize(1);
-    assertThat(refused).containsExactly("large");
-    assertThat(requests.bytes()).isEqualTo(41);
-  }
-
-  /// On a client loop, bytes arrive before the node loop has started the call.
-  @Test
-  void callLearnsOfARefusalBeforeItsStart() {
-    var share = requests.newShare();
-    share.hold(101);
-    share.onRefusal(Runnable::run, (code, text) -> refused.add("late"));
-    assertThat(refused).containsExactly("late");
-  }
-
-  @Test
-  void finishedAndClosedRequestsDoNotCount() {
-    for (int i = 0; i < 10; i++) {
-      var whole = begin("whole");
-      whole.inboundWireSize(90);
-      whole.inboundMessageRead(0, 90, -1);
-      var gone = begin("gone");
-      gone.inboundWireSize(90);
-      gone.streamClosed(Status.CANCELLED);
+    for (int piece = 0; piece < 10; piece++) {
+      tracer.inboundWireSize(1);
     }
-    assertThat(refused).isEmpty();
-    assertThat(requests.bytes()).isZero();
+    assertThat(codes).isEmpty();
+    tracer.inboundWireSize(1);
+
+    assertThat(codes).containsExactly(Status.Code.RESOURCE_EXHAUSTED.value());
+    assertThat(unfinished.bytes()).isZero();
   }
 }

@@ -209,8 +209,10 @@ class HeavyCallersIT {
         IntStream.range(0, 150)
             .mapToObj(_ -> call(NO_USER, AUTH + "Authenticate", request))
             .toList();
-    assertThat(calls.stream().map(call -> call.join().status().getCode()))
-        .isSubsetOf(Status.Code.INVALID_ARGUMENT, Status.Code.RESOURCE_EXHAUSTED);
+    var expected = List.of(Status.Code.INVALID_ARGUMENT, Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(calls.stream().map(call -> call.join().status()))
+        .filteredOn(status -> !expected.contains(status.getCode()))
+        .isEmpty();
   }
 
   /// The events have 23 MB, just below the limit. 12.4 MB of them are previous values.
