@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     description = {
-      "Creates, lists, changes, restores or deletes groups.",
+      "Creates, lists, changes, restores, recovers or deletes groups.",
       "Each group has data of its own, replicated by a protocol of its own. Other commands use it"
           + " with --group NAME."
     },
@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
       GroupCommand.Configure.class,
       GroupCommand.Describe.class,
       GroupRestoreCommand.class,
+      GroupRecoverCommand.class,
       GroupCommand.Delete.class
     })
 public final class GroupCommand extends CommandGroup {

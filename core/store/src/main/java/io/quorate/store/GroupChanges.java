@@ -88,6 +88,10 @@ final class GroupChanges {
     }
     var name = begun.group().name();
     var replaced = cluster.groups().named(name);
+    boolean isRecovery = begun.recovered() != 0;
+    if (isRecovery && (replaced == null || replaced.number() != begun.recovered())) {
+      return Failure.REPLACED_MEANWHILE;
+    }
     var failure =
         replaced != null && !begun.replaces()
             ? Failure.GROUP_EXISTS
@@ -96,6 +100,10 @@ final class GroupChanges {
       return failure;
     }
     var setup = replaced == null ? begun.setup() : inherited(replaced.number(), begun.setup());
+    if (isRecovery) {
+      policy.movePermissions(begun.recovered(), group);
+      cluster.copyTarget(begun.recovered(), group);
+    }
     if (replaced != null) {
       delete(new GroupDeletion(name, replaced.number()));
     }

@@ -7,6 +7,8 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
+import io.quorate.api.quorate.RecoverGroupRequest;
+import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.List;
 /// Creates, changes, deletes and lists the groups of a cluster. Each group has data of its own,
 /// replicated by a protocol of its own. [ClientBuilder#group] connects a client to one.
 public final class Groups {
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofDays(1);
+
   private final Calls calls;
 
   Groups(Calls calls) {
@@ -72,6 +76,36 @@ public final class Groups {
             .build();
     return new GroupRestore(
         calls, calls.write(GroupsGrpc.getBeginRestoreMethod(), request).getId());
+  }
+
+  /// Shows what [#recover] would do, and changes nothing. Refused like that call.
+  public GroupRecovery previewRecovery(String name, String member) {
+    var request = RecoverGroupRequest.newBuilder().setName(name).setMember(member).setDryRun(true);
+    return GroupRecovery.of(
+        calls.run(task -> task.change(GroupsGrpc.getRecoverMethod(), request.build())));
+  }
+
+  /// Replaces a group that has lost its quorum by a copy of one surviving replica. Writes that this
+  /// replica has not applied are lost. The call lasts as long as the copy, and can be repeated.
+  /// Refused with `FAILED_PRECONDITION` if the group has a quorum, or if no replica survives.
+  ///
+  /// @param member the name or the hexadecimal ID of the member whose replica is copied; empty for
+  ///   the most advanced replica
+  /// @param bumpRevision added to the revision. It must exceed the number of lost writes; 0 for
+  ///   1,000,000,000
+  public GroupRecovery recover(String name, String member, long bumpRevision) {
+    var request =
+        RecoverGroupRequest.newBuilder()
+            .setName(name)
+            .setMember(member)
+            .setBumpRevision(bumpRevision);
+    long wait = RECOVERY_TIMEOUT.toNanos();
+    return GroupRecovery.of(
+        calls.run(task ->
+            task.until(task.deadline() + wait)
+                .call(Call.Kind.WRITE, GroupsGrpc.getRecoverMethod(), request.build())
+                .waitingAtNode(wait)
+                .start()));
   }
 
   /// Changes the owner or the limits of a group. A former owner has lost its rights at all nodes

@@ -63,6 +63,7 @@ record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements P
       case Step.Settle settle -> settle(settle, call);
       case Step.FindHeld(var prepares) ->
           served.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
+      case Step.Recall(var id, int participant) -> call.onResult(decision(id, participant));
     }
   }
 
@@ -113,16 +114,17 @@ record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements P
         });
   }
 
+  private Outcome decision(TransactionId id, int participant) {
+    var store = group.store();
+    return Outcome.Done.ofPosition(
+        store.revision(), store.transactions().decidedPosition(id, participant));
+  }
+
   private void settle(Step.Settle step, Callback<Outcome> call) {
     Consumer<Outcome> then =
-        outcome -> {
-          long position =
-              group.store().transactions().decidedPosition(step.id(), step.participant());
-          call.onResult(
-              TransactionEnd.isOpen(outcome)
-                  ? outcome
-                  : Outcome.Done.ofPosition(group.store().revision(), position));
-        };
+        outcome ->
+            call.onResult(
+                TransactionEnd.isOpen(outcome) ? outcome : decision(step.id(), step.participant()));
     TransactionEnd.settle(
         Caller.NODE, group, step.id(), step.acknowledged(), Callback.of(then, call::onFailure));
   }

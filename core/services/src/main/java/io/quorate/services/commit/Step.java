@@ -36,6 +36,10 @@ sealed interface Step {
   /// Looks for prepares after a barrier. The answer has a byte for each: 1 if it is still held.
   record FindHeld(List<Decided> prepares) implements Step {}
 
+  /// Asks one replica of a coordinator for a decision, without a quorum. The answer is that of
+  /// [Settle], but 0 only means that this replica knows none.
+  record Recall(TransactionId id, int participant) implements Step {}
+
   /// A prepare that its coordinator has decided to commit.
   ///
   /// @param isOverdue whether to commit it now if it is still held
@@ -91,6 +95,11 @@ sealed interface Step {
         out.u8(7);
         out.list(prepares, Step::write);
       }
+      case Recall(var id, int participant) -> {
+        out.u8(8);
+        TransactionId.CODEC.write(id, out);
+        out.u32(participant);
+      }
     }
   }
 
@@ -116,6 +125,7 @@ sealed interface Step {
       case 5 -> new Confirm(in.list(4, SeenRange.CODEC::read));
       case 6 -> new Settle(TransactionId.CODEC.read(in), in.u64(), in.u32());
       case 7 -> new FindHeld(in.list(Long.BYTES, Step::readDecided));
+      case 8 -> new Recall(TransactionId.CODEC.read(in), in.u32());
       default -> throw new MalformedException("unknown step of a transaction: " + kind);
     };
   }

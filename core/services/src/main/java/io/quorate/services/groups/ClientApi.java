@@ -7,6 +7,7 @@ import io.quorate.services.dev.DevService;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.queue.QueueServices;
+import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class ClientApi {
           GroupService.METHODS,
           GroupListService.METHODS,
           RestoreService.METHODS,
+          RecoveryService.METHODS,
           OverviewService.METHODS,
           LeaderMoveService.METHODS,
           BackupService.METHODS,

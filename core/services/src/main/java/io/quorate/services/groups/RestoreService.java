@@ -75,7 +75,11 @@ final class RestoreService {
           if (creation != null) {
             propose(
                 metadata.caller(),
-                new RestoreStep.Begin(creation.group(), creation.setup(), request.getReplace()),
+                new RestoreStep.Begin(
+                    creation.group(),
+                    creation.setup(),
+                    request.getReplace(),
+                    request.getRecoveredGroup()),
                 reply,
                 done ->
                     reply.complete(
@@ -168,8 +172,9 @@ final class RestoreService {
   private void propose(
       Caller caller, RestoreStep step, Rpc.Reply reply, Consumer<Outcome.Done> then) {
     var call = whenDone(reply, then);
+    boolean isRecovery = step instanceof RestoreStep.Begin begin && begin.recovered() != 0;
     served.whenSupported(
-        FeatureLevel.HOMES,
+        isRecovery ? FeatureLevel.PLACEMENT : FeatureLevel.HOMES,
         Failure.NO_RESTORES_YET,
         call,
         () -> served.propose(caller, new Action.RestoreGroup(step).command(), call));

@@ -24,6 +24,7 @@ import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.queue.QueueServices;
+import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
@@ -126,6 +127,8 @@ public final class ServedGroups {
     var lists = new GroupListService(served, keeper, forwarder, settings.limits());
     served.offer(GroupListService.METHODS, lists);
     served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
+    var recoveries = new RecoveryService(served, keeper, parties, replicas, this::rpcs);
+    served.offer(RecoveryService.METHODS, recoveries);
     served.offer(OverviewService.METHODS, new OverviewService(served, history));
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
     served.offer(
@@ -140,6 +143,7 @@ public final class ServedGroups {
     forNodes.streams().put(CutServer.METHOD, CutServer.of(keeper));
     parties.addTo(forNodes);
     lists.addTo(forNodes);
+    recoveries.addTo(forNodes);
     ForwardedServer.listen(node, replicas, forNodes);
     return gate.guard(ReplicaRouting.of(node, own, keeper, forwarder), ClientApi::named);
   }

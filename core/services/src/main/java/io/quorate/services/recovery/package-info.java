@@ -1,5 +1,9 @@
-/// Recovers the data of a cluster that has lost its quorum for good, from the replicas of one node.
-/// `docs/decisions/0004-a-restored-cluster-is-a-new-one.md` describes the rules.
+/// Recovers data after a quorum is lost for good.
+///
+/// - [Survivor] builds a new cluster from the replicas of one stopped node. See
+///   `docs/decisions/0004-a-restored-cluster-is-a-new-one.md`.
+/// - [RecoveryService] replaces one group by a copy of a surviving replica, while the cluster runs.
+///   See `docs/decisions/0014-a-recovery-is-a-restore.md`.
 @NullMarked
 package io.quorate.services.recovery;
 

@@ -61,6 +61,11 @@ public record Permission(int group, Type type, Bytes key, Bytes rangeEnd) {
     return !key.isEmpty() && !keys().isEmpty();
   }
 
+  /// The same permission in another group.
+  Permission in(int other) {
+    return new Permission(other, type, key, rangeEnd);
+  }
+
   boolean hasKeysOf(Permission other) {
     return group == other.group && key.equals(other.key) && rangeEnd.equals(other.rangeEnd);
   }

@@ -343,6 +343,22 @@ public final class Policy {
     return !losers.isEmpty();
   }
 
+  /// Passes the permissions in a group on to its successor.
+  public void movePermissions(int from, int to) {
+    var moved = new ArrayList<Role>();
+    for (var role : roles.values()) {
+      var permissions = new ArrayList<>(role.permissions());
+      permissions.replaceAll(each -> each.group() == from ? each.in(to) : each);
+      if (!permissions.equals(role.permissions())) {
+        moved.add(new Role(role.name(), permissions));
+      }
+    }
+    if (!moved.isEmpty()) {
+      moved.forEach(this::put);
+      changed();
+    }
+  }
+
   /// Ends the permissions and homes in groups that do not exist any more.
   public void keepGroups(IntPredicate isGroup) {
     boolean hasChanged = loseHomes(isGroup.negate());

@@ -130,7 +130,7 @@ public record GroupDirectory(
   /// Adds a group with the next number, but without a name.
   public GroupDirectory withPending(RestoreStep.Begin asked) {
     var entry = new GroupEntry(lastNumber + 1, asked.group().name(), asked.group().firstEra());
-    var begun = new RestoreStep.Begin(entry, asked.setup(), asked.replaces());
+    var begun = new RestoreStep.Begin(entry, asked.setup(), asked.replaces(), asked.recovered());
     return new GroupDirectory(lastNumber + 1, groups, limits, restores.withPending(begun));
   }
 

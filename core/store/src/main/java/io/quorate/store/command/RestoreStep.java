@@ -11,17 +11,24 @@ public sealed interface RestoreStep {
   /// @param group has the name that the group will get
   /// @param setup takes effect together with the name
   /// @param replaces whether a group that has this name by then is deleted
-  record Begin(GroupEntry group, GroupSetup setup, boolean replaces) implements RestoreStep {
+  /// @param recovered in a recovery, the number of the only group that may be replaced; otherwise
+  ///   0. A recovery needs [io.quorate.base.FeatureLevel#PLACEMENT]
+  record Begin(GroupEntry group, GroupSetup setup, boolean replaces, int recovered)
+      implements RestoreStep {
     static final Codec<Begin> CODEC =
         Codec.of(
             (begin, out) -> {
               GroupEntry.CODEC.write(begin.group, out);
               out.bytes(GroupSetup.CODEC.encode(begin.setup));
               out.bool(begin.replaces);
+              out.u32(begin.recovered);
             },
             in ->
                 new Begin(
-                    GroupEntry.CODEC.read(in), GroupSetup.CODEC.decode(in.bytes()), in.bool()));
+                    GroupEntry.CODEC.read(in),
+                    GroupSetup.CODEC.decode(in.bytes()),
+                    in.bool(),
+                    in.u32()));
   }
 
   /// Gives a group its name. The group's last [LoadPart] must be decided.

@@ -41,6 +41,15 @@ public record TransactionPart(List<SeenRange> reads, Request.Txn writes, Bytes e
     return new TransactionPart(reads, Request.Txn.read(encodedWrites), encodedWrites);
   }
 
+  /// The key of one of the writes.
+  public static Bytes keyOf(Request.Op write) {
+    return switch (write) {
+      case Request.Put put -> put.key();
+      case Request.DeleteRange delete -> delete.key();
+      default -> Bytes.EMPTY;
+    };
+  }
+
   /// Whether it writes nothing.
   public boolean isReadOnly() {
     return writes.success().isEmpty();

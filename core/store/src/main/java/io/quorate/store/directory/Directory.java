@@ -138,6 +138,13 @@ public final class Directory {
     put(groups.withRestored(pending));
   }
 
+  /// Lets a group aim at the protocol and the options of another one.
+  public void copyTarget(int from, int to) {
+    if (plan.hasBegun()) {
+      retarget(to, plan.of(from).target());
+    }
+  }
+
   /// Changes the limits of a group that exists.
   public void limit(int group, GroupSetup setup) {
     var limits = setup.appliedTo(groups.limitsOf(group));

@@ -261,7 +261,11 @@ public enum Failure {
       "the write took effect, but its response would exceed the size limit of this node"),
   /// A call that writes before it reads, such as that for a lock, may have taken effect.
   REPLICA_MOVED(
-      Code.UNAVAILABLE, "quorate", "the group has left this node during the call: try again");
+      Code.UNAVAILABLE, "quorate", "the group has left this node during the call: try again"),
+  REPLACED_MEANWHILE(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "the group was deleted, replaced or recovered during this recovery: see quorate group list");
 
   private final Code code;
   private final String text;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,11 @@ public final class PartWriter implements StoreImport.Sink {
 
   /// A reader of Quorate's snapshots that passes their content to this writer.
   public SnapshotReader reader() {
+    return reader((_, _) -> {});
+  }
+
+  /// @param observer also gets the key and the version of each change
+  SnapshotReader reader(BiConsumer<Bytes, Version> observer) {
     return new SnapshotReader(
         new ImageReader.Sink() {
           @Override
@@ -95,6 +101,7 @@ public final class PartWriter implements StoreImport.Sink {
 
           @Override
           public void change(Version version, Bytes key, Bytes keyValue) {
+            observer.accept(key, version);
             PartWriter.this.change(version, key, KeyValues.value(keyValue));
           }
 

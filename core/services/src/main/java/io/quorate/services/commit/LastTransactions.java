@@ -1,0 +1,167 @@
+package io.quorate.services.commit;
+
+import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.commit.TransactionRecord.Committed;
+import io.quorate.store.commit.TransactionRecord.Participant;
+import io.quorate.store.commit.TransactionRecord.Prepared;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+import io.quorate.store.request.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Ends the transactions that the surviving replica of a group without a quorum knows, before a
+/// recovery deletes that group. Afterwards, no decision and no prepare of the group would count.
+///
+/// Each step only follows a decision. So it does no harm if the group gets its quorum back.
+public final class LastTransactions {
+  /// The remaining replicas of another group that has no quorum.
+  ///
+  /// @param here null if this node has none
+  /// @param elsewhere each reaches one of the other replicas
+  public record Survivors(@Nullable GroupServices here, List<Forwarder> elsewhere) {}
+
+  private final GroupServices own;
+  private final GroupKeeper groups;
+  private final Parties parties;
+  private final IntFunction<@Nullable Survivors> lost;
+  private final Map<TransactionId, Request.Txn> committed = new TreeMap<>();
+  private @Nullable RpcError error;
+
+  /// @param lost gives null for a group that has a quorum, or is deleted
+  public LastTransactions(
+      GroupServices own,
+      GroupKeeper groups,
+      Parties parties,
+      IntFunction<@Nullable Survivors> lost) {
+    this.own = own;
+    this.groups = groups;
+    this.parties = parties;
+    this.lost = lost;
+  }
+
+  /// @param then takes the writes of the prepared transactions that are committed
+  public void end(Consumer<List<Request.Txn>> then, Consumer<RpcError> failed) {
+    var transactions = own.store().transactions();
+    var steps = new ArrayList<Consumer<Runnable>>();
+    for (var decision : transactions.decisions()) {
+      decision.participants().forEach(each -> steps.add(done -> deliver(decision, each, done)));
+    }
+    for (var held : transactions.holding()) {
+      if (held instanceof Prepared prepared) {
+        steps.add(done -> settle(prepared, done));
+      }
+    }
+    Countdown.forAll(
+        steps,
+        Consumer::accept,
+        () -> {
+          if (error == null) {
+            then.accept(List.copyOf(committed.values()));
+          } else {
+            failed.accept(error);
+          }
+        });
+  }
+
+  /// A participant without a quorum needs the decision for its own recovery. A coordinator's name
+  /// comes before those of its participants, so two groups never wait for each other.
+  private void deliver(Committed decision, Participant participant, Runnable done) {
+    int number = participant.group();
+    if (lost.apply(number) != null) {
+      error =
+          new RpcError(
+              Code.FAILED_PRECONDITION.number(),
+              "quorate: group %s has no quorum either, and may lack a transaction that group %s has committed: recover group %s first, or delete it by force"
+                  .formatted(groups.nameOf(number), own.name(), groups.nameOf(number)));
+      done.run();
+      return;
+    }
+    inGroup(
+        number,
+        done,
+        party ->
+            TransactionEnd.finish(
+                party, decision.id(), participant.position(), step(number, _ -> {}, done)));
+  }
+
+  /// If the coordinator has no quorum, a decision counts only if one of its survivors knows it.
+  private void settle(Prepared prepared, Runnable done) {
+    var id = prepared.id();
+    int number = id.coordinator();
+    Consumer<Outcome.Done> follow =
+        decided -> {
+          if (decided.position() == prepared.position()) {
+            committed.put(id, prepared.part().writes());
+          }
+        };
+    var survivors = lost.apply(number);
+    if (survivors == null) {
+      var settle = new Step.Settle(id, prepared.acknowledged(), own.number());
+      inGroup(number, done, party -> party.take(settle, step(number, follow, done)));
+    } else {
+      Countdown.forAll(
+          partiesOf(number, survivors),
+          (party, asked) ->
+              party.take(new Step.Recall(id, own.number()), step(number, follow, asked)),
+          done);
+    }
+  }
+
+  private List<Party> partiesOf(int number, Survivors survivors) {
+    var all = new ArrayList<Party>();
+    if (survivors.here != null) {
+      all.add(new LocalParty(survivors.here));
+    }
+    survivors.elsewhere.forEach(
+        way -> all.add(new RemoteParty(number, groups.nameOf(number), way)));
+    return all;
+  }
+
+  /// Skips a group that is deleted.
+  private void inGroup(int number, Runnable done, Consumer<Party> action) {
+    parties.find(
+        number,
+        () -> onSilence(number, done),
+        party -> {
+          if (party == null) {
+            done.run();
+          } else {
+            action.accept(party);
+          }
+        });
+  }
+
+  private Callback<Outcome> step(int group, Consumer<Outcome.Done> answered, Runnable done) {
+    return Callback.of(
+        outcome -> {
+          if (outcome instanceof Outcome.Done answer) {
+            answered.accept(answer);
+            done.run();
+          } else {
+            onSilence(group, done);
+          }
+        },
+        _ -> onSilence(group, done));
+  }
+
+  private void onSilence(int group, Runnable done) {
+    error =
+        new RpcError(
+            Code.UNAVAILABLE.number(),
+            "quorate: group %s shares a transaction with group %s, and has not ended it: see quorate status, and repeat the command"
+                .formatted(groups.nameOf(group), own.name()));
+    done.run();
+  }
+}

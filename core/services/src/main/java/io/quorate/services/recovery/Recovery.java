@@ -1,0 +1,237 @@
+package io.quorate.services.recovery;
+
+import io.quorate.api.quorate.RecoverGroupRequest;
+import io.quorate.api.quorate.RecoverGroupResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Era;
+import io.quorate.node.CallFailure;
+import io.quorate.services.commit.LastTransactions;
+import io.quorate.services.commit.Parties;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.rpc.Credentials;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Code;
+import io.quorate.store.request.Failure;
+import io.quorate.store.request.Request;
+import io.quorate.store.snapshot.RecoveredParts;
+import io.quorate.store.snapshot.StoreSnapshot;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One attempt to recover a group from the replica on this node. It ends the replica's
+/// transactions, and restores its snapshot as a new group. Only the last step touches the old
+/// group, so a failed attempt can be repeated.
+final class Recovery {
+  private static final long DEFAULT_BUMP = 1_000_000_000;
+
+  /// @param served that of the group `default`
+  /// @param clientApi gives the methods as clients call them
+  record Ports(
+      ServedGroup served,
+      GroupKeeper groups,
+      Parties parties,
+      OtherNodes others,
+      Supplier<RpcMethods> clientApi) {}
+
+  private final Ports ports;
+  private final GroupServices survivor;
+  private final RecoverGroupRequest request;
+  private final Rpc.Reply reply;
+  private final RestoreCalls restore;
+  private final RecoverGroupResponse.Builder response = RecoverGroupResponse.newBuilder();
+
+  /// The transactions and the snapshot must both be those of this index.
+  private final long applied;
+
+  /// The parts that wait to be sent.
+  private final Queue<Bytes> unsent = new ArrayDeque<>();
+
+  private @Nullable StoreSnapshot snapshot;
+  private boolean isOver;
+
+  Recovery(
+      Ports ports,
+      GroupServices survivor,
+      Credentials credentials,
+      RecoverGroupRequest request,
+      Rpc.Reply reply) {
+    this.ports = ports;
+    this.survivor = survivor;
+    this.request = request;
+    this.reply = reply;
+    this.restore =
+        new RestoreCalls(ports.served.node(), ports.clientApi.get(), credentials, this::fail);
+    this.applied = survivor.group().replica().applied();
+  }
+
+  static RpcError needless(String name) {
+    return new RpcError(
+        Code.FAILED_PRECONDITION.number(),
+        "quorate: group %s needs no recovery, because a quorum of its voters is up: see quorate status --group %s"
+            .formatted(name, name));
+  }
+
+  void begin(Census census) {
+    if (!mayContinue(census)) {
+      return;
+    }
+    var node = ports.served.node();
+    response
+        .setNodeId(node.id())
+        .setNodeName(node.members().label(node.id()))
+        .setKeptRevision(survivor.store().revision());
+    census.missing(era()).forEach(each -> response.addMissingVoters(node.members().label(each)));
+    if (request.getDryRun()) {
+      complete();
+      return;
+    }
+    reply.whenCancelled(() -> fail(RpcError.of(CallFailure.STOPPED)));
+    log("recovering from the replica on this node, at revision " + response.getKeptRevision());
+    new LastTransactions(
+            survivor, ports.groups, ports.parties, group -> survivorsIfLost(group, census))
+        .end(this::takeSnapshot, this::fail);
+  }
+
+  /// The replica may know an era that the directory has not confirmed, or the reverse.
+  private Era era() {
+    var own = survivor.group().replica().era();
+    var confirmed = confirmed(survivor.number());
+    return confirmed != null && confirmed.number() > own.number() ? confirmed : own;
+  }
+
+  /// Null if the group is deleted.
+  private @Nullable Era confirmed(int group) {
+    var store = ports.served.store();
+    return store.groups().groups().stream()
+        .filter(entry -> entry.number() == group)
+        .findAny()
+        .map(store.plan()::confirmed)
+        .orElse(null);
+  }
+
+  private LastTransactions.@Nullable Survivors survivorsIfLost(int group, Census census) {
+    var era = confirmed(group);
+    if (era == null || census.hasQuorum(era)) {
+      return null;
+    }
+    var nodes = census.survivors(group);
+    return new LastTransactions.Survivors(
+        ports.groups.numbered(group),
+        nodes.stream()
+            .filter(each -> each != ports.served.node().id())
+            .map(ports.others::only)
+            .toList());
+  }
+
+  /// Fails the call unless the group still lacks a quorum, and its replica is unchanged.
+  private boolean mayContinue(Census census) {
+    if (confirmed(survivor.number()) == null) {
+      fail(RpcError.of(Failure.REPLACED_MEANWHILE));
+    } else if (census.hasQuorum(era())) {
+      fail(needless(survivor.name()));
+    } else if (survivor.group().replica().applied() != applied) {
+      fail(
+          new RpcError(
+              Code.ABORTED.number(),
+              "quorate: the replica of group %s has applied further entries during the recovery: repeat the command"
+                  .formatted(survivor.name())));
+    }
+    return !isOver;
+  }
+
+  /// The restore begins after the measurement, which may take longer than a restore may pause.
+  private void takeSnapshot(List<Request.Txn> committed) {
+    if (confirmed(survivor.number()) == null) {
+      fail(RpcError.of(Failure.REPLACED_MEANWHILE));
+      return;
+    }
+    var parts = new RecoveredParts(committed, unsent::add);
+    survivor
+        .store()
+        .snapshot(
+            ports.served.node().members().cluster(),
+            taken -> {
+              if (isOver) {
+                taken.close();
+                return;
+              }
+              snapshot = taken;
+              taken.measure(() ->
+                  restore.begin(survivor.name(), survivor.number(), () -> copy(taken, parts)));
+            });
+  }
+
+  private void copy(StoreSnapshot from, RecoveredParts to) {
+    from.next(chunk -> {
+      try {
+        to.add(chunk.bytes());
+        if (chunk.last()) {
+          long bump = request.getBumpRevision();
+          response.setRevision(to.finish(bump == 0 ? DEFAULT_BUMP : bump));
+        }
+      } catch (MalformedException e) {
+        fail(
+            new RpcError(
+                Code.DATA_LOSS.number(),
+                "quorate: the replica on %s is damaged (%s): choose another one, or restore a snapshot"
+                    .formatted(response.getNodeName(), e.getMessage())));
+        return;
+      }
+      sendParts(chunk.last() ? this::finish : () -> copy(from, to));
+    });
+  }
+
+  private void sendParts(Runnable then) {
+    var part = unsent.poll();
+    if (part == null) {
+      then.run();
+    } else {
+      restore.send(part, () -> sendParts(then));
+    }
+  }
+
+  /// The missing nodes may have returned during the copy, and have acknowledged further writes.
+  private void finish() {
+    ports.others.count(census -> {
+      if (mayContinue(census)) {
+        restore.finish(() -> {
+          log("recovered, and continues at revision " + response.getRevision());
+          complete();
+        });
+      }
+    });
+  }
+
+  private void log(String text) {
+    ports.served.node().log(GroupEntry.logLine(survivor.name(), text));
+  }
+
+  private void complete() {
+    end();
+    reply.complete(response.setHeader(ports.served.header(ports.served.store().revision())));
+  }
+
+  private void fail(RpcError why) {
+    if (!isOver) {
+      end();
+      restore.cancel();
+      why.sendTo(reply);
+    }
+  }
+
+  private void end() {
+    isOver = true;
+    if (snapshot != null) {
+      snapshot.close();
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.quorate.services.recovery;
+
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.RecoverGroupRequest;
+import io.quorate.base.Bytes;
+import io.quorate.node.Node;
+import io.quorate.services.commit.Parties;
+import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.forwarding.Replicas;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupRouting;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.GroupEntry;
+import io.quorate.store.request.Code;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Takes a request to recover a group, and passes it to the node with the chosen replica. That node
+/// runs a [Recovery].
+public final class RecoveryService {
+  public static final MethodTable<RecoveryService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getRecoverMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .unary(RecoveryService::recover));
+
+  /// No revision of a store can reach [LoadPart#MAX_REVISION] in a few such steps.
+  private static final long MAX_BUMP = 1_000_000_000_000_000L;
+
+  private final ServedGroup served;
+  private final GroupKeeper groups;
+  private final OtherNodes others;
+  private final Recovery.Ports ports;
+
+  /// @param served that of the group `default`
+  /// @param clientApi gives the methods as clients call them
+  public RecoveryService(
+      ServedGroup served,
+      GroupKeeper groups,
+      Parties parties,
+      Replicas replicas,
+      Supplier<RpcMethods> clientApi) {
+    this.served = served;
+    this.groups = groups;
+    this.others = new OtherNodes(served.node(), replicas);
+    this.ports = new Recovery.Ports(served, groups, parties, others, clientApi);
+  }
+
+  /// Adds the methods for other nodes.
+  public void addTo(RpcMethods forNodes) {
+    others.addTo(forNodes);
+  }
+
+  private void recover(Rpc.Metadata metadata, RecoverGroupRequest request, Rpc.Reply reply) {
+    if (request.getName().equals(GroupEntry.DEFAULT)) {
+      reply.fail(
+          Code.INVALID_ARGUMENT.number(),
+          "quorate: the group default holds the members, so it cannot be recovered alone: see \"A"
+              + " lost quorum\" in docs/operations.md");
+    } else if (request.getBumpRevision() < 0 || request.getBumpRevision() > MAX_BUMP) {
+      reply.fail(
+          Code.INVALID_ARGUMENT.number(),
+          "quorate: the revision can be bumped by 1 to %s".formatted(MAX_BUMP));
+    } else {
+      Runnable count = () -> others.count(census -> route(metadata, request, census, reply));
+      served.afterBarrier(reply, () -> groups.whenCurrent(count));
+    }
+  }
+
+  private void route(
+      Rpc.Metadata metadata, RecoverGroupRequest request, Census census, Rpc.Reply reply) {
+    var name = request.getName();
+    var entry = served.store().groups().named(name);
+    if (entry == null) {
+      GroupRouting.unknown(name).sendTo(reply);
+      return;
+    }
+    var survivors = census.survivors(entry.number());
+    var chosen = survivors.stream().filter(node -> isMeant(node, request.getMember())).findFirst();
+    var here = groups.numbered(entry.number());
+    if (chosen.isPresent() && chosen.get() != served.node().id()) {
+      var pinned = request.toBuilder().setMember(Long.toHexString(chosen.get())).build();
+      others
+          .only(chosen.get())
+          .unary(GroupsGrpc.getRecoverMethod().getFullMethodName(), Node.DEFAULT_GROUP)
+          .call(metadata, Bytes.of(pinned.toByteArray()), reply);
+    } else if (chosen.isPresent() && here != null) {
+      new Recovery(ports, here, metadata.credentials(), request, reply).begin(census);
+    } else if (census.hasQuorum(served.store().plan().confirmed(entry))) {
+      Recovery.needless(name).sendTo(reply);
+    } else if (chosen.isEmpty() && !survivors.isEmpty()) {
+      reply.fail(
+          Code.FAILED_PRECONDITION.number(),
+          "quorate: \"%s\" is no running member with a replica of group %s: choose among %s"
+              .formatted(request.getMember(), name, served.node().members().labels(survivors)));
+    } else {
+      reply.fail(
+          Code.FAILED_PRECONDITION.number(),
+          "quorate: no running node has a usable replica of group %s: start one that has, or use quorate group restore --replace with a snapshot"
+              .formatted(name));
+    }
+  }
+
+  /// @param member a name or a hexadecimal ID; empty for any node
+  private boolean isMeant(long node, String member) {
+    return member.isEmpty()
+        || member.equals(served.node().members().label(node))
+        || member.replaceFirst("^0+", "").equals(Long.toHexString(node));
+  }
+}
