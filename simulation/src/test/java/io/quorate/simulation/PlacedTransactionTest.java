@@ -11,8 +11,14 @@ import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.api.quorate.ListTransactionsRequest;
+import io.quorate.api.quorate.ListTransactionsResponse;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.PreparedPart;
+import io.quorate.api.quorate.ResolveTransactionRequest;
+import io.quorate.api.quorate.ResolveTransactionResponse;
+import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
@@ -23,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The coordinator `a` and the participant `b` each have one replica, on different nodes. The
 /// client calls the third node.
@@ -124,6 +132,61 @@ class PlacedTransactionTest {
         "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
     scenario.restart(coordinator);
     assertEnded(false);
+  }
+
+  private List<TransactionStatus> unfinished() {
+    var request = ListTransactionsRequest.newBuilder();
+    var list =
+        scenario.calls.call(
+            third,
+            "default",
+            "quorate.v1.Transactions/List",
+            request,
+            ListTransactionsResponse.parser());
+    return scenario.calls.await(list).getTransactionsList();
+  }
+
+  /// The node of the commit dies after the prepare, or after the decision.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void operatorSeesAndEndsATransactionInGroupsThatTheNodeLacks(boolean isDecided) {
+    commit();
+    scenario.until(
+        "it is prepared", () -> !transactionsAt(participant, GROUP_B).holding().isEmpty());
+    if (isDecided) {
+      scenario.until(
+          "it is decided", () -> !transactionsAt(coordinator, GROUP_A).decisions().isEmpty());
+    }
+    var mend = scenario.cut(coordinator, participant);
+    scenario.world.run(isDecided ? SECOND / 100 : 0); // the cut drops the commit
+    scenario.restart(coordinator);
+    mend.run();
+    scenario.world.run(SECOND / 2);
+
+    var listed = unfinished();
+    assertThat(listed)
+        .singleElement()
+        .satisfies(status -> {
+          assertThat(status.getCoordinator()).isEqualTo("a");
+          assertThat(status.getCommitted()).isEqualTo(isDecided);
+          assertThat(status.getPreparedList())
+              .containsExactly(
+                  PreparedPart.newBuilder()
+                      .setGroup("b")
+                      .addKeys(TransactionScenario.key("both"))
+                      .build());
+        });
+    var request = ResolveTransactionRequest.newBuilder().setId(listed.getFirst().getId());
+    var resolve =
+        scenario.calls.call(
+            third,
+            "default",
+            "quorate.v1.Transactions/Resolve",
+            request,
+            ResolveTransactionResponse.parser());
+    assertThat(scenario.calls.await(resolve).getCommitted()).isEqualTo(isDecided);
+    assertThat(unfinished()).isEmpty();
+    assertEnded(isDecided);
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -26,6 +27,9 @@ import java.util.function.Consumer;
 ///
 /// @param isAbandoned whether the client has gone; any thread may ask
 record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements Party {
+  /// A group without a leader passes no barrier.
+  private static final long BARRIER_PATIENCE_NANOS = 2_000_000_000;
+
   LocalParty(GroupServices group) {
     this(group, () -> false);
   }
@@ -63,6 +67,7 @@ record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements P
       case Step.Settle settle -> settle(settle, call);
       case Step.FindHeld(var prepares) ->
           served.afterBarrier(call, () -> call.onResult(findHeld(prepares)));
+      case Step.ListOpen _ -> listOpen(call);
       case Step.Recall(var id, int participant) -> call.onResult(decision(id, participant));
     }
   }
@@ -112,6 +117,20 @@ record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements P
           var by = guard.lockedBy();
           call.onResult(by == null ? outcome : new Outcome.Locked(by));
         });
+  }
+
+  /// Before the barrier, the replica may know transactions that ended long ago.
+  private void listOpen(Callback<Outcome> call) {
+    var waiting = new ArrayDeque<>(List.of(call));
+    Runnable answer =
+        () -> {
+          if (!waiting.isEmpty()) {
+            var open = OpenTransactions.of(group.store().transactions());
+            waiting.remove().onResult(done(OpenTransactions.CODEC.encode(open)));
+          }
+        };
+    group.group().barrier(Callback.of(_ -> answer.run(), _ -> answer.run()));
+    group.served().node().after(BARRIER_PATIENCE_NANOS, answer);
   }
 
   private Outcome decision(TransactionId id, int participant) {

@@ -40,6 +40,9 @@ sealed interface Step {
   /// [Settle], but 0 only means that this replica knows none.
   record Recall(TransactionId id, int participant) implements Step {}
 
+  /// Asks for the [OpenTransactions] of a group, after a barrier if the group has a leader.
+  record ListOpen() implements Step {}
+
   /// A prepare that its coordinator has decided to commit.
   ///
   /// @param isOverdue whether to commit it now if it is still held
@@ -95,6 +98,7 @@ sealed interface Step {
         out.u8(7);
         out.list(prepares, Step::write);
       }
+      case ListOpen _ -> out.u8(9);
       case Recall(var id, int participant) -> {
         out.u8(8);
         TransactionId.CODEC.write(id, out);
@@ -126,6 +130,7 @@ sealed interface Step {
       case 6 -> new Settle(TransactionId.CODEC.read(in), in.u64(), in.u32());
       case 7 -> new FindHeld(in.list(Long.BYTES, Step::readDecided));
       case 8 -> new Recall(TransactionId.CODEC.read(in), in.u32());
+      case 9 -> new ListOpen();
       default -> throw new MalformedException("unknown step of a transaction: " + kind);
     };
   }

@@ -9,7 +9,9 @@ import io.quorate.api.quorate.ResolveTransactionResponse;
 import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.api.quorate.TransactionsGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
 import io.quorate.node.Callback;
+import io.quorate.node.Countdown;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.groups.GroupKeeper;
@@ -20,18 +22,16 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.commit.TransactionRecord.Holding;
-import io.quorate.store.commit.TransactionRecord.Prepared;
-import io.quorate.store.commit.TransactionRecord.Reserved;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
-import io.quorate.store.request.KeyRange;
-import io.quorate.store.request.Request;
+import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lists transactions across groups that are not finished, and ends them for an operator.
@@ -45,89 +45,81 @@ public final class UnfinishedTransactions {
               .needsReplica((request, _) -> TransactionAccess.coordinatorOf(request))
               .unary(UnfinishedTransactions::resolve));
 
-  /// Keys of a transaction that are listed for each group.
-  private static final int MAX_LISTED_KEYS = 20;
+  /// The answer of one group.
+  private record Report(Party group, OpenTransactions open) {}
 
-  /// Groups without a leader do not answer.
-  private static final long PATIENCE_NANOS = 2_000_000_000;
+  /// The locks of one transaction in a group.
+  private record Locks(Party group, OpenTransactions.Held held) {}
 
   private final ServedGroup served;
   private final GroupKeeper groups;
+  private final Parties parties;
 
   /// @param served that of the group `default`
-  public UnfinishedTransactions(ServedGroup served, GroupKeeper groups) {
+  public UnfinishedTransactions(ServedGroup served, GroupKeeper groups, Parties parties) {
     this.served = served;
     this.groups = groups;
+    this.parties = parties;
+  }
+
+  /// Asks all groups, also those without a replica here.
+  ///
+  /// @param then takes the answers in the order of the groups. A group is missing if none of its
+  ///   replicas has answered
+  private void survey(Consumer<Collection<Report>> then) {
+    var numbers = new TreeSet<Integer>();
+    groups.all().forEach(group -> numbers.add(group.number()));
+    groups.unserved().forEach(entry -> numbers.add(entry.number()));
+    survey(List.copyOf(numbers), then);
+  }
+
+  private void survey(List<Integer> numbers, Consumer<Collection<Report>> then) {
+    var reports = new TreeMap<Integer, Report>();
+    Countdown.forAll(
+        numbers,
+        (number, done) -> ask(number, report -> reports.put(number, report), done),
+        () -> then.accept(reports.values()));
+  }
+
+  private void ask(int number, Consumer<Report> answered, Runnable done) {
+    var party = parties.named(groups.nameOf(number), () -> false);
+    if (party == null) {
+      done.run();
+      return;
+    }
+    Consumer<Outcome> read =
+        outcome -> {
+          try {
+            if (outcome instanceof Outcome.Done(_, var body)) {
+              answered.accept(new Report(party, OpenTransactions.CODEC.decode(body)));
+            }
+          } catch (MalformedException e) {
+            served.node().log("a node has sent an unreadable list of transactions");
+          }
+          done.run();
+        };
+    party.take(new Step.ListOpen(), Callback.of(read, _ -> done.run()));
   }
 
   private void list(Rpc.Metadata metadata, ListTransactionsRequest request, Rpc.Reply reply) {
-    whenCurrent(() -> list(reply));
+    survey(reports -> reply.complete(listOf(reports)));
   }
 
-  /// Calls back when this node has caught up with all groups that have a leader. Before, it may
-  /// know transactions that ended long ago.
-  private void whenCurrent(Runnable then) {
-    var all = List.copyOf(groups.all());
-    var missing = new TreeSet<Integer>();
-    all.forEach(group -> missing.add(group.number()));
-    Runnable late =
-        () -> {
-          if (!missing.isEmpty()) {
-            missing.clear();
-            then.run();
-          }
-        };
-    for (var group : all) {
-      group
-          .group()
-          .barrier(
-              Callback.of(
-                  _ -> {
-                    if (missing.remove(group.number()) && missing.isEmpty()) {
-                      then.run();
-                    }
-                  },
-                  _ -> late.run()));
-    }
-    served.node().after(PATIENCE_NANOS, late);
-  }
-
-  private void list(Rpc.Reply reply) {
+  private ListTransactionsResponse.Builder listOf(Collection<Report> reports) {
     var found = new TreeMap<TransactionId, TransactionStatus.Builder>();
-    for (var group : groups.all()) {
-      for (var held : group.store().transactions().holding()) {
-        var part = PreparedPart.newBuilder().setGroup(group.name());
-        keysOf(held)
-            .limit(MAX_LISTED_KEYS)
-            .map(UnfinishedTransactions::bytes)
-            .forEach(part::addKeys);
+    var committed = new TreeSet<TransactionId>();
+    for (var report : reports) {
+      committed.addAll(report.open.committed());
+      for (var held : report.open.held()) {
+        var part = PreparedPart.newBuilder().setGroup(report.group.name());
+        held.keys().forEach(key -> part.addKeys(ByteString.copyFrom(key.asByteBuffer())));
         found.computeIfAbsent(held.id(), this::statusOf).addPrepared(part);
       }
     }
-    found.forEach((id, status) -> status.setCommitted(isCommitted(id)));
     var response = ListTransactionsResponse.newBuilder();
-    found.values().forEach(response::addTransactions);
-    reply.complete(response);
-  }
-
-  private static Stream<Bytes> keysOf(Holding held) {
-    return switch (held) {
-      case Prepared prepared ->
-          prepared.part().writes().success().stream().map(UnfinishedTransactions::keyOf);
-      case Reserved reserved -> reserved.ranges().stream().map(KeyRange::from);
-    };
-  }
-
-  private static Bytes keyOf(Request.Op op) {
-    return switch (op) {
-      case Request.Put put -> put.key();
-      case Request.DeleteRange delete -> delete.key();
-      default -> Bytes.EMPTY;
-    };
-  }
-
-  private static ByteString bytes(Bytes key) {
-    return ByteString.copyFrom(key.asByteBuffer());
+    found.forEach(
+        (id, status) -> response.addTransactions(status.setCommitted(committed.contains(id))));
+    return response;
   }
 
   private TransactionStatus.Builder statusOf(TransactionId id) {
@@ -147,7 +139,7 @@ public final class UnfinishedTransactions {
   private void resolve(Rpc.Metadata metadata, ResolveTransactionRequest request, Rpc.Reply reply) {
     try {
       var id = TransactionId.parse(request.getId());
-      whenCurrent(() -> resolve(metadata.caller(), id, reply));
+      findLocks(id, holding -> resolve(metadata.caller(), id, holding, reply));
     } catch (IllegalArgumentException e) {
       TransactionService.refuse(String.valueOf(e.getMessage()), reply);
     }
@@ -164,15 +156,30 @@ public final class UnfinishedTransactions {
             || coordinator.store().guard().belongsToAnother(id.session(), user.id()));
   }
 
-  private void resolve(Caller caller, TransactionId id, Rpc.Reply reply) {
+  /// Asks the groups with locks twice, because the transaction may end while a silent group delays
+  /// the first round. Its decision would then be forgotten, and look like an abort.
+  private void findLocks(TransactionId id, Consumer<List<Locks>> then) {
+    survey(all -> {
+      var holders = locksOf(id, all).stream().map(each -> each.group.number()).toList();
+      survey(holders, reports -> then.accept(locksOf(id, reports)));
+    });
+  }
+
+  private static List<Locks> locksOf(TransactionId id, Collection<Report> reports) {
+    var all = new ArrayList<Locks>();
+    for (var report : reports) {
+      report.open.held().stream()
+          .filter(held -> held.id().equals(id))
+          .forEach(held -> all.add(new Locks(report.group, held)));
+    }
+    return all;
+  }
+
+  private void resolve(Caller caller, TransactionId id, List<Locks> holding, Rpc.Reply reply) {
     if (isOfAnother(caller, id)) {
       reply.fail(Failure.PERMISSION_DENIED);
       return;
     }
-    var holding =
-        groups.all().stream()
-            .filter(each -> each.store().transactions().holding(id) != null)
-            .toList();
     if (holding.isEmpty() && isCommitted(id)) {
       answer(true, reply);
       return;
@@ -191,12 +198,11 @@ public final class UnfinishedTransactions {
             finish(id, null, holding, reply);
             return;
           }
-          var held = holding.getFirst().store().transactions().holding(id);
           TransactionEnd.settle(
               caller,
               coordinator,
               id,
-              held == null ? 0 : held.acknowledged(),
+              holding.getFirst().held.acknowledged(),
               ServedGroup.replyTo(
                   reply,
                   outcome -> {
@@ -211,18 +217,15 @@ public final class UnfinishedTransactions {
 
   /// @param coordinator null if it is deleted
   private void finish(
-      TransactionId id,
-      @Nullable GroupServices coordinator,
-      List<GroupServices> holding,
-      Rpc.Reply reply) {
-    var next = holding.getFirst();
+      TransactionId id, @Nullable GroupServices coordinator, List<Locks> holding, Rpc.Reply reply) {
+    var next = holding.getFirst().group;
     long position =
         coordinator == null
             ? 0
             : coordinator.store().transactions().decidedPosition(id, next.number());
     boolean isCommitted = isCommitted(id);
     TransactionEnd.finish(
-        new LocalParty(next),
+        next,
         id,
         position,
         ServedGroup.replyTo(

@@ -135,7 +135,8 @@ public final class ServedGroups {
         TransactionService.METHODS,
         new TransactionService(
             served, keeper, parties, reports.transactions(), settings.services()));
-    served.offer(UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper));
+    served.offer(
+        UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper, parties));
     served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper, forwarder));
     served.offer(DevService.METHODS, dev);
     var own = GroupRouting.of(node, served.rpcs(), keeper);

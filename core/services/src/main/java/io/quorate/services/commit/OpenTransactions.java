@@ -1,0 +1,65 @@
+package io.quorate.services.commit;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.commit.TransactionRecord.Committed;
+import io.quorate.store.commit.TransactionRecord.Holding;
+import io.quorate.store.commit.TransactionRecord.Prepared;
+import io.quorate.store.commit.TransactionRecord.Reserved;
+import io.quorate.store.commit.Transactions;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.request.TransactionId;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What one group knows about unfinished transactions, as far as an operator needs it.
+///
+/// @param held the transactions that have locked keys in the group
+/// @param committed those that the group coordinates, and whose decision to commit it still keeps
+record OpenTransactions(List<Held> held, List<TransactionId> committed) {
+  /// Keys of a transaction that are listed for each group.
+  private static final int MAX_LISTED_KEYS = 20;
+
+  /// @param acknowledged see [Holding#acknowledged]
+  /// @param keys the first ones that the transaction will write, or has reserved
+  record Held(TransactionId id, long acknowledged, List<Bytes> keys) {
+    private static Held of(Holding held) {
+      Stream<Bytes> keys =
+          switch (held) {
+            case Prepared prepared ->
+                prepared.part().writes().success().stream().map(TransactionPart::keyOf);
+            case Reserved reserved -> reserved.ranges().stream().map(KeyRange::from);
+          };
+      return new Held(held.id(), held.acknowledged(), keys.limit(MAX_LISTED_KEYS).toList());
+    }
+
+    private void write(WireWriter out) {
+      TransactionId.CODEC.write(id, out);
+      out.u64(acknowledged);
+      out.list(keys, (key, to) -> to.bytes(key));
+    }
+
+    private static Held read(WireReader in) throws MalformedException {
+      return new Held(TransactionId.CODEC.read(in), in.u64(), in.list(1, WireReader::bytes));
+    }
+  }
+
+  static final Codec<OpenTransactions> CODEC =
+      Codec.of(
+          (open, out) -> {
+            out.list(open.held, Held::write);
+            out.list(open.committed, TransactionId.CODEC::write);
+          },
+          in ->
+              new OpenTransactions(in.list(1, Held::read), in.list(1, TransactionId.CODEC::read)));
+
+  static OpenTransactions of(Transactions transactions) {
+    return new OpenTransactions(
+        transactions.holding().stream().map(Held::of).toList(),
+        transactions.decisions().stream().map(Committed::id).toList());
+  }
+}
