@@ -56,8 +56,8 @@ record QuorumCheck(
             .orElseThrow()
             .name();
     return unhealthy(
-        "group %s has no quorum, because %s did not answer: start what is down, and try again; only if that is impossible, use quorate group delete --force %s"
-            .formatted(name, down, name));
+        "group %s has no quorum, because %s did not answer: start what is down, and try again; only if that is impossible, use quorate group recover %s or quorate group delete --force %s"
+            .formatted(name, down, name, name));
   }
 
   /// etcd's rules for a new member (etcd-C5 to C7).
