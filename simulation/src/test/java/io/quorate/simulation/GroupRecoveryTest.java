@@ -11,6 +11,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.AuthRoleAddRequest;
+import io.quorate.api.AuthRoleAddResponse;
+import io.quorate.api.AuthRoleGrantPermissionRequest;
+import io.quorate.api.AuthRoleGrantPermissionResponse;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
@@ -35,6 +39,7 @@ import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
+import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.AdminCalls;
@@ -53,6 +58,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -184,6 +191,32 @@ class GroupRecoveryTest {
   }
 
   @Test
+  void rolesKeepTheirPermissions() {
+    place(2, 2);
+    var at = without(GROUP_A);
+    var add = AuthRoleAddRequest.newBuilder().setName("app");
+    calls.await(
+        calls.call(at, "default", "etcdserverpb.Auth/RoleAdd", add, AuthRoleAddResponse.parser()));
+    var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("app");
+    grant.getPermBuilder().setKey(key("key"));
+    for (var group : List.of("a", "b")) {
+      calls.await(
+          calls.call(
+              at,
+              group,
+              "etcdserverpb.Auth/RoleGrantPermission",
+              grant,
+              AuthRoleGrantPermissionResponse.parser()));
+    }
+    lose(GROUP_A, 1);
+    recover("a");
+    var roles = scenario.cluster.machines.of(at.host, Node.DEFAULT_GROUP).policy().roles();
+    assertThat(requireNonNull(roles.get("app")).permissions())
+        .map(each -> each.group())
+        .containsExactlyInAnyOrder(RECOVERED, GROUP_B);
+  }
+
+  @Test
   void revisionsOfLostWritesAreNotUsedAgain() {
     place(3, 3);
     var survivor = with(GROUP_A).getFirst();
@@ -207,6 +240,43 @@ class GroupRecoveryTest {
     var read = calls.call(survivor, "a", "etcdserverpb.KV/Range", old, RangeResponse.parser());
     scenario.until("the read ends", read::isOver);
     assertThat(read.error()).contains("compacted");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos", "zab"})
+  void writeThatTheSurvivorHoldsButHasNotAppliedIsKept(String protocol) {
+    place(3, 3);
+    calls.await(calls.switchGroup(scenario.site(1), ChangeScenario.switching("a", protocol)));
+    fill();
+    var survivor = followerWithAnUnappliedEntry(at -> calls.await(calls.put(at, "a", "last", "")));
+    long applied = recover(survivor, of("a").setDryRun(true)).response().getKeptRevision();
+
+    assertThat(recover("a").getKeptRevision()).isEqualTo(applied + 1);
+    assertThat(content("a")).containsKeys("large0", "last");
+    scenario.world.run(5 * SECOND);
+    assertThat(scenario.cluster.machines.hasData(survivor.host, GROUP_A)).isFalse();
+  }
+
+  /// Leaves one follower of `a`, which has acknowledged a write and has heard nothing since.
+  private Site followerWithAnUnappliedEntry(Consumer<Site> write) {
+    scenario.world.run(3 * SECOND);
+    var voters = with(GROUP_A);
+    var leader =
+        voters.stream()
+            .filter(site -> scenario.group(site, GROUP_A).isLeader())
+            .toList()
+            .getFirst();
+    var followers = voters.stream().filter(site -> !site.equals(leader)).toList();
+    var survivor = followers.getFirst();
+    followers.stream().skip(1).forEach(site -> site.host.switchOff());
+    scenario.world.network().slow(leader.host.id(), survivor.host.id(), SECOND / 20);
+    write.accept(leader);
+    leader.host.switchOff();
+    survivor.host.switchOff();
+    scenario.world.run(SECOND);
+    survivor.host.switchOn();
+    scenario.world.run(3 * SECOND);
+    return survivor;
   }
 
   @Test
@@ -309,6 +379,56 @@ class GroupRecoveryTest {
     recover("a");
     assertThat(content("a")).isEqualTo(before);
     scenario.until("the first copy is deleted", () -> directory(at).restores().pending().isEmpty());
+  }
+
+  /// The answer to a client that can cancel its call.
+  private static final class Cancellable implements Rpc.Reply {
+    Runnable cancel = () -> {};
+    String outcome = "";
+
+    @Override
+    public void whenCancelled(Runnable action) {
+      cancel = action;
+    }
+
+    @Override
+    public void complete(Bytes response) {
+      outcome = "recovered";
+    }
+
+    @Override
+    public void fail(int code, String text) {
+      outcome = "failed";
+    }
+  }
+
+  /// The client goes while the store is copied, or while the copy is sent.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void cancelledRecoveryLeavesNothingBehind(boolean isSending) {
+    place(3, 3);
+    fill();
+    var survivor = followerWithAnUnappliedEntry(at -> calls.await(calls.put(at, "a", "last", "")));
+    Supplier<List<String>> stores =
+        () -> scenario.cluster.machines.directories(survivor.host, GROUP_A);
+    var reply = new Cancellable();
+    scenario.cluster.root.call(
+        survivor.host, "quorate.v1.Groups/Recover", Rpc.Metadata.NONE, of("a").build(), reply);
+    scenario.until("the store is copied", () -> stores.get().size() == 2);
+    if (isSending) {
+      awaitCopy(survivor);
+      scenario.world.run(SECOND / 500);
+    }
+    survivor.host.onLoop(() -> reply.cancel.run());
+    scenario.world.run(40 * SECOND);
+
+    assertThat(reply.outcome).isEqualTo("failed");
+    assertThat(stores.get()).hasSize(1);
+    assertThat(directory(survivor).withReplicas())
+        .map(each -> each.number())
+        .containsExactly(GROUP_A, GROUP_B);
+    recover("a");
+    assertThat(content("a")).containsKey("last");
   }
 
   /// The storage of the survivor hangs when the copy has begun.
@@ -427,11 +547,15 @@ class GroupRecoveryTest {
   }
 
   private void decide(Open open) {
+    decide(open, with(GROUP_A).getFirst());
+  }
+
+  private void decide(Open open, Site at) {
     var participants = List.of(new Participant(GROUP_B, open.position));
     var request =
         Decide.CODEC.encode(new Decide(GROUP_A, part(writing("a", "both", "")), participants));
     var command = new Command(Command.Type.TXN_DECIDE, open.id.session(), 1, 0, request);
-    scenario.propose(with(GROUP_A).getFirst(), GROUP_A, command.encode());
+    scenario.propose(at, GROUP_A, command.encode());
   }
 
   private void assertEnded(boolean isCommitted) {
@@ -456,6 +580,15 @@ class GroupRecoveryTest {
     place(2, 2);
     prepare();
     lose(GROUP_A, 1);
+    recover("a");
+    assertEnded(false);
+  }
+
+  /// If the quorum returned, it could replace such a decision with an abort.
+  @Test
+  void participantNeverGetsADecisionThatMayBeUndecided() {
+    place(2, 2);
+    followerWithAnUnappliedEntry(leader -> decide(prepare(), leader));
     recover("a");
     assertEnded(false);
   }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "recover",
     description = {
       "Replaces a group that has lost its quorum for good by a copy of a surviving replica.",
-      "Writes that this replica has not applied are lost. The group keeps its name, its settings"
+      "Writes that this replica has not received are lost. The group keeps its name, its settings"
           + " and its permissions. Its sessions and watches end.",
       "The old group stays until the copy is complete. After an interruption, repeat the command."
     },
@@ -83,8 +83,8 @@ final class GroupRecoverCommand extends ClusterCommand {
         """
         Group %s has no quorum, because %s did not answer.
         If their data still exist, start them instead: that loses nothing.
-        A recovery keeps the replica on %s, which has revision %s.
-        - Later writes are lost, even if they were acknowledged.
+        A recovery keeps the replica on %s, which has applied revision %s.
+        - Writes that it has not received are lost, even if they were acknowledged.
         - A transaction across groups among these writes may remain in its other groups.
         - Sessions and their locks end, and watchers must read again.
         - All other replicas are deleted, also those that return later.\

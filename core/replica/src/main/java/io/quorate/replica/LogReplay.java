@@ -44,8 +44,11 @@ public final class LogReplay {
     var durable = machine.durableState();
     applied = durable.applied();
     appliedCommands = durable.appliedCommands();
-    windows =
-        durable.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(durable).windows();
+    windows = windowsOf(durable);
+  }
+
+  static BatchWindows windowsOf(StateMachine.Durable state) {
+    return state.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(state).windows();
   }
 
   /// Journals that a group has begun, as if its replica had been admitted.
@@ -123,7 +126,7 @@ public final class LogReplay {
   }
 
   /// As in a running replica, an invalid batch has no effect.
-  private static List<Bytes> split(Bytes commands) {
+  static List<Bytes> split(Bytes commands) {
     try {
       return Commands.split(commands);
     } catch (MalformedException e) {

@@ -22,6 +22,7 @@ import io.quorate.journal.Journal;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -714,6 +715,12 @@ public final class Replica<R> {
   /// The consensus machine's own view. Its role is `waiting` until the era is entered.
   public Status status() {
     return machine().status();
+  }
+
+  /// Reads some durable entries of the log, decided or not, and passes them on in the loop. There
+  /// are none at a gap, or behind the end.
+  public void readLog(long from, Consumer<List<Entry>> then) {
+    reader.read(from, status().last(), then);
   }
 
   /// The size of the undecided entries in memory.

@@ -105,9 +105,10 @@ final class GroupChanges {
       cluster.copyTarget(begun.recovered(), group);
     }
     if (replaced != null) {
-      delete(new GroupDeletion(name, replaced.number()));
+      cluster.delete(replaced);
     }
     cluster.finishRestore(begun.group());
+    policy.keepGroups(cluster.groups()::exists);
     return setUp(name, setup);
   }
 

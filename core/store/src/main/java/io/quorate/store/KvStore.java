@@ -511,6 +511,22 @@ public final class KvStore implements StateMachine<Outcome> {
     }
   }
 
+  /// Makes a second store with the present state, which no replica uses. The caller has to
+  /// [#delete] it. This store must not be deleted yet.
+  ///
+  /// @param directory a name that no store of this group has had
+  /// @param then is called on the loop, unless the copy is abandoned
+  public void copy(String directory, BooleanSupplier isAbandoned, Consumer<KvStore> then) {
+    var its =
+        new Ports(ports.engines(), ports.storage(), ports.readers(), null, PointerCache.small());
+    var target =
+        new StoreInstallation(
+            its.engines(), its.storage(), directory, limits.valueFiles(), its.pointers());
+    image(image ->
+        new StoreCopier(image, target, its.storage())
+            .run(isAbandoned, () -> then.accept(new KvStore(its, limits, target.take()))));
+  }
+
   /// Reads the changes since a revision, from a state that includes everything applied before this
   /// call.
   ///

@@ -6,7 +6,8 @@ import java.util.List;
 /// The result of [Groups#recover], or its preview.
 ///
 /// @param nodeId the member whose replica is copied
-/// @param keptRevision the last revision of that replica. Later writes are lost
+/// @param keptRevision the last revision of that replica. Later writes are lost. A preview does not
+///   count the writes that the replica has received, but not applied
 /// @param missingVoters the names of the group's voters that did not answer
 /// @param revision the revision with which the recovered group begins; 0 in a preview
 public record GroupRecovery(

@@ -86,7 +86,7 @@ public final class Groups {
   }
 
   /// Replaces a group that has lost its quorum by a copy of one surviving replica. Writes that this
-  /// replica has not applied are lost. The call lasts as long as the copy, and can be repeated.
+  /// replica has not received are lost. The call lasts as long as the copy, and can be repeated.
   /// Refused with `FAILED_PRECONDITION` if the group has a quorum, or if no replica survives.
   ///
   /// @param member the name or the hexadecimal ID of the member whose replica is copied; empty for

@@ -131,7 +131,12 @@ public final class KvMachines {
 
   /// Whether a running node stores data of a group beside `default`.
   public boolean hasData(SimulatedHost host, int number) {
-    return !requireNonNull(openGroupEngines.get(host.id())).of(number).list().isEmpty();
+    return !directories(host, number).isEmpty();
+  }
+
+  /// The directories in which a running node stores such a group.
+  public List<String> directories(SimulatedHost host, int number) {
+    return requireNonNull(openGroupEngines.get(host.id())).of(number).list();
   }
 
   private GroupEngines storageOfOthers(SimulatedHost host) {

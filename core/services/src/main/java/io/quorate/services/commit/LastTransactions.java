@@ -9,6 +9,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.store.commit.TransactionRecord.Committed;
 import io.quorate.store.commit.TransactionRecord.Participant;
 import io.quorate.store.commit.TransactionRecord.Prepared;
+import io.quorate.store.commit.Transactions;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
@@ -51,9 +52,10 @@ public final class LastTransactions {
     this.lost = lost;
   }
 
+  /// @param transactions those of the surviving replica
   /// @param then takes the writes of the prepared transactions that are committed
-  public void end(Consumer<List<Request.Txn>> then, Consumer<RpcError> failed) {
-    var transactions = own.store().transactions();
+  public void end(
+      Transactions transactions, Consumer<List<Request.Txn>> then, Consumer<RpcError> failed) {
     var steps = new ArrayList<Consumer<Runnable>>();
     for (var decision : transactions.decisions()) {
       decision.participants().forEach(each -> steps.add(done -> deliver(decision, each, done)));

@@ -15,6 +15,7 @@ import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
@@ -33,6 +34,12 @@ import org.jspecify.annotations.Nullable;
 final class Recovery {
   private static final long DEFAULT_BUMP = 1_000_000_000;
 
+  private static final RpcError GONE =
+      new RpcError(
+          Code.ABORTED.number(),
+          "quorate: the chosen replica has left its group, or the group was deleted: see quorate"
+              + " status");
+
   /// @param served that of the group `default`
   /// @param clientApi gives the methods as clients call them
   record Ports(
@@ -46,6 +53,7 @@ final class Recovery {
   private final GroupServices survivor;
   private final RecoverGroupRequest request;
   private final Rpc.Reply reply;
+  private final LastState state;
   private final RestoreCalls restore;
   private final RecoverGroupResponse.Builder response = RecoverGroupResponse.newBuilder();
 
@@ -68,6 +76,7 @@ final class Recovery {
     this.survivor = survivor;
     this.request = request;
     this.reply = reply;
+    this.state = new LastState(survivor);
     this.restore =
         new RestoreCalls(ports.served.node(), ports.clientApi.get(), credentials, this::fail);
     this.applied = survivor.group().replica().applied();
@@ -80,7 +89,8 @@ final class Recovery {
             .formatted(name, name));
   }
 
-  void begin(Census census) {
+  /// @param attempt counts the recoveries in this life of the node
+  void begin(Census census, long attempt) {
     if (!mayContinue(census)) {
       return;
     }
@@ -95,10 +105,16 @@ final class Recovery {
       return;
     }
     reply.whenCancelled(() -> fail(RpcError.of(CallFailure.STOPPED)));
-    log("recovering from the replica on this node, at revision " + response.getKeptRevision());
+    var directory = "recovery-%s-%s".formatted(node.incarnation(), attempt);
+    state.open(directory, () -> fail(GONE), store -> endTransactions(store, census));
+  }
+
+  private void endTransactions(KvStore store, Census census) {
+    response.setKeptRevision(store.revision());
+    log("recovering from the replica on this node, at revision " + store.revision());
     new LastTransactions(
             survivor, ports.groups, ports.parties, group -> survivorsIfLost(group, census))
-        .end(this::takeSnapshot, this::fail);
+        .end(store.transactions(), committed -> takeSnapshot(store, committed), this::fail);
   }
 
   /// The replica may know an era that the directory has not confirmed, or the reverse.
@@ -149,25 +165,23 @@ final class Recovery {
   }
 
   /// The restore begins after the measurement, which may take longer than a restore may pause.
-  private void takeSnapshot(List<Request.Txn> committed) {
-    if (confirmed(survivor.number()) == null) {
-      fail(RpcError.of(Failure.REPLACED_MEANWHILE));
+  private void takeSnapshot(KvStore store, List<Request.Txn> committed) {
+    if (isOver || survivor.group().isStopped()) {
+      fail(GONE);
       return;
     }
     var parts = new RecoveredParts(committed, unsent::add);
-    survivor
-        .store()
-        .snapshot(
-            ports.served.node().members().cluster(),
-            taken -> {
-              if (isOver) {
-                taken.close();
-                return;
-              }
-              snapshot = taken;
-              taken.measure(() ->
-                  restore.begin(survivor.name(), survivor.number(), () -> copy(taken, parts)));
-            });
+    store.snapshot(
+        ports.served.node().members().cluster(),
+        taken -> {
+          if (isOver) {
+            taken.close();
+            return;
+          }
+          snapshot = taken;
+          taken.measure(
+              () -> restore.begin(survivor.name(), survivor.number(), () -> copy(taken, parts)));
+        });
   }
 
   private void copy(StoreSnapshot from, RecoveredParts to) {
@@ -233,5 +247,6 @@ final class Recovery {
     if (snapshot != null) {
       snapshot.close();
     }
+    state.close();
   }
 }

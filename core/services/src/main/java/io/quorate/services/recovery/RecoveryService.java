@@ -36,6 +36,7 @@ public final class RecoveryService {
   private final GroupKeeper groups;
   private final OtherNodes others;
   private final Recovery.Ports ports;
+  private long attempts;
 
   /// @param served that of the group `default`
   /// @param clientApi gives the methods as clients call them
@@ -90,7 +91,7 @@ public final class RecoveryService {
           .unary(GroupsGrpc.getRecoverMethod().getFullMethodName(), Node.DEFAULT_GROUP)
           .call(metadata, Bytes.of(pinned.toByteArray()), reply);
     } else if (chosen.isPresent() && here != null) {
-      new Recovery(ports, here, metadata.credentials(), request, reply).begin(census);
+      new Recovery(ports, here, metadata.credentials(), request, reply).begin(census, ++attempts);
     } else if (census.hasQuorum(served.store().plan().confirmed(entry))) {
       Recovery.needless(name).sendTo(reply);
     } else if (chosen.isEmpty() && !survivors.isEmpty()) {

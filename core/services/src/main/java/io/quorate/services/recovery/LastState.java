@@ -1,0 +1,101 @@
+package io.quorate.services.recovery;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.consensus.Entry;
+import io.quorate.replica.TailReplay;
+import io.quorate.services.etcd.GroupServices;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.TransactionCommands.Decide;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The newest state that the running replica of a group without a quorum can give.
+///
+/// Its log may end with acknowledged writes that it does not know to be decided, above all after a
+/// restart. These are applied to a temporary copy of its store, so the replica itself can still
+/// take part if the quorum returns.
+final class LastState {
+  private final GroupServices survivor;
+  private final List<Entry> tail = new ArrayList<>();
+  private @Nullable KvStore copy;
+  private boolean isClosed;
+
+  LastState(GroupServices survivor) {
+    this.survivor = survivor;
+  }
+
+  /// @param directory a name that no store of this group has had
+  /// @param gone runs if the group has stopped on this node
+  /// @param then takes the state, which lasts until [#close]. It is omitted after that call
+  void open(String directory, Runnable gone, Consumer<KvStore> then) {
+    readTail(survivor.group().replica().applied() + 1, gone, () -> replay(directory, then));
+  }
+
+  private void readTail(long from, Runnable gone, Runnable then) {
+    if (survivor.group().isStopped()) {
+      gone.run();
+      return;
+    }
+    survivor
+        .group()
+        .replica()
+        .readLog(
+            from,
+            entries -> {
+              tail.addAll(entries);
+              if (!entries.isEmpty()) {
+                readTail(from + entries.size(), gone, then);
+              } else if (survivor.group().isStopped()) {
+                gone.run();
+              } else if (!isClosed) {
+                then.run();
+              }
+            });
+  }
+
+  private void replay(String directory, Consumer<KvStore> then) {
+    var entries = TailReplay.upTo(tail, LastState::decidesForOthers);
+    if (!TailReplay.hasCommands(entries)) {
+      then.accept(survivor.store());
+      return;
+    }
+    survivor
+        .store()
+        .copy(
+            directory,
+            () -> isClosed,
+            made -> TailReplay.run(made, entries, () -> onReplayed(made, then)));
+  }
+
+  private void onReplayed(KvStore made, Consumer<KvStore> then) {
+    if (isClosed) {
+      made.delete();
+    } else {
+      copy = made;
+      then.accept(made);
+    }
+  }
+
+  /// Other groups must not follow a decision that the group may still replace with an abort.
+  private static boolean decidesForOthers(Bytes encoded) {
+    try {
+      var command = Command.decode(encoded);
+      return command.type() == Command.Type.TXN_DECIDE
+          && !Decide.CODEC.decode(command.request()).participants().isEmpty();
+    } catch (MalformedException e) {
+      return false; // such a command has no effect
+    }
+  }
+
+  /// Deletes the copy. After a crash, the next start of the replica does that.
+  void close() {
+    isClosed = true;
+    if (copy != null) {
+      copy.delete();
+    }
+  }
+}
