@@ -29,6 +29,9 @@ final class JsonPrinter {
   private static final FieldDescriptor DISKS =
       ResponseHeader.getDescriptor().findFieldByNumber(ResponseHeader.DISKS_FIELD_NUMBER);
 
+  private static final FieldDescriptor REPLICA_URLS =
+      ResponseHeader.getDescriptor().findFieldByNumber(ResponseHeader.REPLICA_URLS_FIELD_NUMBER);
+
   /// A message that is being printed.
   private static final class Level {
     final Descriptor type;
@@ -79,6 +82,7 @@ final class JsonPrinter {
     boolean isZero = isNumber ? reader.number() == 0 : reader.bytes().length() == 0;
     if (field == null
         || field.equals(DISKS)
+        || field.equals(REPLICA_URLS)
         || (isZero && !field.hasPresence() && !field.isRepeated())) {
       return;
     }

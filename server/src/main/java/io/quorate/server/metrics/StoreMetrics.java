@@ -230,7 +230,11 @@ final class StoreMetrics {
         .gauge(
             "quorate_groups_without_leader",
             "Number of groups of which this node knows no leader.",
-            () -> ofGroups(GroupKeeper::withoutLeader));
+            () -> ofGroups(GroupKeeper::withoutLeader))
+        .counter(
+            "quorate_forwarded_calls_total",
+            "Number of calls and streams that this node has passed to a node with a replica.",
+            () -> ofServed(served -> (double) served.forwarder().forwarded()));
   }
 
   private double ofServed(ToDoubleFunction<ServedGroups> value) {

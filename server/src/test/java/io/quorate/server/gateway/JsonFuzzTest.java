@@ -115,9 +115,12 @@ class JsonFuzzTest {
   }
 
   @Test
-  void printerOmitsTheDisksOfHeaders() throws Exception {
+  void printerOmitsTheDisksAndReplicasOfHeaders() throws Exception {
     var header =
-        ResponseHeader.newBuilder().setRevision(2).setDisks(ByteString.copyFromUtf8("disk"));
+        ResponseHeader.newBuilder()
+            .setRevision(2)
+            .setDisks(ByteString.copyFromUtf8("disk"))
+            .addReplicaUrls("http://127.0.0.1:2379");
     var out = Unpooled.buffer();
     new JsonPrinter(ResponseHeader.getDescriptor(), Bytes.of(header.build().toByteArray()))
         .print(out, 100);

@@ -28,14 +28,20 @@ final class Attempts implements Call.Receiver {
 
   private final Node<?> node;
   private final Replicas replicas;
+  private final ReplicaHints hints;
   private final Message.Open open;
   private final List<Long> tried = new ArrayList<>();
+
+  /// The serving node, followed by the voters that were not tried.
+  private final List<Long> candidates = new ArrayList<>();
+
   private @Nullable Listener listener;
   private @Nullable Call call;
 
-  Attempts(Node<?> node, Replicas replicas, Message.Open open) {
+  Attempts(Node<?> node, Replicas replicas, ReplicaHints hints, Message.Open open) {
     this.node = node;
     this.replicas = replicas;
+    this.hints = hints;
     this.open = open;
   }
 
@@ -55,6 +61,9 @@ final class Attempts implements Call.Receiver {
         tried.add(voter);
         call = node.calls().open(voter, this);
         if (call != null) {
+          candidates.clear();
+          candidates.add(voter);
+          voters.stream().filter(other -> !tried.contains(other)).forEach(candidates::add);
           start(call);
           return;
         }
@@ -69,6 +78,11 @@ final class Attempts implements Call.Receiver {
     } else {
       opened.send(open.encode());
     }
+  }
+
+  /// A response of the serving node, with the nodes that the client may call instead of this one.
+  ReplicaHints.Response withHint(Bytes response) {
+    return hints.addTo(response, open.method(), candidates);
   }
 
   void send(Message message) {

@@ -32,7 +32,8 @@ final class ForwardedCall implements Attempts.Listener {
     if (message instanceof Message.End(var status, var metadata, var response)) {
       metadata.forEach(reply::metadata);
       if (status.code() == 0) {
-        reply.complete(response);
+        var hinted = attempts.withHint(response);
+        reply.complete(hinted.head(), hinted.body());
       } else {
         status.sendTo(reply);
       }

@@ -17,6 +17,8 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   /// What the client has sent before that.
   private final ArrayDeque<Message> early = new ArrayDeque<>(2);
 
+  private boolean hasResponded;
+
   /// The responses that the serving node still counts as unread.
   private long unreportedBytes;
 
@@ -74,7 +76,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
     switch (message) {
       case Message.Next _ -> client.requestNext();
       case Message.Response(var bytes) -> {
-        client.send(bytes);
+        client.send(hasResponded ? bytes : first(bytes));
         unreportedBytes += bytes.length();
         onReady();
       }
@@ -88,6 +90,12 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
       }
       default -> {}
     }
+  }
+
+  private Bytes first(Bytes response) {
+    hasResponded = true;
+    var hinted = attempts.withHint(response);
+    return hinted.head().concat(hinted.body());
   }
 
   @Override

@@ -9,10 +9,18 @@ import io.quorate.services.rpc.StreamRpc;
 public final class Forwarder {
   private final Node<?> node;
   private final Replicas replicas;
+  private final ReplicaHints hints;
+  private long forwarded;
 
-  public Forwarder(Node<?> node, Replicas replicas) {
+  public Forwarder(Node<?> node, Replicas replicas, ReplicaHints hints) {
     this.node = node;
     this.replicas = replicas;
+    this.hints = hints;
+  }
+
+  /// The number of calls and streams that this node has begun to forward.
+  public long forwarded() {
+    return forwarded;
   }
 
   /// @param method the full name of a unary method
@@ -20,7 +28,7 @@ public final class Forwarder {
   public Rpc unary(String method, int group) {
     return (metadata, request, reply) -> {
       var open = new Message.Open(method, group, metadata, request);
-      new ForwardedCall(new Attempts(node, replicas, open), reply).begin();
+      new ForwardedCall(attempts(open), reply).begin();
     };
   }
 
@@ -28,7 +36,12 @@ public final class Forwarder {
   public StreamRpc stream(String method, int group) {
     return (metadata, responses) -> {
       var open = new Message.Open(method, group, metadata, Bytes.EMPTY);
-      return new ForwardedStream(new Attempts(node, replicas, open), responses).begin();
+      return new ForwardedStream(attempts(open), responses).begin();
     };
+  }
+
+  private Attempts attempts(Message.Open open) {
+    forwarded++;
+    return new Attempts(node, replicas, hints, open);
   }
 }

@@ -9,6 +9,7 @@
 /// | [Forwarder] | opens forwarded calls and streams |
 /// | [Attempts] | tries the voters of a group in turn, until one has the replica |
 /// | [ForwardedCall], [ForwardedStream] | the client's side |
+/// | [ReplicaHints] | tells the client which nodes have the replica |
 /// | [ForwardedServer] | passes the calls of other nodes to the services |
 /// | [Message] | what the two nodes send each other |
 @NullMarked

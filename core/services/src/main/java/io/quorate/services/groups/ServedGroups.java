@@ -20,6 +20,7 @@ import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.forwarding.ForwardedServer;
 import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.forwarding.ReplicaHints;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.members.MemberServices;
 import io.quorate.services.placement.PlacerTask;
@@ -101,7 +102,7 @@ public final class ServedGroups {
     this.keeper =
         new GroupKeeper(node, ofDefault.services(), stores, this::start, this::startLoading);
     this.replicas = new KnownReplicas(node, keeper);
-    this.forwarder = new Forwarder(node, replicas);
+    this.forwarder = new Forwarder(node, replicas, new ReplicaHints(ofDefault.store()));
     this.parties = new Parties(keeper, forwarder);
     this.floors = new Floors(ofDefault.services().served(), keeper, parties);
     this.members =
@@ -232,6 +233,10 @@ public final class ServedGroups {
 
   public GroupKeeper keeper() {
     return keeper;
+  }
+
+  public Forwarder forwarder() {
+    return forwarder;
   }
 
   /// Whether the node has got all votes that its role gives it. A rollout should wait for that

@@ -1,0 +1,82 @@
+package io.quorate.services.forwarding;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import io.grpc.MethodDescriptor;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.PutResponse;
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.quorate.QueuesGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.store.KvStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Names the nodes with a replica in the header of a forwarded response, so that the client can
+/// call them next time. The metadata cannot carry them, because a watch gets those only at its end.
+public final class ReplicaHints {
+  /// The responses of these methods begin with a header of the group that the client has named.
+  private static final List<String> METHODS =
+      Stream.of(
+              KVGrpc.getRangeMethod(),
+              KVGrpc.getPutMethod(),
+              KVGrpc.getDeleteRangeMethod(),
+              KVGrpc.getTxnMethod(),
+              WatchGrpc.getWatchMethod(),
+              LeaseGrpc.getLeaseGrantMethod(),
+              LeaseGrpc.getLeaseKeepAliveMethod(),
+              QueuesGrpc.getEnterMethod(),
+              QueuesGrpc.getAwaitMethod())
+          .map(MethodDescriptor::getFullMethodName)
+          .toList();
+
+  /// Field 1, with a length.
+  private static final int HEADER_TAG = 1 << 3 | 2;
+
+  /// A response in two parts, so that its body is not copied.
+  record Response(Bytes head, Bytes body) {}
+
+  private final KvStore ofDefault;
+
+  /// @param ofDefault the store of the group `default`
+  public ReplicaHints(KvStore ofDefault) {
+    this.ofDefault = ofDefault;
+  }
+
+  /// Without placement, a node lacks a replica only for a short time, so it gives no hint.
+  ///
+  /// @param voters the nodes to name, in this order
+  Response addTo(Bytes response, String method, List<Long> voters) {
+    var unchanged = new Response(Bytes.EMPTY, response);
+    if (!ofDefault.plan().topology().isInUse() || !METHODS.contains(method)) {
+      return unchanged;
+    }
+    try {
+      var in = CodedInputStream.newInstance(response.asByteBuffer());
+      if (in.readTag() != HEADER_TAG) {
+        return unchanged;
+      }
+      var header = ResponseHeader.newBuilder();
+      in.readMessage(header, ExtensionRegistryLite.getEmptyRegistry());
+      voters.forEach(voter -> header.addAllReplicaUrls(clientUrlsOf(voter)));
+      // All these responses encode their header as that of a put does.
+      var head = PutResponse.newBuilder().setHeader(header).build().toByteArray();
+      int end = in.getTotalBytesRead();
+      return new Response(Bytes.of(head), response.slice(end, response.length() - end));
+    } catch (IOException e) {
+      return unchanged; // the client reports a malformed response
+    }
+  }
+
+  private List<String> clientUrlsOf(long node) {
+    for (var entry : ofDefault.directory()) {
+      if (entry.id() == node) {
+        return entry.clientUrls();
+      }
+    }
+    return List.of();
+  }
+}
