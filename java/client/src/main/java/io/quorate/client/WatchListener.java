@@ -6,7 +6,7 @@ import java.util.List;
 /// no further events from the server until a call has returned.
 public interface WatchListener {
   /// The watch has begun, and reports every change from this revision on. Called again after an
-  /// interruption, with the revision at which the watch resumes.
+  /// interruption or a change of the node, with the revision at which the watch resumes.
   default void onBegin(long revision) {}
 
   /// Reports the changes of one or more complete revisions in order. No change is missing or

@@ -58,6 +58,7 @@ public final class KvMachines {
   private boolean servesOnDemand;
   private boolean autoJoin;
   private Function<SimulatedHost, PlacerTask.Settings> placement = _ -> PlacerTask.Settings.DEFAULT;
+  private Function<SimulatedHost, String> clientUrl = _ -> "http://client";
 
   /// Stores with little memory, so that all of their storage code is used.
   public KvMachines() {
@@ -72,9 +73,11 @@ public final class KvMachines {
     return new KvMachines(KvStore.Limits.DEFAULT);
   }
 
-  /// Sets the zones of the hosts, and the time after which a node counts as dead.
+  /// Sets the zones of the hosts, and the time after which a node counts as dead. Each node then
+  /// advertises the address of its host, so that clients find the replicas.
   public void placeWith(Function<SimulatedHost, PlacerTask.Settings> ofHost) {
     placement = ofHost;
+    clientUrl = host -> "http://" + host;
   }
 
   /// Unlike in a server, the services of a node then start with its first call. So a scripted
@@ -204,7 +207,7 @@ public final class KvMachines {
     var settings =
         new ServedGroups.Settings(
             self == null ? "" : self.name(),
-            List.of("http://client"),
+            List.of(clientUrl.apply(host)),
             new EtcdServices.Settings(
                 "simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes, MAX_LEARNERS, autoJoin),
             retention,

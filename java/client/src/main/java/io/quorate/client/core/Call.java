@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// endpoint is tried at once, and the same one after a growing pause. If a node is silent, the next
 /// one is tried in addition. The first attempt continues, because the request may only be slow.
 ///
+/// The endpoints of the group's [Route] come first, and the others follow in circular order.
+///
 /// An attempt waits for the client's [Login], and is repeated if a node refuses its token.
 public final class Call<Q, A> {
 
@@ -61,6 +63,7 @@ public final class Call<Q, A> {
   private final Task task;
   private final Loop loop;
   private final Endpoints endpoints;
+  private final Route route;
   private final Kind kind;
   private final MethodDescriptor<Q, A> method;
   private final Supplier<Q> request;
@@ -104,6 +107,7 @@ public final class Call<Q, A> {
     this.task = task;
     this.loop = task.core().loop();
     this.endpoints = task.core().endpoints();
+    this.route = task.group().route();
     this.kind = kind;
     this.method = method;
     this.request = request;
@@ -268,7 +272,10 @@ public final class Call<Q, A> {
 
   /// The next endpoint without an attempt. It may have been added since the call began.
   private int untried() {
-    return endpoints.find(task.view(), first, this::isUntried);
+    int replica = isLogin ? Endpoints.NONE : route.find(task.view(), this::isUntried);
+    return replica != Endpoints.NONE
+        ? replica
+        : endpoints.find(task.view(), first, this::isUntried);
   }
 
   private boolean isUntried(int index) {
@@ -301,7 +308,8 @@ public final class Call<Q, A> {
     if (!isLogin && task.core().login().isUnderWay()) {
       return Login.LATE;
     }
-    return unreachable != null ? unreachable : CallError.late(endpoints.get(first).address());
+    int awaited = targets.isEmpty() ? first : targets.get(0).index;
+    return unreachable != null ? unreachable : CallError.late(endpoints.get(awaited).address());
   }
 
   /// Adds what the attempts have found. A failed login has the diagnosis of its own call.
@@ -479,7 +487,8 @@ public final class Call<Q, A> {
       answered = from;
       exchange = null;
       stop();
-      if (hasMovedOn && endpoints.count(task.view()) > 1) {
+      endpoints.get(index).onAnswer();
+      if (hasMovedOn && endpoints.count(task.view()) > 1 && !route.contains(index)) {
         endpoints.prefer(index);
       }
       result.complete(response);

@@ -20,6 +20,7 @@ final class Endpoint {
   private final Loop loop;
   private final Transport transport;
   private final String address;
+  private final String url;
   private final Set<Promise<Transport.Connection>> waiters = new LinkedHashSet<>();
 
   /// The oldest and the newest attempt. The oldest one stays, because it may only be slow.
@@ -28,15 +29,46 @@ final class Endpoint {
   private Transport.@Nullable Connection connection;
   private Loop.Timer timer = Loop.Timer.NONE;
   private long lastDial = -Loop.FOREVER;
+  private long lastProbe = -Loop.FOREVER;
+  private boolean isInDoubt;
 
   Endpoint(Loop loop, Transport transport, String address) {
     this.loop = loop;
     this.transport = transport;
     this.address = address;
+    this.url = address.startsWith("https://") ? address : "http://" + address;
   }
 
   String address() {
     return address;
+  }
+
+  /// The address as a member would advertise it.
+  String url() {
+    return url;
+  }
+
+  /// Whether it has failed or was silent, and has answered no call since.
+  boolean isInDoubt() {
+    return isInDoubt;
+  }
+
+  void doubt() {
+    isInDoubt = true;
+  }
+
+  void onAnswer() {
+    isInDoubt = false;
+    lastProbe = -Loop.FOREVER;
+  }
+
+  /// Returns true once in each interval without an answer, so that all groups share the probes.
+  boolean claimProbe(long interval) {
+    boolean isDue = loop.nanos() >= lastProbe + interval;
+    if (isDue) {
+      lastProbe = loop.nanos();
+    }
+    return isDue;
   }
 
   boolean wasDialled() {

@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// The endpoints of a client, and the one that calls try first.
+/// The endpoints of a client, and the one that calls try first if their [Route] has none.
 ///
 /// An endpoint keeps its index for good. One that is dropped is called only by a view that names
 /// it. At least one endpoint is always in use.
@@ -61,12 +61,18 @@ final class Endpoints {
     return NONE;
   }
 
+  /// The endpoint in use that has this URL; or [#NONE].
+  int indexOfUrl(String url) {
+    return find(View.DEFAULT, 0, index -> all.get(index).url().equals(url));
+  }
+
   void prefer(int index) {
     preferred = find(View.DEFAULT, index, any -> true);
   }
 
   /// Lets the next calls begin with another endpoint, because this one may be cut off.
   void avoid(int index) {
+    all.get(index).doubt();
     if (preferred == index) {
       prefer(index + 1);
     }

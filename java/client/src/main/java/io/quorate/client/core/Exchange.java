@@ -29,6 +29,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   private Predicate<String> metadata = key -> false;
   private @Nullable Status status;
   private boolean isOutdated;
+  private boolean isForwarded;
 
   Exchange(
       Task task,
@@ -80,6 +81,11 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     return isOutdated;
   }
 
+  /// Whether the node has said that it lacks the group's replica.
+  boolean isForwarded() {
+    return isForwarded;
+  }
+
   void send(Q request) {
     if (status == null) {
       sender.send(namespace == null ? request : namespace.addTo(request));
@@ -119,8 +125,13 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
 
   @Override
   public void onResponse(A response) {
-    if (status == null) {
-      isOutdated = !group.observe(response);
+    var header = GroupState.header(response);
+    if (status == null && header != null) {
+      isOutdated = !group.observe(header);
+      if (header.getReplicaUrlsCount() > 0) {
+        isForwarded = true;
+        group.route().onForwarded(endpoint, header.getReplicaUrlsList());
+      }
     }
     if (status == null) { // a new history may have ended this call
       var shown = Optional.of(namespace == null ? response : namespace.removeFrom(response));

@@ -33,6 +33,7 @@ public final class GroupState {
 
   private final ClientCore core;
   private final View view;
+  private final Route route;
   private final SharedResource<Session> session;
 
   /// The leases of locks and registrations, by their TTL in seconds.
@@ -49,12 +50,17 @@ public final class GroupState {
   GroupState(ClientCore core, String name) {
     this.core = core;
     this.view = View.DEFAULT.inGroup(name);
+    this.route = new Route(core, view);
     this.history = new History(core.begin(view));
     this.session = new SharedResource<>(Session::open, Session::isUsable);
   }
 
   public History history() {
     return history;
+  }
+
+  Route route() {
+    return route;
   }
 
   Promise<Session> session(Task task) {
@@ -76,11 +82,7 @@ public final class GroupState {
   /// Learns from the header of a response.
   ///
   /// @return false if it comes from an earlier group of the same name
-  boolean observe(Object response) {
-    var header = header(response);
-    if (header == null) {
-      return true;
-    }
+  boolean observe(ResponseHeader header) {
     core.onHeader(header);
     if (header.getGroup() < number) {
       return false;
@@ -125,10 +127,10 @@ public final class GroupState {
               boolean isBehind = revision < seen || response.getHeader().getGroup() < number;
               if (checked.equals(history) && isBehind) {
                 onRevisionFallen(revision, seen);
-                observe(response);
+                observe(response.getHeader());
               } else if (checked.equals(history) && eraIn(response.getHeader()) < seenEra) {
                 endHistory("the data were replaced: they lack a change of members or protocol");
-                observe(response);
+                observe(response.getHeader());
               }
             },
             unanswered -> {});
@@ -156,7 +158,7 @@ public final class GroupState {
   }
 
   /// Other responses show no data, or have the header of another group.
-  private static @Nullable ResponseHeader header(Object response) {
+  static @Nullable ResponseHeader header(Object response) {
     if (response instanceof RangeResponse range) {
       return range.getHeader();
     } else if (response instanceof PutResponse put) {

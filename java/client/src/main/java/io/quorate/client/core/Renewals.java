@@ -100,8 +100,7 @@ public final class Renewals {
       return;
     }
     // The refusal of one node says nothing about the lease.
-    var endpoints = task.core().endpoints();
-    endpoints.avoid(endpoints.first(task.view()));
+    task.core().endpoints().avoid(task.group().route().first(task.view()));
     listener.onInterruption(why);
     task.after(Math.max(Call.MIN_PAUSE, ttl / 30), () -> renew(task.endless()));
   }

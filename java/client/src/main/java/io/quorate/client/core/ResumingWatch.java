@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A watch that continues at another node when its node fails, until its task is cancelled. The
 /// task's deadline applies to its beginning only.
+///
+/// It leaves a node that forwards it when the group's [Route] has a replica to call.
 public final class ResumingWatch {
 
   /// Receives the events of a watch.
   public interface Listener {
-    /// Every change from this revision on follows. Called again after each interruption.
+    /// Every change from this revision on follows. Called again at each further node.
     default void onBegin(long revision) {}
 
     /// @return completes when the listener can take further events
@@ -92,6 +94,11 @@ public final class ResumingWatch {
   }
 
   private void open(Task attempts) {
+    open(attempts, true);
+  }
+
+  /// @param mayMove false for the second try, because nodes may disagree about the replicas
+  private void open(Task attempts, boolean mayMove) {
     var request =
         WatchRequest.newBuilder()
             .setCreateRequest(create.toBuilder().setStartRevision(next))
@@ -106,11 +113,22 @@ public final class ResumingWatch {
     call.start()
         .handle(
             response -> {
+              if (mayMove && hasShorterWay(call.exchange())) {
+                call.exchange().cancel();
+                open(attempts, false);
+                return;
+              }
               var opened = new Leg(call.exchange());
               leg = opened;
               opened.onResponse(response);
             },
             why -> onFailure(why, why.isOverload()));
+  }
+
+  private boolean hasShorterWay(Exchange<?, ?> exchange) {
+    return exchange.isForwarded()
+        && task.group().route().find(task.view(), each -> each != exchange.endpoint())
+            != Endpoints.NONE;
   }
 
   /// The failure in a response that ends the watch for lack of a right (etcd-A14).
@@ -166,6 +184,9 @@ public final class ResumingWatch {
     /// The listener's requests for progress that may still be answered.
     private int openRequests;
 
+    /// Whether the idle check has found a replica to move to.
+    private boolean isMoving;
+
     private boolean hasResponded;
     private boolean isListenerBusy;
 
@@ -194,9 +215,19 @@ public final class ResumingWatch {
         taken = listener.onEvents(response.getEventsList());
       } else {
         onProgress(response);
+        moveToReplica();
       }
       isListenerBusy = true;
       taken.whenEnded(this::readNext);
+    }
+
+    /// Only a watch that has just heard its progress may move. Any other may lag, and a compaction
+    /// may have removed the revisions that are on their way.
+    private void moveToReplica() {
+      if (equals(leg) && isMoving && hasShorterWay(exchange)) {
+        leaveNode();
+        open(task.endless());
+      }
     }
 
     private void readNext() {
@@ -257,8 +288,12 @@ public final class ResumingWatch {
     }
 
     private void checkIdle() {
-      if (!hasResponded && !isListenerBusy) {
-        if (isChecking || isProgressRequested) {
+      if (exchange.isForwarded()) {
+        task.group().route().probeIfLost();
+        isMoving = hasShorterWay(exchange);
+      }
+      if ((!hasResponded || isMoving) && !isListenerBusy) {
+        if (!hasResponded && (isChecking || isProgressRequested)) {
           probeNode();
         }
         isChecking = true;
