@@ -22,6 +22,8 @@ enum Scene {
   TRANSACTIONS,
   /// Puts to several groups at the same time.
   GROUPS,
+  /// Puts and gets of a placed group at its replicas, forwarded, and routed by the Java client.
+  PLACED,
   /// Puts beside many watchers and leases.
   CROWD,
   /// The time without writes after the leader is killed.

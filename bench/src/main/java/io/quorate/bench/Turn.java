@@ -113,6 +113,11 @@ final class Turn {
         new GroupLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5)).measure();
       }
     }
+    if (scenes.contains(Scene.PLACED) && system == Product.QUORATE) {
+      try (var contender = newCluster()) {
+        new PlacedLoad(contender, table).measure(options.warmUp(), rowTime());
+      }
+    }
     if (scenes.contains(Scene.MEMBERS)) {
       members();
     }
