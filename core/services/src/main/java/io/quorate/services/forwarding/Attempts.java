@@ -10,6 +10,7 @@ import io.quorate.node.calls.Call;
 import io.quorate.services.rpc.RpcError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The way of one call to a serving node. It tries each voter once, until one has the replica.
@@ -27,15 +28,21 @@ final class Attempts implements Call.Receiver {
   }
 
   private final Node<?> node;
-  private final Replicas replicas;
+  private final IntFunction<List<Long>> votersOf;
+  private final ReplicaHints hints;
   private final Message.Open open;
   private final List<Long> tried = new ArrayList<>();
+
+  /// The serving node, followed by the voters that were not tried.
+  private final List<Long> candidates = new ArrayList<>();
+
   private @Nullable Listener listener;
   private @Nullable Call call;
 
-  Attempts(Node<?> node, Replicas replicas, Message.Open open) {
+  Attempts(Node<?> node, IntFunction<List<Long>> votersOf, ReplicaHints hints, Message.Open open) {
     this.node = node;
-    this.replicas = replicas;
+    this.votersOf = votersOf;
+    this.hints = hints;
     this.open = open;
   }
 
@@ -48,13 +55,16 @@ final class Attempts implements Call.Receiver {
   /// A node's calls for a group prefer the same voter, so that successive weak reads rarely go back
   /// in time. Groups and nodes prefer different voters, which spreads the load.
   private void tryNext() {
-    var voters = replicas.votersOf(open.group());
+    var voters = votersOf.apply(open.group());
     for (int i = 0; i < voters.size(); i++) {
       long voter = voters.get(Math.floorMod(node.id() + open.group() + i, voters.size()));
       if (!tried.contains(voter)) {
         tried.add(voter);
         call = node.calls().open(voter, this);
         if (call != null) {
+          candidates.clear();
+          candidates.add(voter);
+          voters.stream().filter(other -> !tried.contains(other)).forEach(candidates::add);
           start(call);
           return;
         }
@@ -69,6 +79,11 @@ final class Attempts implements Call.Receiver {
     } else {
       opened.send(open.encode());
     }
+  }
+
+  /// A response of the serving node, with the nodes that the client may call instead of this one.
+  ReplicaHints.Response withHint(Bytes response) {
+    return hints.addTo(response, open.method(), candidates);
   }
 
   void send(Message message) {

@@ -4,15 +4,34 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.StreamRpc;
+import java.util.List;
+import java.util.function.IntFunction;
 
 /// Passes calls on to a node that has the replica of their group.
 public final class Forwarder {
   private final Node<?> node;
-  private final Replicas replicas;
+  private final IntFunction<List<Long>> votersOf;
+  private final ReplicaHints hints;
+  private long forwarded;
 
-  public Forwarder(Node<?> node, Replicas replicas) {
+  public Forwarder(Node<?> node, Replicas replicas, ReplicaHints hints) {
+    this(node, hints, replicas::votersOf);
+  }
+
+  private Forwarder(Node<?> node, ReplicaHints hints, IntFunction<List<Long>> votersOf) {
     this.node = node;
-    this.replicas = replicas;
+    this.hints = hints;
+    this.votersOf = votersOf;
+  }
+
+  /// A forwarder that sends each call to one node, whether it votes or not.
+  public Forwarder only(long other) {
+    return new Forwarder(node, hints, _ -> List.of(other));
+  }
+
+  /// The number of calls and streams that this node has begun to forward.
+  public long forwarded() {
+    return forwarded;
   }
 
   /// @param method the full name of a unary method
@@ -20,7 +39,7 @@ public final class Forwarder {
   public Rpc unary(String method, int group) {
     return (metadata, request, reply) -> {
       var open = new Message.Open(method, group, metadata, request);
-      new ForwardedCall(new Attempts(node, replicas, open), reply).begin();
+      new ForwardedCall(attempts(open), reply).begin();
     };
   }
 
@@ -28,7 +47,12 @@ public final class Forwarder {
   public StreamRpc stream(String method, int group) {
     return (metadata, responses) -> {
       var open = new Message.Open(method, group, metadata, Bytes.EMPTY);
-      return new ForwardedStream(new Attempts(node, replicas, open), responses).begin();
+      return new ForwardedStream(attempts(open), responses).begin();
     };
+  }
+
+  private Attempts attempts(Message.Open open) {
+    forwarded++;
+    return new Attempts(node, votersOf, hints, open);
   }
 }

@@ -7,12 +7,10 @@ import io.quorate.base.WireWriter;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
 import io.quorate.services.forwarding.Forwarder;
-import io.quorate.services.forwarding.Replicas;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -27,28 +25,16 @@ final class OtherNodes {
   private static final int ATTEMPTS = 5;
 
   private final Node<Outcome> node;
-  private final Replicas replicas;
+  private final Forwarder forwarder;
 
-  OtherNodes(Node<Outcome> node, Replicas replicas) {
+  OtherNodes(Node<Outcome> node, Forwarder forwarder) {
     this.node = node;
-    this.replicas = replicas;
+    this.forwarder = forwarder;
   }
 
   /// A forwarder that sends each call to one node, whether it votes or not.
   Forwarder only(long other) {
-    return new Forwarder(
-        node,
-        new Replicas() {
-          @Override
-          public List<Long> votersOf(int group) {
-            return List.of(other);
-          }
-
-          @Override
-          public void checkOwn(int group, Consumer<Boolean> then) {
-            replicas.checkOwn(group, then);
-          }
-        });
+    return forwarder.only(other);
   }
 
   /// Also asks the others whom they reach, because this node may be cut off from a working group.

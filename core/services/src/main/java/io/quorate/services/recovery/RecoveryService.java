@@ -6,7 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.commit.Parties;
 import io.quorate.services.etcd.ServedGroup;
-import io.quorate.services.forwarding.Replicas;
+import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.GroupRouting;
 import io.quorate.services.rpc.ApiMethod;
@@ -44,11 +44,11 @@ public final class RecoveryService {
       ServedGroup served,
       GroupKeeper groups,
       Parties parties,
-      Replicas replicas,
+      Forwarder forwarder,
       Supplier<RpcMethods> clientApi) {
     this.served = served;
     this.groups = groups;
-    this.others = new OtherNodes(served.node(), replicas);
+    this.others = new OtherNodes(served.node(), forwarder);
     this.ports = new Recovery.Ports(served, groups, parties, others, clientApi);
   }
 
