@@ -1,6 +1,6 @@
 # docs/kubernetes.md explains these values.
 
-# The number of nodes: 1, or 3 to 9. Change it with helm upgrade, not with kubectl scale.
+# The number of nodes: 1, or 3 to 64. Change it with helm upgrade, not with kubectl scale. More than 9 turn on placement.
 replicas: 3
 
 image:
@@ -52,7 +52,7 @@ restore:
   backup: latest
 
 shrink:
-  # How long an upgrade may take to remove members. A removed node does not join again for twice this time.
+  # How long an upgrade may take to drain and remove members. A removed node does not join again for twice this time.
   timeoutSeconds: 120
 
 # Lets only the nodes reach the peer port.
@@ -80,6 +80,13 @@ jobResources:
 
 # required: never two nodes on one machine. preferred: only if there is no other machine.
 antiAffinity: preferred
+# From Kubernetes 1.35, each node gets the zone of its machine: the label topology.kubernetes.io/zone.
+zones:
+  # required: the numbers of pods in two zones differ by at most one. preferred: if possible. none: no rule.
+  spread: preferred
+  # For earlier versions of Kubernetes: a ConfigMap with the name of each machine as a key, and its zone as the value.
+  configMap: ""
+# These take the place of zones.spread.
 topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []

@@ -15,4 +15,18 @@ if [ -e "$removed" ]; then
   mv -T "$QUORATE_DATA_DIR" "$QUORATE_DATA_DIR.removed"
 fi
 rm -rf "$QUORATE_DATA_DIR.removed"
+
+# ZONES is a directory with a file for each machine. A node keeps its last zone on a machine that is not listed yet.
+if [ -n "${ZONES:-}" ] && [ -z "${QUORATE_DEFAULT_ZONE:-}" ]; then
+  last=$QUORATE_DATA_DIR.zone
+  if [ -s "$ZONES/$MACHINE" ]; then
+    cat "$ZONES/$MACHINE" >"$last"
+  else
+    echo "The ConfigMap of zones.configMap has no zone for the machine $MACHINE. Add it, and restart this pod." >&2
+  fi
+  if [ -e "$last" ]; then
+    QUORATE_DEFAULT_ZONE=$(cat "$last")
+    export QUORATE_DEFAULT_ZONE
+  fi
+fi
 exec quorate server "$@"

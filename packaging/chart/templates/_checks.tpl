@@ -2,8 +2,8 @@
 {{- define "quorate.check" -}}
 {{- $name := include "quorate.name" . }}
 {{- $replicas := int .Values.replicas }}
-{{- if or (lt $replicas 1) (eq $replicas 2) (gt $replicas 9) }}
-{{- fail (printf "replicas is %d: use 1, or 3 to 9. Two nodes tolerate no failure" $replicas) }}
+{{- if or (lt $replicas 1) (eq $replicas 2) (gt $replicas 64) }}
+{{- fail (printf "replicas is %d: use 1, or 3 to 64. Two nodes tolerate no failure" $replicas) }}
 {{- end }}
 {{- if or (gt (len $name) 45) (not (regexMatch "^[a-z][a-z0-9-]*$" $name)) }}
 {{- fail (printf "the name %s must begin with a letter, and have at most 45 characters and no dot: choose another release name" $name) }}
@@ -19,6 +19,9 @@
 {{- end }}
 {{- if and .Values.restore.claim (ne $replicas 1) }}
 {{- fail "restore.claim needs replicas=1: restore one node, then upgrade with more replicas and an empty restore.claim" }}
+{{- end }}
+{{- if and .Values.topologySpreadConstraints (eq (include "quorate.zoneSpread" .) "required") }}
+{{- fail "topologySpreadConstraints takes the place of zones.spread=required: set only one of them" }}
 {{- end }}
 {{- range $flag, $_ := .Values.flags }}
 {{- if hasPrefix "-" $flag }}

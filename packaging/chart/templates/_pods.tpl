@@ -72,3 +72,40 @@ command:
           items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
       {{- end }}
 {{- end }}
+
+{{/* After --reuse-values, a release of an earlier chart has no value zones. */}}
+{{- define "quorate.zoneSpread" -}}
+{{ (.Values.zones).spread | default "preferred" }}
+{{- end }}
+
+{{/* The pod of a job that calls the nodes. Takes the root context, the name of the script, and its arguments. */}}
+{{- define "quorate.clientPod" -}}
+{{- $ := index . 0 }}
+{{- $script := index . 1 -}}
+metadata:
+  labels:
+    {{- include "quorate.instanceLabels" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $script }}
+spec:
+  {{- include "quorate.pod" $ | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    - name: {{ $script }}
+      {{- include "quorate.container" (list $ $script) | nindent 6 }}
+      args: {{ slice . 2 | toStrings | toJson }}
+      env:
+        - name: QUORATE_ENDPOINTS
+          value: {{ include "quorate.endpoints" $ }}
+        {{- include "quorate.jobEnv" $ | trim | nindent 8 }}
+      resources: {{ toJson $.Values.jobResources }}
+      volumeMounts:
+        - {name: tmp, mountPath: /tmp}
+        {{- if $.Values.tls.serverSecret }}
+        - {name: tls, mountPath: /tls, readOnly: true}
+        {{- end }}
+  volumes:
+    - {name: tmp, emptyDir: {}}
+    {{- if $.Values.tls.serverSecret }}
+    {{- include "quorate.jobTlsVolume" $ | nindent 4 }}
+    {{- end }}
+{{- end }}

@@ -11,32 +11,7 @@ spec:
   activeDeadlineSeconds: {{ int .Values.shrink.timeoutSeconds }}
   backoffLimit: 2
   template:
-    metadata:
-      labels:
-        {{- include "quorate.instanceLabels" . | nindent 8 }}
-        app.kubernetes.io/component: shrink
-    spec:
-      {{- include "quorate.pod" . | nindent 6 }}
-      restartPolicy: Never
-      containers:
-        - name: shrink
-          {{- include "quorate.container" (list . "shrink") | nindent 10 }}
-          args:
-            - {{ include "quorate.name" . }}
-            - {{ include "quorate.domain" . }}
-            - {{ quote .Values.replicas }}
-          env:
-            - name: QUORATE_ENDPOINTS
-              value: {{ include "quorate.endpoints" . }}
-            {{- include "quorate.jobEnv" . | trim | nindent 12 }}
-          resources: {{ toJson .Values.jobResources }}
-          volumeMounts:
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.tls.serverSecret }}
-            - {name: tls, mountPath: /tls, readOnly: true}
-            {{- end }}
-      volumes:
-        - {name: tmp, emptyDir: {}}
-        {{- if .Values.tls.serverSecret }}
-        {{- include "quorate.jobTlsVolume" . | nindent 8 }}
-        {{- end }}
+    {{- /* The drain gets half of the time, so that the job can say why it has failed. */}}
+    {{- $seconds := div .Values.shrink.timeoutSeconds 2 }}
+    {{- $arguments := list (include "quorate.name" .) (include "quorate.domain" .) .Values.replicas $seconds }}
+    {{- include "quorate.clientPod" (concat (list . "shrink") $arguments) | nindent 4 }}

@@ -39,8 +39,16 @@ spec:
             - weight: 100
               podAffinityTerm: {{ toJson $term }}
           {{- end }}
-      {{- with .Values.topologySpreadConstraints }}
-      topologySpreadConstraints: {{ toJson . }}
+      {{- $spread := include "quorate.zoneSpread" . }}
+      {{- if .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
+      {{- else if ne $spread "none" }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ eq $spread "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          labelSelector:
+            matchLabels: {{- include "quorate.nodeLabels" . | nindent 14 }}
       {{- end }}
       {{- if .Values.restore.claim }}
       initContainers:
@@ -99,6 +107,14 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: QUORATE_DATA_DIR, value: /data/node}
             - {name: REJOIN_SECONDS, value: {{ mul 2 .Values.shrink.timeoutSeconds | quote }}}
+            # Kubernetes copies this label from the machine. A zone in flags or env overrides it.
+            - name: QUORATE_DEFAULT_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            {{- if (.Values.zones).configMap }}
+            - {name: ZONES, value: /zones}
+            - name: MACHINE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            {{- end }}
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}
@@ -132,6 +148,9 @@ spec:
             {{- if .Values.tls.peerSecret }}
             - {name: peer-tls, mountPath: /tls/peer, readOnly: true}
             {{- end }}
+            {{- if (.Values.zones).configMap }}
+            - {name: zones, mountPath: /zones, readOnly: true}
+            {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         {{- with .Values.tls.serverSecret }}
@@ -141,6 +160,10 @@ spec:
         {{- with .Values.tls.peerSecret }}
         - name: peer-tls
           secret: {secretName: {{ quote . }}, defaultMode: 0440}
+        {{- end }}
+        {{- with (.Values.zones).configMap }}
+        - name: zones
+          configMap: {name: {{ quote . }}}
         {{- end }}
         {{- with .Values.restore.claim }}
         - name: backups

@@ -17,3 +17,4 @@ nodeSelector: {disk: ssd}
 tolerations: [{key: dedicated, operator: Exists}]
 priorityClassName: high
 podAnnotations: {prometheus.io/port: "2381"}
+zones: {configMap: zones}

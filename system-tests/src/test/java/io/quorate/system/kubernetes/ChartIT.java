@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The Helm chart. The logs of its pods are in `target/it/chart`.
+/// The Helm chart. The logs of its pods are in `target/it/chart` and `target/it/large-chart`.
 @Tag(Programs.TAG)
 @Timeout(2_400)
 class ChartIT {
@@ -45,6 +45,44 @@ class ChartIT {
   }
 
   @Test
+  void largeClusterPlacesItsGroupsByZones() throws Exception {
+    PrivateNetwork.run(Duration.ofMinutes(15), LargeChartRun.class, programs().toString())
+        .success();
+  }
+
+  private String render(String values, String template) throws Exception {
+    return helm("template", "shop", Release.CHART, "--set", values, "-s", "templates/" + template)
+        .success();
+  }
+
+  @Test
+  void onlyMoreThanNineNodesTurnOnPlacement() throws Exception {
+    assertThat(helm("template", "shop", Release.CHART, "--set=replicas=9").success())
+        .doesNotContain("shop-quorate-place");
+    assertThat(render("replicas=10", "place.yaml")).contains("hook: post-install");
+  }
+
+  @Test
+  void scalingChangesNoPod() throws Exception {
+    assertThat(render("replicas=64", "statefulset.yaml"))
+        .isEqualTo(render("replicas=3", "statefulset.yaml").replace("replicas: 3", "replicas: 64"));
+  }
+
+  /// After `--reuse-values`, a release of an earlier chart has no value `zones`.
+  @ParameterizedTest
+  @CsvSource({
+    "zones=null, ScheduleAnyway",
+    "zones.spread=required, DoNotSchedule",
+    "zones.spread=none, ''",
+    "topologySpreadConstraints[0].topologyKey=rack, ''",
+  })
+  void podsSpreadOverZones(String value, String rule) throws Exception {
+    assertThat(render(value, "statefulset.yaml").lines().map(String::strip))
+        .filteredOn(line -> line.startsWith("whenUnsatisfiable"))
+        .isEqualTo(rule.isEmpty() ? List.of() : List.of("whenUnsatisfiable: " + rule));
+  }
+
+  @Test
   void chartPassesTheLinterAndNamesThisVersion() throws Exception {
     helm("lint", "--strict", Release.CHART).success();
     assertThat(helm("template", "shop", Release.CHART).success())
@@ -64,8 +102,11 @@ class ChartIT {
       delimiter = '|',
       textBlock =
           """
-          replicas=0                 | use 1, or 3 to 9
-          replicas=2                 | use 1, or 3 to 9
+          replicas=0                 | use 1, or 3 to 64
+          replicas=2                 | use 1, or 3 to 64
+          replicas=65                | use 1, or 3 to 64
+          zones.spread=always        | /zones/spread
+          zones.spread=required,topologySpreadConstraints[0].maxSkew=1 | set only one of them
           replicaCount=5             | replicaCount
           backup.keep=0              | /backup/keep
           backup.keep=null           | missing property 'keep'

@@ -84,7 +84,7 @@ public final class ChartRun {
   /// As the pod of kubeadm does, and as `docker run IMAGE etcd` does.
   private void runEtcdCommands() throws Exception {
     for (var field : List.of("command", "args")) {
-      apply(
+      api.apply(
           """
           apiVersion: v1
           kind: Pod
@@ -107,11 +107,6 @@ public final class ChartRun {
       });
       api.kubectl("delete", "pod", "etcd-as-" + field);
     }
-  }
-
-  private void apply(String manifest) throws Exception {
-    api.kubectl(
-        "apply", "-f", Files.writeString(directory.resolve("applied.yaml"), manifest).toString());
   }
 
   private Release installWithTls() throws Exception {
@@ -235,7 +230,7 @@ public final class ChartRun {
   }
 
   private void backUp(Release release) throws Exception {
-    apply(
+    api.apply(
         """
         apiVersion: v1
         kind: PersistentVolumeClaim

@@ -12,7 +12,9 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +26,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChartScriptsIT {
   private static final Path SCRIPTS = Path.of(Release.CHART, "scripts");
 
+  /// The output of `group list` in a cluster with a placed group.
+  private static final String PLACED =
+      """
+      {"groups":[{"group":"default","protocol":"raft"},{"group":"a","protocol":"zab","replicas":3}]}\
+      """;
+
   @TempDir Path directory = Path.of("");
   private Path data = Path.of("");
+  private final Map<String, String> variables = new HashMap<>();
 
   @BeforeEach
   void createData() throws IOException {
@@ -45,6 +54,7 @@ class ChartScriptsIT {
     var builder = new ProcessBuilder(command);
     builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
     builder.environment().put("QUORATE_DATA_DIR", data.toString());
+    builder.environment().putAll(variables);
     builder.environment().put("REJOIN_SECONDS", "60");
     return Cluster.run(builder);
   }
@@ -72,6 +82,93 @@ class ChartScriptsIT {
     run("", "start.sh").success();
     assertThat(Duration.between(removal, Instant.now())).isGreaterThan(Duration.ofSeconds(58));
     assertThat(data).doesNotExist();
+  }
+
+  @Test
+  void zoneComesFromTheLabelOrTheConfigMapOrTheLastStart() throws Exception {
+    var zones = Files.createDirectories(directory.resolve("zones"));
+    Files.writeString(zones.resolve("listed"), "a");
+    var quorate = "echo \"zone=$QUORATE_DEFAULT_ZONE\"";
+    variables.putAll(Map.of("ZONES", zones.toString(), "MACHINE", "new"));
+    var unlisted = run(quorate, "start.sh");
+    assertThat(unlisted.success()).isEqualTo("zone=");
+    assertThat(unlisted.err()).contains("no zone for the machine new");
+    for (var machine : List.of("listed", "new")) {
+      variables.put("MACHINE", machine);
+      assertThat(run(quorate, "start.sh").success()).isEqualTo("zone=a");
+    }
+    variables.putAll(Map.of("MACHINE", "listed", "QUORATE_DEFAULT_ZONE", "b"));
+    assertThat(run(quorate, "start.sh").success()).isEqualTo("zone=b");
+  }
+
+  /// Shrinks a cluster of the five members `a0` to `a4`.
+  ///
+  /// @param groups the output of `group list`
+  /// @param cases further cases for the arguments of `quorate`
+  /// @return the commands that change members
+  private List<String> shrink(int replicas, String groups, String cases, int exit)
+      throws Exception {
+    var calls = Files.writeString(directory.resolve("calls"), "");
+    var quorate =
+        """
+        case $2 in drain | remove) echo "$*" | sed 's/member //; s/ --timeout.*//' >>%s;; esac
+        case $* in
+          'member list'*) for n in 0 1 2 3 4; do echo "a$n q-$n http://q-$n.nodes:2380"; done;;
+          'group list'*) echo '%s';;
+          %s
+        esac
+        """
+            .formatted(calls, groups, cases);
+    var ran = run(quorate, "shrink.sh", "q", "nodes", String.valueOf(replicas), "3");
+    assertThat(ran.exit()).as(ran.err()).isEqualTo(exit);
+    return Files.readAllLines(calls);
+  }
+
+  @Test
+  void shrinkDrainsOnlyWithPlacementAndThreeRemainingNodes() throws Exception {
+    assertThat(shrink(3, PLACED, "", 0))
+        .containsExactly(
+            "drain a4 --no-wait",
+            "drain a3 --no-wait",
+            "drain a4",
+            "drain a3",
+            "remove a4",
+            "remove a3");
+    assertThat(shrink(3, "{}", "", 0)).containsExactly("remove a4", "remove a3");
+    assertThat(shrink(1, PLACED, "", 0)).hasSize(4).allMatch(call -> call.startsWith("remove"));
+    assertThat(shrink(5, PLACED, "", 0)).isEmpty();
+  }
+
+  @Test
+  void unfinishedDrainRemovesNoMember() throws Exception {
+    assertThat(shrink(4, PLACED, "'member drain a4 --timeout'*) exec sleep 60;;", 1))
+        .containsExactly("drain a4 --no-wait", "drain a4");
+  }
+
+  @Test
+  void shrinkContinuesWithAMemberThatIsLeaving() throws Exception {
+    var leaving = "'member drain a4'*) echo 'no member has this name or id' >&2; exit 1;;";
+    assertThat(shrink(3, PLACED, leaving, 0)).endsWith("drain a3", "remove a4", "remove a3");
+  }
+
+  @Test
+  void placementKeepsTheOperatorsNumberOfVoters() throws Exception {
+    var quorate = "if [ $2 = list ]; then echo '%s'; else echo \"$*\"; fi";
+    assertThat(run(quorate.formatted(PLACED), "place.sh", "upgrade", "q-9").success())
+        .contains("group set default --replicas 7");
+    var own = PLACED.replace("\"raft\"}", "\"raft\",\"replicas\":5}");
+    assertThat(run(quorate.formatted(own), "place.sh", "upgrade", "q-9").success())
+        .doesNotContain("group set");
+  }
+
+  @Test
+  void silentClusterMayBeRepairedButDoesNotBecomeLarge() throws Exception {
+    standIn("getent", "exit 0");
+    run("exit 1", "place.sh", "upgrade", "q-9").success();
+    standIn("getent", "exit 2");
+    var ran = run("exit 1", "place.sh", "upgrade", "q-9");
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.err()).contains("Repair it first");
   }
 
   @Test

@@ -51,6 +51,7 @@ final class ControlPlane {
         "kube-apiserver",
         "--etcd-servers=http://" + store.endpoint(1),
         "--bind-address=127.0.0.1",
+        "--feature-gates=PodTopologyLabelsAdmission=true", // the default from version 1.35
         "--advertise-address=10.0.0.254",
         "--service-cluster-ip-range=10.96.0.0/24",
         "--tls-cert-file=" + pki.certificate("api"),
@@ -131,6 +132,32 @@ final class ControlPlane {
                 .build());
   }
 
+  /// Assigns a pod to a machine, as the scheduler does.
+  void bind(Resource pod, String machine) throws IOException, InterruptedException {
+    var binding =
+        """
+        {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": "%s"},
+         "target": {"kind": "Node", "name": "%s"}}
+        """
+            .formatted(pod.name(), machine);
+    var _ =
+        send(
+            request("pods/%s/binding".formatted(pod.name()))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(binding))
+                .build());
+  }
+
+  /// Ends the deletion of a pod that has a machine, as its kubelet does.
+  void confirmDeletion(Resource pod) throws IOException, InterruptedException {
+    var _ = send(request("pods/%s?gracePeriodSeconds=0".formatted(pod.name())).DELETE().build());
+  }
+
+  void apply(String manifest) throws IOException, InterruptedException {
+    kubectl(
+        "apply", "-f", Files.writeString(directory.resolve("applied.yaml"), manifest).toString());
+  }
+
   private static HttpRequest.Builder request(String path) {
     var url = "http://127.0.0.1:8001/api/v1/namespaces/%s/%s".formatted(NAMESPACE, path);
     return HttpRequest.newBuilder(URI.create(url));
@@ -138,7 +165,7 @@ final class ControlPlane {
 
   private Optional<Resource> send(HttpRequest request) throws IOException, InterruptedException {
     var response = http.send(request, HttpResponse.BodyHandlers.ofString());
-    if (response.statusCode() == 200) {
+    if (response.statusCode() == 200 || response.statusCode() == 201) {
       return Optional.of(new Resource(JsonParser.parseString(response.body())));
     } else if (response.statusCode() == 404 || response.body().contains("metadata.uid")) {
       return Optional.empty();

@@ -26,6 +26,7 @@ final class Kubelet {
   private final Volumes volumes;
   private final Image image;
   private final Map<String, Pod> pods = new ConcurrentHashMap<>();
+  private final Map<String, String> machines = new ConcurrentHashMap<>();
   private int lastNumber = 10;
 
   Kubelet(ControlPlane api, Path directory) throws IOException, InterruptedException {
@@ -44,6 +45,11 @@ final class Kubelet {
 
   void start() {
     Thread.ofPlatform().daemon().start(this::run);
+  }
+
+  /// Stands in for the scheduler: the pod with this name gets a machine before it starts.
+  void schedule(String pod, String machine) {
+    machines.put(pod, machine);
   }
 
   Volumes volumes() {
@@ -71,7 +77,8 @@ final class Kubelet {
 
   /// Deleted pods end first, because their successors use the same volumes.
   private void followPods() throws IOException, InterruptedException {
-    var wanted = api.list("pods");
+    var all = api.list("pods");
+    var wanted = all.stream().filter(each -> !isEnding(each)).toList();
     for (var pod : List.copyOf(pods.values())) {
       var uid = pod.resource().uid();
       if (wanted.stream().noneMatch(each -> each.uid().equals(uid))) {
@@ -79,8 +86,13 @@ final class Kubelet {
         pods.remove(uid);
       }
     }
-    for (var resource : wanted) {
-      if (!pods.containsKey(resource.uid())) {
+    for (var resource : all) {
+      var machine = machines.get(resource.name());
+      if (isEnding(resource)) {
+        api.confirmDeletion(resource);
+      } else if (machine != null && !resource.has("spec.nodeName")) {
+        api.bind(resource, machine);
+      } else if (!pods.containsKey(resource.uid())) {
         lastNumber++;
         var log = directory.resolve("%s.%s.log".formatted(resource.name(), lastNumber));
         var pod = new Pod(resource, lastNumber, volumes, image, log);
@@ -88,6 +100,11 @@ final class Kubelet {
         pod.start();
       }
     }
+  }
+
+  /// A pod without a machine vanishes at once when it is deleted.
+  private static boolean isEnding(Resource pod) {
+    return pod.has("spec.nodeName") && pod.has("metadata.deletionTimestamp");
   }
 
   private void publishNames() throws IOException, InterruptedException {

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 /// Runs the containers of a pod as processes, with an address of its own, and reports its status.
 final class Pod {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\((\\w+)\\)");
+  private static final Pattern LABEL = Pattern.compile("metadata\\.labels\\['(.*)']");
 
   /// Takes the last part of the address.
   private static final String CONNECT =
@@ -193,6 +194,10 @@ final class Pod {
       return new String(requireNonNull(secret.get(source.text("key"))), UTF_8);
     }
     var field = variable.text("valueFrom.fieldRef.fieldPath");
+    var label = LABEL.matcher(field);
+    if (label.matches()) {
+      return resource.map("metadata.labels").getOrDefault(label.group(1), "");
+    }
     return field.isEmpty() ? variable.text("value") : resource.text(field);
   }
 

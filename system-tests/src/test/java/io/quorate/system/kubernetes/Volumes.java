@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// The volumes of pods, as directories. A claim that is made again has a new, empty one.
 record Volumes(ControlPlane api, Path directory) {
-  /// The directories of a pod by name. Waits for missing claims and secrets.
+  /// The directories of a pod by name. Waits for missing claims, secrets and ConfigMaps.
   Map<String, Path> of(Resource pod) throws IOException, InterruptedException {
     var found = new HashMap<String, Path>();
     for (var volume : pod.list("spec.volumes")) {
@@ -19,6 +19,12 @@ record Volumes(ControlPlane api, Path directory) {
       Files.createDirectories(place);
       if (volume.has("secret")) {
         write(volume.text("secret.secretName"), volume.at("secret"), place);
+      }
+      if (volume.has("configMap")) {
+        var files = await("configmaps/" + volume.text("configMap.name")).map("data");
+        for (var file : files.entrySet()) {
+          Files.writeString(place.resolve(file.getKey()), file.getValue());
+        }
       }
       for (var source : volume.list("projected.sources")) {
         write(source.text("secret.name"), source.at("secret"), place);
