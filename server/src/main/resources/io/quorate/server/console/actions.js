@@ -24,19 +24,24 @@ const NO_OPTIONS = {
 
 const PATIENT = { millis: 60_000 };
 
-/** The nodes that could lead a group instead of its leader. @param {Overview} overview @param {Group} group */
-export function successors(overview, group) {
-  return overview.nodes.filter((node) => node.is_connected && !node.isLearner && node.id !== group.leader_node_id);
+/**
+ * The nodes that could lead a group instead of its leader.
+ *
+ * @param {Overview} overview @param {Group} group @param {import('./placement.js').Placed} [placed]
+ */
+export function successors(overview, group, placed) {
+  return overview.nodes.filter((node) =>
+    node.is_connected && (placed?.voters.includes(node.id) ?? !node.isLearner) && node.id !== group.leader_node_id);
 }
 
-/** @param {Overview} overview @param {Group} group */
-export function moveLeader(overview, group) {
+/** @param {Overview} overview @param {Group} group @param {import('./overview.js').Node[]} candidates */
+export function moveLeader(overview, group, candidates) {
   confirm({
     title: `Move the leader of ${group.name}`,
     effect: `${nameOf(overview, group.leader_node_id)} hands over. Writes to this group wait for a moment.`,
     verb: 'Move leader',
     fields: {
-      id: { label: 'New leader', options: successors(overview, group).map((node) => ({ value: node.id, text: node.name })) },
+      id: { label: 'New leader', options: candidates.map((node) => ({ value: node.id, text: node.name })) },
     },
     command: ({ id }) => commandAt(['move-leader', nameOf(overview, id)], group.name),
     run: async ({ id }) => {
@@ -49,23 +54,31 @@ export function moveLeader(overview, group) {
 export function createGroup() {
   confirm({
     title: 'Create a group',
-    effect: 'It has keys and a leader of its own, and a replica on each node.',
+    effect: 'It has keys and a leader of its own. With a number of replicas, it lives on that many nodes.',
     verb: 'Create group',
     fields: {
       name: { label: 'Name' },
       protocol: { label: 'Protocol', options: CHOICES },
+      replicas: {
+        label: 'Replicas (optional)',
+        attributes: { required: false, placeholder: 'on the voters of default', inputMode: 'numeric', pattern: '[1-9]', title: 'A number from 1 to 9' },
+      },
       owner: { label: 'Owner (optional)', attributes: { required: false, placeholder: 'a user without roles' } },
       quota: {
         label: 'Quota in MiB (optional)',
         attributes: { required: false, placeholder: 'that of the nodes', inputMode: 'numeric', pattern: '[1-9][0-9]{0,8}', title: 'A whole number above 0' },
       },
     },
-    command: ({ name, protocol, owner, quota }) => commandAt(['group', 'create', name || 'NAME', '--protocol', protocol,
-      ...(owner ? [`--owner=${owner}`] : []), ...(quota ? [`--quota=${quota}MiB`] : [])]),
-    run: async ({ name, protocol, owner, quota }) => {
-      const settings = owner || quota ? { owner: owner || undefined, quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined } : undefined;
+    command: ({ name, protocol, replicas, owner, quota }) => commandAt(['group', 'create', name || 'NAME', '--protocol', protocol,
+      ...(replicas ? [`--replicas=${replicas}`] : []), ...(owner ? [`--owner=${owner}`] : []), ...(quota ? [`--quota=${quota}MiB`] : [])]),
+    run: async ({ name, protocol, replicas, owner, quota }) => {
+      const settings = replicas || owner || quota ? {
+        replicas: Number(replicas) || undefined,
+        owner: owner || undefined,
+        quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined,
+      } : undefined;
       const { has_settings } = await call('/quorate/v1/Groups/Create', { name, protocol, settings }, PATIENT);
-      if (settings && !has_settings) return `The group ${name} is created, but without an owner or quota. They need version 0.4.0.`;
+      if (settings && !has_settings) return `The group ${name} is created, but without its settings. They need version 0.4.0.`;
       return `The group ${name} is created.`;
     },
   });

@@ -10,6 +10,7 @@ import { clock, sentence } from './format.js';
 import { KeysView } from './keys.js';
 import { Live } from './live.js';
 import { Login } from './login.js';
+import { MapView } from './map.js';
 import { confirmQuorum, consoleOf, homeOf, loadOverview, nameOf } from './overview.js';
 import { claimPlace, currentRoute, forgetPlace, go, href } from './route.js';
 import { UsersView } from './users.js';
@@ -18,7 +19,7 @@ import { badge, button, empty, valueOf } from './widgets.js';
 /** @typedef {import('./route.js').Route} Route */
 
 /** @type {Record<string, string>} */
-const VIEWS = { cluster: 'Cluster', keys: 'Keys', locks: 'Locks and leases', users: 'Users' };
+const VIEWS = { cluster: 'Cluster', map: 'Map', keys: 'Keys', locks: 'Locks and leases', users: 'Users' };
 
 function closeDialog() {
   document.querySelector('dialog')?.close();
@@ -106,6 +107,7 @@ class App extends Live {
   view(route, isConfirmed) {
     const { group } = route;
     if (route.view === 'cluster') return h(ClusterView, { overview: this.overview, isConfirmed });
+    if (route.view === 'map') return h(MapView, { overview: this.overview });
     // The list of groups tells whether the user has a home.
     if (!this.overview.data && !this.overview.error) return empty('Loading…');
     if (route.view === 'users') {

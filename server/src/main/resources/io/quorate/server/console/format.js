@@ -13,6 +13,14 @@ export function counted(count, one, many = `${one}s`) {
   return `${number(count)} ${BigInt(count ?? 0) === 1n ? one : many}`;
 }
 
+/** Compares names, so that n2 comes before n10. */
+export const byName = new Intl.Collator('en', { numeric: true }).compare;
+
+/** The first few names. @param {string[]} names */
+export function some(names) {
+  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${counted(names.length - 3, 'other')}` : '');
+}
+
 /** The id of a node or lease, as the command line writes it. @param {string | undefined} id */
 export function hex(id) {
   return BigInt.asUintN(64, BigInt(id ?? 0)).toString(16);

@@ -5,11 +5,13 @@ import { replaceMember } from './actions.js';
 import { devButton, devNotes } from './dev.js';
 import { counted, duration, hex, size } from './format.js';
 import { consoleOf } from './overview.js';
-import { badge, button, code, table, twoLines } from './widgets.js';
+import { zoneName } from './placement.js';
+import { PagedTable, badge, button, code, twoLines } from './widgets.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
  * @typedef {import('./overview.js').Node} Node
+ * @typedef {import('./placement.js').Changes} Changes
  * @typedef {import('./activity.js').Report} Report
  */
 
@@ -21,10 +23,14 @@ function lagOf({ nodes }, { has_reported, lags = [] }) {
   return entries ? twoLines(counted(entries, 'entry', 'entries'), `in ${counted(lags.length, 'group')}`) : 'none';
 }
 
-/** @param {Overview} overview @param {Node} node */
-function roleOf({ groups }, node) {
+/** @param {Overview} overview @param {Node} node @param {Changes | undefined} changes */
+function roleOf({ groups }, node, changes) {
   const led = groups.filter((group) => group.leader_node_id === node.id);
-  if (led.length === 0) return node.isLearner ? 'learner' : 'voter';
+  if (led.length === 0) {
+    if (!changes?.placed.size) return node.isLearner ? 'learner' : 'voter';
+    const votes = [...changes.placed.values()].filter((group) => group.voters.includes(node.id)).length;
+    return votes ? twoLines('voter', `in ${counted(votes, 'group')}`) : 'learner';
+  }
   return twoLines(h('strong', null, 'leader'), `of ${led.length === 1 ? led[0].name : counted(led.length, 'group')}`);
 }
 
@@ -48,29 +54,30 @@ function resourcesOf(report) {
 /**
  * @param {Overview} overview
  * @param {Map<string, Report>} reports
- * @param {{ id: string, version?: string }[]} members they also know the versions of nodes that do not report
+ * @param {Changes | undefined} changes only the role root gets them. They also have the versions of nodes that do not report
  * @param {import('./dev.js').DevNode[]} devNodes
- * @param {boolean} isRoot
  */
-export function nodeTable(overview, reports, members, devNodes, isRoot) {
+export function nodeTable(overview, reports, changes, devNodes) {
   const rows = overview.nodes.map((node) => {
     const isSelf = node.id === overview.self;
     const link = !isSelf && consoleOf(node);
     const report = reports.get(node.id);
+    const member = changes?.nodes.find((each) => each.id === node.id);
     const name = [link ? h('a', { href: link }, node.name) : node.name, isSelf && h('span', { class: 'hint' }, ' (this node)')];
     return {
       key: node.id,
       cells: [
         twoLines(name, code(hex(node.id))),
-        node.urls.map((url) => h('div', null, url)),
+        [node.urls.map((url) => h('div', null, url)), member?.zone && h('div', { class: 'hint' }, `zone ${zoneName(member.zone)}`)],
         stateOf(node, report, devNodes.find((each) => each.name === node.name)),
-        roleOf(overview, node),
+        [roleOf(overview, node, changes), member?.is_drained && h('div', null, badge('warn', 'drained'))],
         lagOf(overview, node),
         ...resourcesOf(report),
-        report?.version ?? members.find((each) => each.id === node.id)?.version ?? '–',
-        [devButton(overview, devNodes, node.name), isRoot && button('Replace…', () => replaceMember(node), node.name)],
+        report?.version ?? member?.version ?? '–',
+        [devButton(overview, devNodes, node.name), changes && button('Replace…', () => replaceMember(node), node.name)],
       ],
     };
   });
-  return [table(['Node', 'Address', 'State', 'Role', 'Lag', 'Memory', 'Disk', 'Version', ''], rows), devNotes(devNodes)];
+  const headings = ['Node', 'Address', 'State', 'Role', 'Lag', 'Memory', 'Disk', 'Version', ''];
+  return [h(PagedTable, { size: 12, headings, rows }), devNotes(devNodes)];
 }

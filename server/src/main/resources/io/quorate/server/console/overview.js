@@ -1,12 +1,12 @@
 // What the node knows about the cluster. It answers this without a quorum.
 
 import { call, session } from './api.js';
-import { hex } from './format.js';
+import { byName, hex } from './format.js';
 
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_on_disk?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
- *   calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string } }} Group
+ *   applied?: string, calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string } }} Group
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
  *   lags?: { group: string, entries: string }[] }} Report
  * @typedef {{ ID: string, clientURLs?: string[], isLearner?: boolean }} Member
@@ -15,8 +15,6 @@ import { hex } from './format.js';
  *   era?: string, term?: string, leader?: string, cause?: string }} LeaderEvent
  * @typedef {{ self: string, nodes: Node[], groups: Group[], events: LeaderEvent[], at: number }} Overview
  */
-
-const NAMES = new Intl.Collator('en', { numeric: true });
 
 /** @param {AbortSignal} signal @returns {Promise<Overview>} */
 export async function loadOverview(signal) {
@@ -31,8 +29,8 @@ export async function loadOverview(signal) {
     const member = members?.find((each) => each.ID === node.id);
     return { ...node, urls: member?.clientURLs ?? [], isLearner: member?.isLearner ?? false };
   });
-  nodes.sort((a, b) => NAMES.compare(a.name, b.name));
-  groups.sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || NAMES.compare(a.name, b.name));
+  nodes.sort((a, b) => byName(a.name, b.name));
+  groups.sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   session.endpoints = nodes.flatMap((node) => node.urls.slice(0, 1));
   return { self: overview.header.member_id, nodes, groups, events: overview.events ?? [], at: Date.now() };
 }

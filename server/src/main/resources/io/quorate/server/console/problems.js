@@ -1,10 +1,12 @@
 // Finds what is wrong with a cluster, and says what to do about it.
 
-import { commandAt, counted, size } from './format.js';
+import { commandAt, size, some } from './format.js';
 import { nameOf, quotaOf } from './overview.js';
+import { zoneName, zonesOf } from './placement.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
+ * @typedef {import('./placement.js').Changes} Changes
  * @typedef {{ version?: string, warnings?: string[], refusals?: string[] }} Status
  * @typedef {{ level: 'warn' | 'bad', what: string, remedy: string, commands?: string[] }} Problem
  */
@@ -14,11 +16,6 @@ const NOTABLE_LAG = 5000;
 
 /** A group or a disk that is fuller gets a warning. */
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
-
-/** @param {string[]} names */
-function some(names) {
-  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${counted(names.length - 3, 'other')}` : '');
-}
 
 /** @param {import('./overview.js').Node} node @param {boolean} isInDev @returns {Problem[]} */
 function ofNode(node, isInDev) {
@@ -114,10 +111,11 @@ function ofSpace(overview, reports) {
 /**
  * Without a majority, this node cannot tell which others are down, and no member can be replaced.
  *
- * @param {Overview} overview @param {boolean} isInDev @returns {Problem[]}
+ * @param {Overview} overview @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]}
  */
-function ofNodes({ nodes, groups }, isInDev) {
-  const voters = nodes.filter((node) => !node.isLearner);
+function ofNodes({ nodes, groups }, changes, isInDev) {
+  const ofDefault = changes?.placed.get('default');
+  const voters = nodes.filter((node) => ofDefault?.voters.includes(node.id) ?? !node.isLearner);
   const silent = voters.filter((node) => !node.is_connected).map((node) => node.name);
   const [up, majority] = [voters.length - silent.length, Math.floor(voters.length / 2) + 1];
   if (up < majority) {
@@ -139,16 +137,41 @@ function ofNodes({ nodes, groups }, isInDev) {
   return [...nodes.flatMap((node) => ofNode(node, isInDev)), ...margin];
 }
 
+/** @param {Overview} overview @param {Changes} changes @returns {Problem[]} */
+function ofPlacement({ nodes }, changes) {
+  const up = new Set(nodes.filter((node) => node.is_connected).map((node) => node.id));
+  const fragile = [...changes.placed.values()].filter(({ name, replicas, voters }) => {
+    const answering = voters.filter((id) => up.has(id)).length;
+    return name !== 'default' && replicas > 0 && answering < voters.length && answering === Math.floor(voters.length / 2) + 1;
+  });
+  /** @type {Problem[]} */
+  const margin = fragile.length === 0 ? [] : [{
+    level: 'warn',
+    what: `One more failure can stop ${some(fragile.map((group) => group.name))}.`,
+    remedy: 'Do not restart or upgrade another node now. The view Map shows the groups with a voter that is down.',
+  }];
+  return [
+    ...margin,
+    ...zonesOf(changes).filter(({ dependents }) => dependents.length > 0).map(({ zone, dependents }) => /** @type {Problem} */ ({
+      level: 'warn',
+      what: `The loss of zone ${zoneName(zone)} would stop ${some(dependents)}.`,
+      remedy: 'A group needs a quorum outside each zone, as with three replicas in three zones. The view Map shows its voters.',
+    })),
+  ];
+}
+
 /**
  * @param {Overview} overview @param {Status} status @param {Map<string, import('./activity.js').Report>} reports
+ * @param {Changes | undefined} changes only the role root gets them
  * @param {boolean} isInDev whether the console can start nodes
  */
-export function problemsOf(overview, status, reports, isInDev) {
+export function problemsOf(overview, status, reports, changes, isInDev) {
   return [
-    ...ofNodes(overview, isInDev),
+    ...ofNodes(overview, changes, isInDev),
     ...ofLeaders(overview),
     ...overview.groups.flatMap((group) => ofAlarms(overview, group)),
     ...ofSpace(overview, reports),
     ...ofStatus(status),
+    ...(changes ? ofPlacement(overview, changes) : []),
   ];
 }
