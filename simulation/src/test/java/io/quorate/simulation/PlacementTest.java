@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.placement.PlacerTask;
+import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The groups `a` and `b` are placed on nodes in three zones.
@@ -238,7 +240,36 @@ class PlacementTest {
     var call = scenario.calls.drain(scenario.site(1), scenario.id(2));
     scenario.until("it is answered", call::isOver);
 
-    assertThat(call.toString()).contains("the groups need 4 nodes");
+    assertThat(call.toString()).contains("group a needs 4 nodes");
+  }
+
+  @Test
+  void simultaneousDrainsLeaveEnoughNodes() {
+    var scenario = placed(4, 3);
+
+    var calls =
+        Stream.of(1, 2, 3)
+            .map(n -> scenario.calls.drain(scenario.site(n), scenario.id(n)))
+            .toList();
+    scenario.until("they are answered", () -> calls.stream().allMatch(AdminCall::isOver));
+
+    assertThat(calls).filteredOn(AdminCall::isDone).hasSize(1);
+    assertThat(calls).anyMatch(call -> call.toString().contains("another change came first"));
+    assertThat(plan(scenario).topology().drained()).hasSize(1);
+  }
+
+  @Test
+  void callForAGroupWhoseNodesAreDownSaysWhatToDo() {
+    var scenario = placed(4, 1);
+    var only =
+        requireNonNull(scenario.cluster.siteOf(List.copyOf(scenario.voters(GROUP_A)).getFirst()));
+    only.host.switchOff();
+    scenario.world.run(4 * SECOND);
+
+    var call = scenario.put(scenario.cluster.serving(), "a");
+    scenario.until("it is answered", call::isOver);
+
+    assertThat(call.error()).contains("reaches none", "quorate group recover");
   }
 
   @Test

@@ -5,8 +5,11 @@ import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.options.ProtocolNames;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.command.GroupEntry;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -70,7 +73,7 @@ public final class GroupCommand extends CommandGroup {
           client.groups().create(name, chosen, options);
         }
         print(output, name, "created");
-        settings.showLimits(client, name, output);
+        settings.explain(client, name, output);
         return 0;
       }
     }
@@ -98,7 +101,7 @@ public final class GroupCommand extends CommandGroup {
       try (var client = cluster.connectToAllGroups()) {
         client.groups().configure(name, options);
         print(output, name, "changed");
-        settings.showLimits(client, name, output);
+        settings.explain(client, name, output);
         return 0;
       }
     }
@@ -144,10 +147,22 @@ public final class GroupCommand extends CommandGroup {
         if (isForced) {
           client.groups().deleteByForce(name);
         } else {
-          client.groups().delete(name);
+          delete(client);
         }
         print(output, name, "deleted");
         return 0;
+      }
+    }
+
+    private void delete(QuorateClient client) {
+      try {
+        client.groups().delete(name);
+      } catch (QuorateException e) {
+        if (List.of("UNAVAILABLE", "DEADLINE_EXCEEDED").contains(e.code())) {
+          output.note(
+              "A deletion needs the group's quorum. If that is lost for good, add --force.");
+        }
+        throw e;
       }
     }
   }

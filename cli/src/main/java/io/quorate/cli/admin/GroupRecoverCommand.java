@@ -6,6 +6,7 @@ import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.Text;
 import io.quorate.client.GroupRecovery;
 import io.quorate.server.config.UsageException;
+import io.quorate.services.recovery.RecoveryService;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,8 +51,9 @@ final class GroupRecoverCommand extends ClusterCommand {
   @Override
   public Integer call() {
     GroupCommand.requireName(name);
-    if (bump != null && bump <= 0) {
-      throw UsageException.mustBe("bump-revision", "a number above 0", String.valueOf(bump));
+    if (bump != null && (bump <= 0 || bump > RecoveryService.MAX_BUMP)) {
+      throw UsageException.mustBe(
+          "bump-revision", "a number from 1 to " + RecoveryService.MAX_BUMP, String.valueOf(bump));
     }
     try (var client = cluster.connectToAllGroups()) {
       var preview = client.groups().previewRecovery(name, member);

@@ -78,7 +78,7 @@ final class GroupRestoreCommand extends ClusterCommand {
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
-      settings.showLimits(client, name, output);
+      settings.explain(client, name, output);
       return 0;
     }
   }

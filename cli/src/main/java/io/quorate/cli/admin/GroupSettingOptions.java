@@ -2,15 +2,20 @@ package io.quorate.cli.admin;
 
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
+import io.quorate.client.Changes;
 import io.quorate.client.GroupOptions;
 import io.quorate.client.GroupUsage;
+import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Quantities;
 import io.quorate.server.config.UsageException;
+import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.WriteLimits;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -60,9 +65,47 @@ final class GroupSettingOptions {
     return owner == null && replicas == null && quota == null && retention == null && mode == null;
   }
 
+  /// Shows what the options mean for a group that has taken them.
+  void explain(QuorateClient client, String name, Output output) {
+    int count = replicas == null ? 0 : count(replicas.strip());
+    if (count > 0) {
+      replicaWarnings(name, count, undrainedVoters(client)).forEach(output::note);
+    }
+    showLimits(client, name, output);
+  }
+
+  private static long undrainedVoters(QuorateClient client) {
+    try {
+      var placement = client.membership().placement();
+      return placement.changes().nodes().stream()
+          .map(Changes.Node::member)
+          .filter(member ->
+              !member.isLearner()
+                  && placement.node(member.nodeId()).filter(Placement.Node::isDrained).isEmpty())
+          .count();
+    } catch (QuorateException e) {
+      return Long.MAX_VALUE; // the change has taken effect, so only the warning is missing
+    }
+  }
+
+  static List<String> replicaWarnings(String name, int count, long nodes) {
+    var lines = new ArrayList<String>();
+    if (count < 3) {
+      lines.add(
+          "Warning: with fewer than three replicas, the failure of one node can stop %s."
+              .formatted(name.equals(GroupEntry.DEFAULT) ? "the whole cluster" : "the group"));
+    }
+    if (count > nodes) {
+      lines.add(
+          "Warning: only %s of the %s replicas have a node. Add nodes for the others."
+              .formatted(nodes, count));
+    }
+    return lines;
+  }
+
   /// Shows the limits that a group has now, if the options have changed any. A forgotten unit or
   /// mode is then easy to see.
-  void showLimits(QuorateClient client, String name, Output output) {
+  private void showLimits(QuorateClient client, String name, Output output) {
     if (quota == null && retention == null) {
       return;
     }

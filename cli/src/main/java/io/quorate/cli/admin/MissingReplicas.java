@@ -49,8 +49,8 @@ final class MissingReplicas {
     return excused < all.addresses().size()
         ? List.of()
         : List.of(
-            ("no endpoint has a replica of the group %s: name all nodes in --endpoints, or leave"
-                    + " the option out")
+            ("no endpoint has a replica of the group %s: name all nodes in --endpoints or"
+                    + " QUORATE_ENDPOINTS. quorate member list shows them")
                 .formatted(group));
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.Changes;
 import io.quorate.client.Placement;
+import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -114,8 +115,61 @@ final class PlacementMap {
     return String.join(",", words);
   }
 
-  /// One line for each zone whose loss would cost a group its quorum.
   List<String> warnings() {
+    var lines = new ArrayList<>(neededZones());
+    lines.addAll(doubtfulZones());
+    var lost = groups.stream().filter(this::lacksMajority).map(Placement.Group::name).toList();
+    if (!lost.isEmpty()) {
+      lines.add(
+          "too many voters are down in %s %s: start them, or see quorate group recover if their data are lost"
+              .formatted(lost.size() == 1 ? "group" : "groups", GroupHealth.names(lost)));
+    }
+    return lines;
+  }
+
+  /// `default` has a procedure of its own, and this map may be outdated without its quorum.
+  private boolean lacksMajority(Placement.Group group) {
+    var down =
+        group.voters().stream()
+            .flatMap(voter -> placement.changes().node(voter).stream())
+            .filter(node -> !node.isUp());
+    return !group.name().equals(GroupEntry.DEFAULT) && 2 * down.count() >= group.voters().size();
+  }
+
+  /// Zones that are probably mistakes in the flags of nodes.
+  private List<String> doubtfulZones() {
+    var lines = new ArrayList<String>();
+    var zones =
+        placement.nodes().stream()
+            .map(Placement.Node::zone)
+            .filter(zone -> !zone.isEmpty())
+            .distinct()
+            .sorted()
+            .toList();
+    var without =
+        placement.changes().nodes().stream()
+            .filter(
+                node -> node.isUp() && node.stage() == Changes.Stage.MEMBER && zone(node).isEmpty())
+            .map(PlacementMap::name)
+            .toList();
+    if (!zones.isEmpty() && !without.isEmpty()) {
+      lines.add(
+          "the nodes without --zone count as one further zone: " + GroupHealth.names(without));
+    }
+    var spellings = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+    for (var zone : zones) {
+      var other = spellings.putIfAbsent(zone, zone);
+      if (other != null) {
+        lines.add(
+            "%s and %s count as two zones: check --zone"
+                .formatted(Text.cell(ByteSequence.of(other)), Text.cell(ByteSequence.of(zone))));
+      }
+    }
+    return lines;
+  }
+
+  /// One line for each zone whose loss would cost a group its quorum.
+  private List<String> neededZones() {
     var byZone = new TreeMap<String, List<String>>();
     for (var group : groups) {
       for (var zone : group.neededZones()) {

@@ -50,6 +50,43 @@ class PlacementDisplayTest {
   }
 
   @Test
+  void missingAndMisspeltZonesGetAWarning() {
+    var zones = List.of("a", "A", "b", "");
+    var nodes =
+        IntStream.range(0, 4)
+            .mapToObj(i -> new Placement.Node(i + 1, zones.get(i), false, 1))
+            .toList();
+    var placement = new Placement(of(List.of()).changes(), nodes, List.of(DEFAULT));
+    assertThat(new PlacementMap(placement, _ -> true).warnings())
+        .containsExactly(
+            "the nodes without --zone count as one further zone: n4",
+            "A and a count as two zones: check --zone");
+  }
+
+  @Test
+  void tooFewAndTooManyReplicasGetAWarning() {
+    assertThat(GroupSettingOptions.replicaWarnings("orders", 3, 3)).isEmpty();
+    assertThat(GroupSettingOptions.replicaWarnings("default", 2, 3))
+        .singleElement()
+        .asString()
+        .contains("can stop the whole cluster");
+    assertThat(GroupSettingOptions.replicaWarnings("orders", 5, 3))
+        .singleElement()
+        .asString()
+        .contains("only 3 of the 5 replicas");
+  }
+
+  @Test
+  void groupWithoutAMajorityGetsAdvice() {
+    var voters = List.of(2L, 3L);
+    var pair = new Placement.Group("pair", 2, voters, List.of(), voters, List.of());
+    assertThat(new PlacementMap(of(List.of(DEFAULT, pair)), _ -> true).warnings())
+        .singleElement()
+        .asString()
+        .contains("down in group pair", "quorate group recover");
+  }
+
+  @Test
   void clusterWithoutPlacementHasNoMap() {
     assertThat(new PlacementMap(of(List.of()), _ -> true).lines(_ -> 2)).isEmpty();
   }

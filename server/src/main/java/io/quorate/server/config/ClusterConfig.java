@@ -50,7 +50,7 @@ public record ClusterConfig(
         autoJoin,
         flags.get(ServerFlags.FORCE_NEW_CLUSTER),
         flags.get(ServerFlags.MAX_LEARNERS),
-        flags.get(ServerFlags.ZONE).strip(),
+        flags.get(ServerFlags.ZONE),
         flags.get(ServerFlags.REPLACE_DEAD_AFTER));
   }
 

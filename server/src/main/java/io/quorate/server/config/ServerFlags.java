@@ -88,13 +88,15 @@ final class ServerFlags {
               "whether the running nodes add or replace a node without data that asks to join; this"
                   + " trusts every host that reaches the peer port");
   static final Flag<String> ZONE =
-      flag("zone", text("NAME"))
+      flag("zone", text("NAME").parsedBy(ServerFlags::zone))
           .help(
               "the rack or data centre of this node; a group's replicas are spread over the zones");
   static final Flag<Duration> REPLACE_DEAD_AFTER =
-      flag("replace-dead-after", duration(Duration.ofSeconds(5), Duration.ofMinutes(10)))
+      flag("replace-dead-after", duration(Duration.ofSeconds(5), Duration.ofNanos(Long.MAX_VALUE)))
           .byDefault("10m")
-          .help("time after which the replicas of placed groups leave a node that is down");
+          .help(
+              "time after which the replicas of placed groups leave a node that is down; 0 for"
+                  + " never");
   static final Flag<Boolean> FORCE_NEW_CLUSTER =
       flag("force-new-cluster", SWITCH)
           .byDefault("false")
@@ -397,5 +399,16 @@ final class ServerFlags {
       case "dpanic", "panic", "fatal" -> "error";
       default -> oneOf(List.of("debug", "info", "warn", "error")).parse(flag, text);
     };
+  }
+
+  /// The limit is that of a label in Kubernetes.
+  private static String zone(String flag, String text) {
+    var name = text.strip();
+    if (!name.matches("\\P{Cc}{0,63}")) {
+      throw new UsageException(
+          "--%s must be a name of at most 63 characters, without control characters"
+              .formatted(flag));
+    }
+    return name;
   }
 }

@@ -27,6 +27,12 @@ final class Attempts implements Call.Receiver {
     void onFailure(RpcError error);
   }
 
+  private static final RpcError UNREACHED =
+      RpcError.outOfService(
+          "it has no replica of the group, and reaches none: start the group's nodes, or use"
+              + " another node; if their data are lost, see quorate group recover and quorate group"
+              + " delete --force");
+
   private final Node<?> node;
   private final IntFunction<List<Long>> votersOf;
   private final ReplicaHints hints;
@@ -70,7 +76,7 @@ final class Attempts implements Call.Receiver {
         }
       }
     }
-    fail(CallFailure.NO_REPLICA);
+    fail(UNREACHED);
   }
 
   private void start(Call opened) {
@@ -105,8 +111,12 @@ final class Attempts implements Call.Receiver {
   }
 
   private void fail(CallFailure why) {
+    fail(RpcError.of(why));
+  }
+
+  private void fail(RpcError why) {
     close();
-    requireNonNull(listener).onFailure(RpcError.of(why));
+    requireNonNull(listener).onFailure(why);
   }
 
   @Override

@@ -59,7 +59,7 @@ public final class MemberServices {
     this.planner = new Planner(ofDefault, new Reports(node, storedBytes));
     this.steering = new Steering(node, store);
     this.placer = new PlacerTask(node, store, placement, info);
-    new PlacementRequests(node, store, planner, placement.zone()).begin();
+    new PlacementRequests(node, store, planner, placement.zone(), info).begin();
     var joins = new JoinService(node, store, planner, settings.autoJoin());
     ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins));
     ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));

@@ -7,6 +7,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.request.Outcome;
+import java.util.function.Consumer;
 
 /// Writes into the plan what this node's flags and the directory of groups ask for: the node's
 /// zone, and the beginning of the plan once a group has a number of replicas.
@@ -17,11 +18,14 @@ final class PlacementRequests implements Planner.Result {
   private final KvStore store;
   private final Planner planner;
   private final String zone;
+  private final Consumer<String> info;
   private boolean isBusy;
 
   /// @param store that of the group `default`
   /// @param zone empty for none
-  PlacementRequests(Node<Outcome> node, KvStore store, Planner planner, String zone) {
+  PlacementRequests(
+      Node<Outcome> node, KvStore store, Planner planner, String zone, Consumer<String> info) {
+    this.info = info;
     this.node = node;
     this.store = store;
     this.planner = planner;
@@ -67,6 +71,9 @@ final class PlacementRequests implements Planner.Result {
 
   @Override
   public void onPlanned() {
+    if (!zone.isEmpty()) {
+      info.accept("this node is in zone " + zone);
+    }
     checkLater();
   }
 

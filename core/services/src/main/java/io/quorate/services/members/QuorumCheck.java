@@ -5,13 +5,15 @@ import io.quorate.consensus.Quorum;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.node.peers.Members;
-import io.quorate.services.placement.Placer;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Placement;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Failure;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -122,21 +124,21 @@ record QuorumCheck(
 
   /// Whether the other nodes can take all replicas of a node.
   @Nullable Objection ofDrain(long node) {
-    var others = plan.nodes(Seat::isVoter);
-    others.remove(node);
-    others.removeAll(plan.topology().drained());
-    int ofDefault = groups.replicasOf(Node.DEFAULT_GROUP);
-    int needed =
-        ofDefault == 0 ? Placer.MIN_DEFAULT_VOTERS : Math.min(ofDefault, Placer.MIN_DEFAULT_VOTERS);
-    for (int number : plan.groups().tailMap(Node.DEFAULT_GROUP + 1).keySet()) {
-      needed = Math.max(needed, groups.replicasOf(number));
+    var needs = plan.shortWithout(node, groups);
+    if (needs.isEmpty()) {
+      return null;
     }
-
-    return others.size() >= needed
-        ? null
-        : unhealthy(
-            "the groups need %s nodes, and %s would remain without %s: add a node first, or lower the replicas with quorate group set"
-                .formatted(needed, others.size(), members.label(node)));
+    var largest = Collections.max(needs.entrySet(), Map.Entry.comparingByValue());
+    var others = plan.undrainedVoters();
+    others.remove(node);
+    return unhealthy(
+        "group %s needs %s nodes, and %s would remain without %s: add a node first, or lower its replicas with quorate group set"
+            .formatted(
+                Objects.requireNonNullElse(
+                    groups.nameOf(largest.getKey()), "that is being restored"),
+                largest.getValue(),
+                others.size(),
+                members.label(node)));
   }
 
   private boolean hasVotes(long node) {

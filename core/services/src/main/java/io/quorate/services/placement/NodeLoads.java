@@ -23,8 +23,8 @@ public final class NodeLoads {
   /// @param isUp whether a node answers
   public NodeLoads(ClusterPlan plan, LongPredicate isUp) {
     this.plan = plan;
-    this.eligible = plan.nodes(seat -> seat.isVoter());
-    eligible.removeIf(node -> !isUp.test(node) || plan.topology().drained().contains(node));
+    this.eligible = plan.undrainedVoters();
+    eligible.removeIf(node -> !isUp.test(node));
     for (int group : plan.groups().tailMap(ClusterPlan.DEFAULT_GROUP + 1).keySet()) {
       plan.placement(group).voters().forEach(node -> change(node, 1));
     }

@@ -23,9 +23,6 @@ public final class Placer {
   /// `default` grows to this many voters, unless it has a number of its own.
   public static final int DEFAULT_VOTERS = 7;
 
-  /// A drained node keeps its vote in `default` if fewer voters would remain.
-  public static final int MIN_DEFAULT_VOTERS = 3;
-
   /// No move but a repair begins while this many groups have not reached their plan.
   static final int MAX_UNDER_WAY = 4;
 
@@ -89,11 +86,10 @@ public final class Placer {
     if (group != ClusterPlan.DEFAULT_GROUP) {
       return own;
     }
-    var undrained = plan.nodes(Seat::isVoter);
-    undrained.removeAll(plan.topology().drained());
+
     return Math.min(
         own > 0 ? own : Math.max(DEFAULT_VOTERS, staying),
-        Math.max(MIN_DEFAULT_VOTERS, undrained.size()));
+        Math.max(ClusterPlan.MIN_DEFAULT_VOTERS, plan.undrainedVoters().size()));
   }
 
   private Comparator<Long> byDispensability(Set<Long> voters) {

@@ -30,7 +30,7 @@ public final class RecoveryService {
               .unary(RecoveryService::recover));
 
   /// No revision of a store can reach [LoadPart#MAX_REVISION] in a few such steps.
-  private static final long MAX_BUMP = 1_000_000_000_000_000L;
+  public static final long MAX_BUMP = 1_000_000_000_000_000L;
 
   private final ServedGroup served;
   private final GroupKeeper groups;

@@ -28,6 +28,9 @@ public record ClusterPlan(
   /// The number of the group that holds the directory.
   public static final int DEFAULT_GROUP = 1;
 
+  /// A drained node keeps its vote in `default` if fewer voters would remain.
+  public static final int MIN_DEFAULT_VOTERS = 3;
+
   /// In the encoding, a topology follows the groups under this number, which no group has.
   private static final int TOPOLOGY = 0;
 
@@ -202,6 +205,28 @@ public record ClusterPlan(
     return wanted.voters().contains(node)
         ? era.hasVoterOn(node)
         : !wanted.contains(node) || era.memberOn(node) != null;
+  }
+
+  /// The nodes that may have votes: those of the role voter that are not drained.
+  public NavigableSet<Long> undrainedVoters() {
+    var nodes = nodes(Seat::isVoter);
+    nodes.removeAll(topology.drained());
+    return nodes;
+  }
+
+  /// The groups for which a drain of a node would leave too few nodes, with the number that each
+  /// needs. Empty if the node is drained already.
+  public SortedMap<Integer, Integer> shortWithout(long node, GroupDirectory directory) {
+    var others = undrainedVoters();
+    others.remove(node);
+    var needs = new TreeMap<Integer, Integer>();
+    groups.keySet().forEach(group -> needs.put(group, directory.replicasOf(group)));
+    int ofDefault = directory.replicasOf(DEFAULT_GROUP);
+    needs.put(
+        DEFAULT_GROUP,
+        ofDefault == 0 ? MIN_DEFAULT_VOTERS : Math.min(ofDefault, MIN_DEFAULT_VOTERS));
+    needs.values().removeIf(needed -> needed <= others.size() || topology.drained().contains(node));
+    return needs;
   }
 
   /// The leaving nodes that no confirmed era names. It must not name them even as learners, whom an

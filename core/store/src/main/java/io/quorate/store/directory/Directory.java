@@ -208,8 +208,7 @@ public final class Directory {
       case PlanChange.Confirm(var eras) -> confirm(eras);
       case PlanChange.Locate(long node, var zone) ->
           change(node, plan.topology().withZone(node, zone));
-      case PlanChange.Drain(long node, boolean isDrained) ->
-          change(node, plan.topology().withDrained(node, isDrained));
+      case PlanChange.Drain(long node, boolean isDrained) -> drain(node, isDrained);
       case PlanChange.Place(var moves) -> place(moves);
     };
   }
@@ -385,6 +384,12 @@ public final class Directory {
     }
     put(plan.with(changed));
     return null;
+  }
+
+  private @Nullable Failure drain(long node, boolean isDrained) {
+    return isDrained && !plan.shortWithout(node, groups).isEmpty()
+        ? Failure.TOO_FEW_NODES
+        : change(node, plan.topology().withDrained(node, isDrained));
   }
 
   private @Nullable Failure place(List<PlanChange.Move> moves) {

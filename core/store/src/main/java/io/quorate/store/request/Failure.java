@@ -265,7 +265,11 @@ public enum Failure {
   REPLACED_MEANWHILE(
       Code.FAILED_PRECONDITION,
       "quorate",
-      "the group was deleted, replaced or recovered during this recovery: see quorate group list");
+      "the group was deleted, replaced or recovered during this recovery: see quorate group list"),
+  TOO_FEW_NODES(
+      Code.FAILED_PRECONDITION,
+      "quorate",
+      "another change came first, and too few nodes would remain: see quorate status");
 
   private final Code code;
   private final String text;
