@@ -353,7 +353,8 @@ class ServerConfigTest {
             + " 30m, or a number of hours, not \"1d\"",
         "--auto-compaction-retention=-1h | --auto-compaction-retention must be a duration such as"
             + " 30m, or a number of hours, not \"-1h\"",
-        "--zone=a\u001bb | --zone must be a name of at most 63 characters",
+        "--zone=a\u001bb | --zone must be a name of at most 63 characters, without control"
+            + " characters",
         "--grpc-keepalive-min-time=5 | --grpc-keepalive-min-time must be a duration of at least"
             + " 0ms, such as 90s or 1h30m, not \"5\"",
         "--corrupt-check-time=5ms | --corrupt-check-time must be a duration of at least 1000ms,"
