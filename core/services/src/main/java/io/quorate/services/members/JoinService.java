@@ -12,6 +12,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Roles;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.Collections;
@@ -124,7 +125,7 @@ final class JoinService implements Join.Handler {
       withOtherDisk.add(entry.id());
     }
     // At a node that has not got this request, the name would repeat an unfinished replacement.
-    boolean isClear = !planner.nameOf(entry).isEmpty() && plan.hasItsRole(entry.id());
+    boolean isClear = !planner.nameOf(entry).isEmpty() && new Roles(plan).hasItsRole(entry.id());
     var name = isClear ? planner.nameOf(entry) : Long.toHexString(entry.id());
     return new Join.NotYet(
         "member %s has another data directory than this node: if its data are lost, run quorate member replace %s%s"

@@ -14,6 +14,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Roles;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ public final class MemberServices {
     hadItsRole =
         hadItsRole
             || (plan.hasBegun()
-                ? plan.hasItsRole(node.id())
+                ? new Roles(plan).hasItsRole(node.id())
                 : node.group().replica().id().era() == 1);
     return hadItsRole;
   }

@@ -23,6 +23,7 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.Roles;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.directory.Topology;
 import io.quorate.store.request.Code;
@@ -149,7 +150,7 @@ final class MembersService {
       return !seat.formerName().isEmpty();
     }
     boolean mayBeStarting = planner.nameOf(entry).equals(named) && !joins.hasOtherDisk(entry.id());
-    return stageOf(entry, check) == NodeState.Stage.CATCHING_UP
+    return stageOf(entry, check, new Roles(check.plan())) == NodeState.Stage.CATCHING_UP
         && (check.isUp(entry.id()) || mayBeStarting);
   }
 
@@ -198,9 +199,10 @@ final class MembersService {
         ChangesResponse.newBuilder()
             .setHeader(served.header(0))
             .setGroupCount(plan.groups().size());
+    var roles = new Roles(plan);
     for (var entry : planner.nodes()) {
       if (plan.seats().containsKey(entry.id())) {
-        response.addNodes(stateOf(entry, check));
+        response.addNodes(stateOf(entry, check, roles));
       }
     }
     addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, response);
@@ -214,31 +216,27 @@ final class MembersService {
     return response;
   }
 
-  private NodeState.Builder stateOf(NodeEntry entry, QuorumCheck check) {
+  private NodeState.Builder stateOf(NodeEntry entry, QuorumCheck check, Roles roles) {
     var report = check.up().getOrDefault(entry.id(), NodeReport.NONE);
     return NodeState.newBuilder()
         .setId(entry.id())
         .setName(planner.nameOf(entry))
         .setVersion(entry.version())
         .setIsLearner(seatOf(entry, check).isLearner())
-        .setStage(stageOf(entry, check))
+        .setStage(stageOf(entry, check, roles))
         .setIsUp(check.isUp(entry.id()))
         .addAllPeerUrls(entry.peerUrls())
         .addAllClientUrls(entry.clientUrls())
-        .setVotingGroups(
-            (int)
-                check.plan().groups().values().stream()
-                    .filter(group -> group.confirmed().hasVoterOn(entry.id()))
-                    .count())
+        .setVotingGroups(roles.votesOn(entry.id()))
         .setCurrentGroups((int) report.currentGroups())
         .setReceivedBytes(report.receivedBytes())
         .setStoredBytes(report.storedBytes())
         .setZone(check.plan().topology().zoneOf(entry.id()))
         .setIsDrained(check.plan().topology().drained().contains(entry.id()))
-        .setPlannedGroups(check.plan().replicasOn(entry.id()));
+        .setPlannedGroups(roles.plannedReplicasOn(entry.id()));
   }
 
-  private static NodeState.Stage stageOf(NodeEntry entry, QuorumCheck check) {
+  private static NodeState.Stage stageOf(NodeEntry entry, QuorumCheck check, Roles roles) {
     var seat = seatOf(entry, check);
     if (seat.isLeaving()) {
       return NodeState.Stage.LEAVING;
@@ -250,8 +248,8 @@ final class MembersService {
     boolean lags =
         seat.isLearner()
             && report != null
-            && report.currentGroups() < check.plan().replicasOn(entry.id());
-    return lags || !check.plan().hasItsRole(entry.id())
+            && report.currentGroups() < roles.plannedReplicasOn(entry.id());
+    return lags || !roles.hasItsRole(entry.id())
         ? NodeState.Stage.CATCHING_UP
         : NodeState.Stage.MEMBER;
   }

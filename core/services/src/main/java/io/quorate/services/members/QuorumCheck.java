@@ -8,6 +8,7 @@ import io.quorate.node.peers.Members;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Placement;
+import io.quorate.store.directory.Roles;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Failure;
 import java.util.Collection;
@@ -95,10 +96,11 @@ record QuorumCheck(
   /// Whether all groups can go on without a node (etcd-C8).
   @Nullable Objection ofRemoval(long node) {
     var left = plan.nodes(Seat::isVoter);
-    boolean votes = left.remove(node) && hasVotes(node);
-    var stalled = left.stream().filter(each -> !isUp(each) && !plan.hasItsRole(each)).toList();
+    var roles = new Roles(plan);
+    boolean votes = left.remove(node) && roles.votesOn(node) > 0;
+    var stalled = left.stream().filter(each -> !isUp(each) && !roles.hasItsRole(each)).toList();
     // A new node without a vote counts in no quorum while it is down.
-    left.removeIf(each -> !isUp(each) && !hasVotes(each));
+    left.removeIf(each -> !isUp(each) && roles.votesOn(each) == 0);
     if (votes && isUp(node) && !stalled.isEmpty()) {
       return unhealthy(
           "%s keeps its vote until all new nodes have theirs, and %s did not answer: start, replace or remove what is down first"
@@ -141,18 +143,14 @@ record QuorumCheck(
                 members.label(node)));
   }
 
-  private boolean hasVotes(long node) {
-    return plan.groups().values().stream().anyMatch(each -> each.confirmed().hasVoterOn(node));
-  }
-
   /// Whether all replicas of a learner are in step (etcd-C13).
   @Nullable Objection ofPromotion(long node) {
     var report = up.get(node);
-    if (report == null) {
+    if (report == null || !plan.isMember(node)) {
       return new Objection(
           Failure.LEARNER_NOT_READY, "%s is not running: start it".formatted(members.label(node)));
     }
-    int replicas = plan.replicasOn(node);
+    int replicas = new Roles(plan).plannedReplicasOn(node);
     return report.currentGroups() >= replicas
         ? null
         : new Objection(

@@ -4,6 +4,8 @@ import io.quorate.node.Callback;
 import io.quorate.node.NextRun;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
+import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the [Placer] while this node leads `default`, and proposes its moves.
 public final class PlacerTask {
@@ -23,6 +26,9 @@ public final class PlacerTask {
   public record Settings(String zone, long deadAfterNanos) {
     public static final Settings DEFAULT = new Settings("", 600_000_000_000L);
   }
+
+  private record Situation(
+      ClusterPlan plan, GroupDirectory groups, Set<Long> down, Set<Long> dead) {}
 
   /// The delay after a change of the plan, which joins the changes that come in a burst.
   private static final long SOON_NANOS = 50_000_000;
@@ -41,6 +47,9 @@ public final class PlacerTask {
 
   /// Since when this leader has seen each member without a zone.
   private final Map<Long, Long> zonelessSince = new TreeMap<>();
+
+  /// What the placer saw when it last found no move. It takes long with many groups and nodes.
+  private @Nullable Situation atRest;
 
   private boolean isProposing;
 
@@ -84,8 +93,14 @@ public final class PlacerTask {
     var dead = new TreeSet<>(down);
     dead.removeIf(each -> now - downSince.computeIfAbsent(each, _ -> now) < deadAfterNanos);
     down.addAll(awaitingZone(now));
+    var situation = new Situation(store.plan(), store.groups(), down, dead);
+    if (situation.equals(atRest)) {
+      return;
+    }
     var moves = Placer.moves(store.plan(), store.groups(), down, dead);
-    if (!moves.isEmpty()) {
+    if (moves.isEmpty()) {
+      atRest = situation;
+    } else {
       propose(moves);
     }
   }

@@ -179,34 +179,6 @@ public record ClusterPlan(
         && Placement.of(its.confirmed()).equals(placement(group));
   }
 
-  /// The number of groups that should have a replica on a node.
-  public int replicasOn(long node) {
-    return topology.isInUse()
-        ? (int) groups.keySet().stream().filter(group -> placement(group).contains(node)).count()
-        : groups.size();
-  }
-
-  /// Whether the confirmed eras give a node all replicas and votes that it should have.
-  public boolean hasItsRole(long node) {
-    var seat = seats.get(node);
-    if (seat != null && topology.isInUse()) {
-      return isInDefault(node)
-          && groups.keySet().stream().allMatch(group -> hasItsRole(node, group));
-    }
-    return seat != null
-        && groups.values().stream()
-            .map(GroupPlan::confirmed)
-            .allMatch(era -> seat.isLearner() ? era.memberOn(node) != null : era.hasVoterOn(node));
-  }
-
-  private boolean hasItsRole(long node, int group) {
-    var wanted = placement(group);
-    var era = of(group).confirmed();
-    return wanted.voters().contains(node)
-        ? era.hasVoterOn(node)
-        : !wanted.contains(node) || era.memberOn(node) != null;
-  }
-
   /// The nodes that may have votes: those of the role voter that are not drained.
   public NavigableSet<Long> undrainedVoters() {
     var nodes = nodes(Seat::isVoter);

@@ -1,0 +1,55 @@
+package io.quorate.store.directory;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What a plan wants of each node, and what the confirmed eras give it. One pass over the groups
+/// answers for all nodes.
+public final class Roles {
+  private final Map<Long, Integer> replicas = new TreeMap<>();
+  private final Map<Long, Integer> votes = new TreeMap<>();
+  private final Set<Long> complete = new TreeSet<>();
+
+  public Roles(ClusterPlan plan) {
+    if (!plan.hasBegun()) {
+      return;
+    }
+    complete.addAll(Placement.of(plan.of(ClusterPlan.DEFAULT_GROUP).confirmed()).members());
+    var ofUnplaced = plan.ofUnplacedGroups();
+    plan.groups()
+        .forEach((group, its) -> {
+          boolean hasOwn = group == ClusterPlan.DEFAULT_GROUP || plan.isPlaced(group);
+          add(hasOwn ? plan.placement(group) : ofUnplaced, Placement.of(its.confirmed()));
+        });
+  }
+
+  private void add(Placement wanted, Placement present) {
+    present.voters().forEach(node -> votes.merge(node, 1, Integer::sum));
+    for (long node : wanted.members()) {
+      replicas.merge(node, 1, Integer::sum);
+      if (!(wanted.voters().contains(node)
+          ? present.voters().contains(node)
+          : present.contains(node))) {
+        complete.remove(node);
+      }
+    }
+  }
+
+  /// The number of groups that should have a replica on a node.
+  public int plannedReplicasOn(long node) {
+    return replicas.getOrDefault(node, 0);
+  }
+
+  /// The number of groups in which a node votes.
+  public int votesOn(long node) {
+    return votes.getOrDefault(node, 0);
+  }
+
+  /// Whether a node has a replica of `default`, and all other replicas and votes that it should
+  /// have.
+  public boolean hasItsRole(long node) {
+    return complete.contains(node);
+  }
+}
