@@ -13,6 +13,8 @@
 /// | `commit` | transactions across groups | `TransactionCommit` |
 /// | `contention` | lets calls wait for keys that a transaction holds | `LockWaits` |
 /// | `members` | changes of members and protocols | `Planner`, `Steering` |
+/// | `placement` | chooses the nodes of placed groups | `Placer` |
+/// | `forwarding` | passes calls on to a node with the replica | `Forwarder` |
 /// | `upkeep` | periodic tasks of a group | `GroupTasks` |
-/// | `recovery` | reads the data of a surviving node, to found a new cluster | `Survivor` |
+/// | `recovery` | makes a new group or cluster from surviving replicas | `Recovery`, `Survivor` |
 package io.quorate.services;

@@ -4,7 +4,6 @@ import static io.quorate.system.kubernetes.ControlPlane.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.disk.Trees;
 import io.quorate.system.Cluster;
 import java.net.Proxy;
 import java.net.URI;
@@ -14,32 +13,19 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 
 /// The program that [ChartIT] runs on a private network. It installs the chart, and takes it
 /// through the life of a cluster.
-public final class ChartRun {
-  private final Path directory = Path.of("target", "it", "chart").toAbsolutePath();
+public final class ChartRun extends ChartProgram {
   private final Path certs = directory.resolve("certs");
-  private final ControlPlane api;
-  private final Kubelet kubelet;
   private final List<String> written = new ArrayList<>();
 
   private ChartRun(Path programs) throws Exception {
-    Trees.delete(directory);
-    Files.createDirectories(directory);
-    api = new ControlPlane(programs, directory);
-    kubelet = new Kubelet(api, directory);
-    kubelet.start();
+    super("chart", programs);
   }
 
   /// @param arguments the directory of Kubernetes's programs and of helm
   public static void main(String[] arguments) throws Exception {
-    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
-      failure.printStackTrace();
-      System.exit(1);
-    });
-    Awaitility.doNotCatchUncaughtExceptionsByDefault();
     new ChartRun(Path.of(arguments[0])).run();
     System.exit(0);
   }

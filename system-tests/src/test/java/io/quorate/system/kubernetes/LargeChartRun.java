@@ -3,17 +3,14 @@ package io.quorate.system.kubernetes;
 import static io.quorate.system.kubernetes.ControlPlane.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.disk.Trees;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 
 /// The program that [ChartIT] runs on a private network. It takes a release in three zones to ten
 /// nodes and back.
-public final class LargeChartRun {
+public final class LargeChartRun extends ChartProgram {
   private static final int NODES = 10;
   private static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -22,25 +19,12 @@ public final class LargeChartRun {
       "flags.warm-up=0s,flags.election-timeout=3000,env[0].name=QUORATE_JAVA_OPTS,"
           + "env[0].value=-Xmx256m -XX:TieredStopAtLevel=1";
 
-  private final ControlPlane api;
-  private final Kubelet kubelet;
-
   private LargeChartRun(Path programs) throws Exception {
-    var directory = Path.of("target", "it", "large-chart").toAbsolutePath();
-    Trees.delete(directory);
-    Files.createDirectories(directory);
-    api = new ControlPlane(programs, directory);
-    kubelet = new Kubelet(api, directory);
-    kubelet.start();
+    super("large-chart", programs);
   }
 
   /// @param arguments the directory of Kubernetes's programs and of helm
   public static void main(String[] arguments) throws Exception {
-    Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
-      failure.printStackTrace();
-      System.exit(1);
-    });
-    Awaitility.doNotCatchUncaughtExceptionsByDefault();
     new LargeChartRun(Path.of(arguments[0])).run();
     System.exit(0);
   }
