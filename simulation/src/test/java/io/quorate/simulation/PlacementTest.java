@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The groups `a` and `b` are placed on nodes in three zones.
 class PlacementTest {
@@ -197,8 +199,9 @@ class PlacementTest {
     assertThat(replicasOn(drained)).isPositive();
   }
 
-  @Test
-  void returningReplicaTakesNoImageOfALaggingMember() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void returningReplicaTakesNoImageOfALaggingMember(boolean restarts) {
     var scenario = placed(4, 3);
     var leader =
         requireNonNull(
@@ -217,6 +220,10 @@ class PlacementTest {
     scenario.calls.await(scenario.put(returning, "a"));
     scenario.until("its replica is gone", () -> scenario.find(returning, GROUP_A) == null);
     long shown = scenario.group(leader, GROUP_A).replica().era().base();
+    if (restarts) {
+      scenario.world.run(SECOND); // until the deletion is durable
+      scenario.restart(returning);
+    }
 
     scenario.world.network().mend(returning.host.id(), lagging.host.id());
     scenario.cut(substitute, returning);

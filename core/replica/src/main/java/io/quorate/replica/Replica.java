@@ -229,10 +229,10 @@ public final class Replica<R> {
   /// @param hasPredecessor whether the node had another replica of the group in this life. That one
   ///   deletes its own data, once its last reader has finished
   public void join(boolean hasPredecessor) {
-    if (hasPredecessor) {
-      // A member that lags may be behind the state that this node has shown its clients.
-      catchUp.refuseImagesBefore(era().base());
-    } else {
+    // A member that lags may be behind what this node has shown its clients, also in an earlier
+    // life.
+    catchUp.refuseImagesBefore(era().base());
+    if (!hasPredecessor) {
       stateMachine.deleteRemains();
     }
     eraChange.join();
