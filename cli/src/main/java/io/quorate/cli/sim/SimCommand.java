@@ -7,6 +7,7 @@ import io.quorate.simulation.runs.Shrinking;
 import io.quorate.simulation.runs.Simulation;
 import io.quorate.simulation.world.Trace;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ public final class SimCommand extends BaseCommand {
       violation.cause().printStackTrace(out);
     }
     out.flush();
-    var left = options.keep != null ? null : Shrinking.of(failed, SHRINKING_RUNS);
+    var left = options.keep != null ? null : shrink(failed);
     if (left != null) {
       var all = Simulation.faults(failed.plan());
       out.printf("%n%s of its %s faults are enough to reproduce it:%n", left.size(), all.size());
@@ -121,5 +122,16 @@ public final class SimCommand extends BaseCommand {
     out.printf(
         "%nto replay it event by event:%n  %s sim %s --trace%n",
         System.getProperty("quorate.command", "quorate"), options.describe(failed.plan(), left));
+  }
+
+  private @Nullable List<Integer> shrink(Report failed) {
+    spec.commandLine()
+        .getErr()
+        .printf(
+            "%nLooking for the faults that cause it, in up to %s further runs. Ctrl-C stops"
+                + " this.%n",
+            SHRINKING_RUNS)
+        .flush();
+    return Shrinking.of(failed, SHRINKING_RUNS);
   }
 }
