@@ -139,7 +139,7 @@ class MainTest {
     assertThat(ran.err.lines())
         .containsExactly(
             "quorate: Unmatched argument at index 1: 'remove'",
-            "Its commands are create, list, set, describe, restore, delete.",
+            "Its commands are create, list, set, describe, restore, recover, delete.",
             "See quorate group --help.");
     assertThat(run("group").err).contains("Missing COMMAND.", "Usage: quorate group");
   }

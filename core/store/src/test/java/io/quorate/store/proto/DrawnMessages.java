@@ -10,7 +10,8 @@ import java.util.Random;
 /// Draws messages of any type, with values at the edges of their ranges.
 public final class DrawnMessages {
   private static final int MAX_DEPTH = 5;
-  private static final String NOT_IN_JSON = "etcdserverpb.ResponseHeader.disks";
+  private static final List<String> NOT_IN_JSON =
+      List.of("etcdserverpb.ResponseHeader.disks", "etcdserverpb.ResponseHeader.replica_urls");
   private static final long[] EDGES = {
     0, 1, -1, 127, 128, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
   };
@@ -30,7 +31,7 @@ public final class DrawnMessages {
   private DynamicMessage message(Descriptor type, int depth) {
     var message = DynamicMessage.newBuilder(type);
     for (var field : type.getFields()) {
-      if (depth == MAX_DEPTH || field.getFullName().equals(NOT_IN_JSON) || random.nextBoolean()) {
+      if (depth == MAX_DEPTH || NOT_IN_JSON.contains(field.getFullName()) || random.nextBoolean()) {
         continue;
       }
       if (field.isRepeated()) {
