@@ -79,6 +79,7 @@ class ExtremeRequestsTest {
           "Delete",
           "ContinueRestore",
           "FinishRestore",
+          "Recover",
           "Resolve",
           "MemberRemove",
           "MemberUpdate",
