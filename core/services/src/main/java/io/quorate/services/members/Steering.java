@@ -84,18 +84,14 @@ final class Steering {
   private void steer() {
     var plan = store.plan();
     stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
-    var ofOthers = plan.ofUnplacedGroups();
+    var placements = plan.placements();
     var unconfirmed = new TreeMap<Integer, Era>();
     moving.keySet().removeIf(number -> !leads(number));
     boolean isUnderWay = false;
     for (var group : node.groups()) {
       var its = plan.groups().get(group.number());
       if (its != null && group.isLeader()) {
-        var wanted =
-            group.number() == Node.DEFAULT_GROUP || plan.isPlaced(group.number())
-                ? plan.placement(group.number())
-                : ofOthers;
-        isUnderWay |= steer(group, its, wanted, unconfirmed);
+        isUnderWay |= steer(group, its, placements.apply(group.number()), unconfirmed);
       }
     }
     confirm(unconfirmed);

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /// The members, protocols and options that a cluster should have, and how far each group has come.
@@ -125,9 +126,11 @@ public record ClusterPlan(
     return new Placement(voters, learners);
   }
 
-  /// The [#placement] of all groups beside `default` that are not placed.
-  public Placement ofUnplacedGroups() {
-    return placement(Integer.MAX_VALUE);
+  /// Like [#placement], for a pass over many groups. It computes only once the placement that all
+  /// unplaced groups share.
+  public IntFunction<Placement> placements() {
+    var shared = placement(Integer.MAX_VALUE);
+    return group -> group == DEFAULT_GROUP || isPlaced(group) ? placement(group) : shared;
   }
 
   /// A leaving node keeps a vote that it has until the placer has chosen a substitute. So its

@@ -17,12 +17,21 @@ public final class Roles {
       return;
     }
     complete.addAll(Placement.of(plan.of(ClusterPlan.DEFAULT_GROUP).confirmed()).members());
-    var ofUnplaced = plan.ofUnplacedGroups();
+    var placements = plan.placements();
     plan.groups()
-        .forEach((group, its) -> {
-          boolean hasOwn = group == ClusterPlan.DEFAULT_GROUP || plan.isPlaced(group);
-          add(hasOwn ? plan.placement(group) : ofUnplaced, Placement.of(its.confirmed()));
-        });
+        .forEach((group, its) -> add(placements.apply(group), Placement.of(its.confirmed())));
+    if (!plan.topology().isInUse()) {
+      plan.nodes(Seat::isLeaving).stream()
+          .filter(node -> hasLeftAGroup(node, plan))
+          .forEach(complete::remove);
+    }
+  }
+
+  private static boolean hasLeftAGroup(long node, ClusterPlan plan) {
+    boolean isLearner = plan.nodes(Seat::isLearner).contains(node);
+    return plan.groups().values().stream()
+        .map(GroupPlan::confirmed)
+        .anyMatch(era -> isLearner ? era.memberOn(node) == null : !era.hasVoterOn(node));
   }
 
   private void add(Placement wanted, Placement present) {
@@ -48,7 +57,7 @@ public final class Roles {
   }
 
   /// Whether a node has a replica of `default`, and all other replicas and votes that it should
-  /// have.
+  /// have. Without placement, a leaving node loses its role as soon as it leaves one group.
   public boolean hasItsRole(long node) {
     return complete.contains(node);
   }

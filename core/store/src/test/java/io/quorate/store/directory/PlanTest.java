@@ -148,6 +148,28 @@ class PlanTest {
   }
 
   @Test
+  void withoutPlacementALeavingNodeLosesItsRoleWithItsFirstVote() {
+    found(disk(3));
+    change(new PlanChange.Remove(3));
+    assertThat(new Roles(plan()).hasItsRole(3)).isTrue();
+
+    confirm(OTHER_GROUP, "raft", replicas(1, 2), replicas(3));
+    assertThat(new Roles(plan()).hasItsRole(3)).isFalse();
+    assertThat(new Roles(plan()).hasItsRole(1)).isTrue();
+  }
+
+  @Test
+  void withPlacementALeavingNodeKeepsItsRoleWhileItForwardsCalls() {
+    found(disk(3));
+    change(new PlanChange.Remove(3));
+    confirm(OTHER_GROUP, "raft", replicas(1, 2), replicas(3));
+    var voters = plan().placement(ClusterPlan.DEFAULT_GROUP).voters();
+    var placed =
+        plan().with(Topology.NONE.withVoters(all -> all.put(ClusterPlan.DEFAULT_GROUP, voters)));
+    assertThat(new Roles(placed).hasItsRole(3)).isTrue();
+  }
+
+  @Test
   void deletionOfAGroupFinishesARemovalThatItBlocked() {
     found(disk(3));
     change(new PlanChange.Remove(3));
