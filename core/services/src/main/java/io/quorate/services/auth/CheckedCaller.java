@@ -17,6 +17,7 @@ import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.Rights;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Failure;
 import java.util.OptionalInt;
@@ -305,7 +306,7 @@ final class CheckedCaller implements Caller {
   /// A group that does not exist looks like one without permissions.
   private boolean mayUse(Rights rights, Demand demand) {
     for (var use : demand.uses()) {
-      boolean isHome = home != User.NO_HOME && use.group().equals(GroupEntry.DEFAULT);
+      boolean isHome = GroupDirectory.meansHome(use.group(), home);
       var number = isHome ? OptionalInt.of(home) : floors.numberOf(use.group());
       if (number.isEmpty() || !use.isAllowed(rights, number.getAsInt())) {
         return false;

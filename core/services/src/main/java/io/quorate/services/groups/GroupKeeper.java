@@ -10,7 +10,6 @@ import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
-import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupLimits;
@@ -349,7 +348,7 @@ public final class GroupKeeper {
 
   /// The number of the group that a caller means by a name; empty if this node knows none.
   OptionalInt numberOf(String name, Caller caller) {
-    boolean isHome = name.equals(GroupEntry.DEFAULT) && caller.home() != User.NO_HOME;
+    boolean isHome = GroupDirectory.meansHome(name, caller.home());
     return isHome ? OptionalInt.of(caller.home()) : numberOf(name);
   }
 

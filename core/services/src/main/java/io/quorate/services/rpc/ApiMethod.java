@@ -7,7 +7,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Group;
 import io.quorate.store.auth.Policy;
-import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Code;
@@ -110,9 +109,7 @@ public final class ApiMethod<Q> {
   /// Like [#aboutReplica], except for owners. Their clients expect the home on each node.
   public ApiMethod<Q> aboutReplicaUnlessAtHome() {
     isAboutReplica =
-        metadata ->
-            metadata.caller().home() == User.NO_HOME
-                || !metadata.groupName().equals(GroupEntry.DEFAULT);
+        metadata -> !GroupDirectory.meansHome(metadata.groupName(), metadata.caller().home());
     return this;
   }
 

@@ -69,9 +69,14 @@ public record GroupDirectory(
   /// @param home as in [User#home]
   /// @return empty for a lost home
   public String resolve(String name, int home) {
-    return home == User.NO_HOME || !name.equals(GroupEntry.DEFAULT)
-        ? name
-        : Objects.requireNonNullElse(nameOf(home), "");
+    return meansHome(name, home) ? Objects.requireNonNullElse(nameOf(home), "") : name;
+  }
+
+  /// Whether a user means the home by a name.
+  ///
+  /// @param home as in [User#home]
+  public static boolean meansHome(String name, int home) {
+    return home != User.NO_HOME && name.equals(GroupEntry.DEFAULT);
   }
 
   public GroupLimits limitsOf(int number) {
