@@ -59,7 +59,7 @@ final class GroupRecoverCommand extends ClusterCommand {
       var preview = client.groups().previewRecovery(name, member);
       explain(preview);
       if (!isConfirmed && !confirm()) {
-        output.note("Nothing was changed.");
+        output.note("The recovery was cancelled.");
         return 1;
       }
       output.note("Copying the replica on %s.".formatted(preview.nodeName()));
@@ -100,8 +100,7 @@ final class GroupRecoverCommand extends ClusterCommand {
 
   private boolean confirm() {
     if (!Terminal.isInteractive()) {
-      throw new UsageException(
-          "nothing was changed: without a terminal, confirm the recovery with --yes");
+      throw new UsageException("without a terminal, confirm the recovery with --yes");
     }
     return Terminal.confirm("Recover group %s?".formatted(name));
   }
