@@ -156,6 +156,11 @@ class MemberChangesIT {
         client.inGroup(groups.get(i)).put("name", groups.get(i));
       }
       try (var load = new CheckedLoad(cluster, WRITERS, 4)) {
+        // On a busy machine, the elections of 333 groups can outlast the timeout of a command.
+        cluster.kill(3);
+        try (var survivors = cluster.connect()) {
+          groups.forEach(group -> assertThat(survivors.inGroup(group).get("name")).isPresent());
+        }
         replaceAfterStart(cluster, 3);
         load.awaitProgress();
         load.judge(1, 2, 3);
