@@ -120,6 +120,7 @@ class SpringStarterIT {
             "net.javacrumbs.shedlock:shedlock-core:" + shedLock,
             "org.springframework.boot:spring-boot-starter-integration",
             "org.springframework.boot:spring-boot-starter-actuator",
+            "org.springframework.boot:spring-boot-starter-cache",
             "org.springframework.boot:spring-boot-starter-json",
             "org.springframework.boot:spring-boot-starter-test")) {
       dependencies.append(dependency(each));
