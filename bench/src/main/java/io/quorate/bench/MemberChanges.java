@@ -160,14 +160,19 @@ final class MemberChanges {
     membership.remove(id);
     long added = membership.addLearner(List.of(contender.peerUrl(node))).nodeId();
     contender.join(node);
-    await(() -> {
-      try {
-        membership.promote(added);
-        return true;
-      } catch (QuorateException.Refused e) {
-        return false; // it is not in sync yet
-      }
-    });
+    await(() -> tryToPromote(membership, added));
+  }
+
+  /// etcd refuses while the learner lags, and times out while the leader is busy. A promotion that
+  /// timed out can still take effect, so the member list decides after a failure.
+  private static boolean tryToPromote(Membership membership, long learner) {
+    try {
+      membership.promote(learner);
+      return true;
+    } catch (QuorateException.Refused | QuorateException.Unknown e) {
+      return membership.list().stream()
+          .anyMatch(member -> member.nodeId() == learner && !member.isLearner());
+    }
   }
 
   private void await(BooleanSupplier votes) throws InterruptedException {
