@@ -111,8 +111,8 @@ class ChartIT {
           backup.keep=0              | /backup/keep
           backup.keep=null           | missing property 'keep'
           shrink=null                | missing property 'shrink'
-          image.repository=r/q:0.4.0 | move its version to image.tag
-          image.tag=sha256:abc       | write it as 0.4.0
+          image.repository=r/q:0.5.0 | move its version to image.tag
+          image.tag=sha256:abc       | write it as 0.5.0
           storage.size=10GB          | /storage/size
           flags.initial-cluster=a    | remove it from flags
           flags.--protocol=zab       | leave out the dashes
