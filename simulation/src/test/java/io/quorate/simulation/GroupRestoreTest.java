@@ -231,6 +231,17 @@ class GroupRestoreTest extends AuthFixture {
   }
 
   @Test
+  void leaderOfAnIdleNamelessGroupMoves() throws Exception {
+    int id = upload(restoreOf(COPY), saveHistory().subList(0, 1));
+    for (var host : world.hosts()) {
+      world.run(6 * SECOND);
+      assertThat(requireNonNull(Scenario.nodeOf(host).table().get(id)).replica().isAsleep())
+          .isTrue();
+      scenario.lead(host, id);
+    }
+  }
+
+  @Test
   void aReplicaThatLagsServesNothing() throws Exception {
     var parts = saveHistory();
     int id = upload(restoreOf(COPY), parts.subList(0, 1));

@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.base.Bytes;
@@ -152,13 +153,19 @@ final class Scenario {
   /// Makes a node the leader of a group, and keeps nodes from spreading the leaders afterwards.
   void lead(SimulatedHost host, int number) {
     world.keepLeaders();
+    // A node that knows no leader has nobody to ask.
+    until(() -> knowsLeader(host, number), 5 * SECOND);
     if (!host.equals(world.leaderOf(number))) {
-      host.onLoop(() ->
-          nodeOf(host).groups().stream()
-              .filter(group -> group.number() == number)
-              .forEach(group -> group.askForTransfer(host.nodeId())));
+      var group = requireNonNull(nodeOf(host).table().get(number));
+      host.onLoop(() -> group.askForTransfer(host.nodeId()));
       until(() -> host.equals(world.leaderOf(number)), 5 * SECOND);
     }
+    assertThat(world.leaderOf(number)).as("the leader of group %s", number).isSameAs(host);
+  }
+
+  private static boolean knowsLeader(SimulatedHost host, int number) {
+    var group = nodeOf(host).table().get(number);
+    return group != null && group.leadership().leader() != null;
   }
 
   void reconnect(SimulatedHost host) {

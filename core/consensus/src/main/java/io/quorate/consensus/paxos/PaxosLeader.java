@@ -56,6 +56,7 @@ final class PaxosLeader implements PaxosRole {
   private long commitNoticeAt = NONE;
 
   private @Nullable ReplicaId transferTo;
+  private long transferToldAt;
   private long transferEnds;
 
   PaxosLeader(MultiPaxos paxos, long now) {
@@ -225,6 +226,9 @@ final class PaxosLeader implements PaxosRole {
       peer.round = answered;
       reads.confirm(paxos.quorum, this::followed, out);
     }
+    if (from.equals(transferTo) && now - transferToldAt >= paxos.self.timing().heartbeatNanos()) {
+      tellToTakeOver(from, out); // it still follows this ballot, so it has missed the order
+    }
     return peer;
   }
 
@@ -300,8 +304,13 @@ final class PaxosLeader implements PaxosRole {
     if (paxos.era.voters().contains(to) && !to.equals(paxos.self.id())) {
       transferTo = to;
       transferEnds = now + paxos.self.timing().electionNanos();
-      out.send(to, new PaxosMessage.TakeOver(ballot));
+      tellToTakeOver(to, out);
     }
+  }
+
+  private void tellToTakeOver(ReplicaId to, Effects out) {
+    transferToldAt = now;
+    out.send(to, new PaxosMessage.TakeOver(ballot));
   }
 
   /// Transfers leadership because this member is impaired, or steps down if no other voter is

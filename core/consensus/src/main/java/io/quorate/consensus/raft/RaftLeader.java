@@ -50,6 +50,7 @@ final class RaftLeader implements RaftRole {
 
   private @Nullable ReplicaId transferTo;
   private boolean transferTold;
+  private long transferToldAt;
   private long transferEnds;
 
   RaftLeader(Raft raft, long now) {
@@ -120,6 +121,9 @@ final class RaftLeader implements RaftRole {
     }
     var peer = recordAnswer(from, answer.round(), out);
     peer.onAcknowledged(Math.min(answer.matched(), raft.log.lastIndex()));
+    if (from.equals(transferTo) && now - transferToldAt >= heartbeat()) {
+      transferTold = false; // it is still in this term, so it has missed the order
+    }
     decide(out);
   }
 
@@ -264,6 +268,7 @@ final class RaftLeader implements RaftRole {
     }
     if (transferTo != null && !transferTold && peer(transferTo).matched == log.lastIndex()) {
       transferTold = true;
+      transferToldAt = now;
       lease.giveUp();
       out.send(transferTo, new RaftMessage.TimeoutNow(raft.term()));
     }
