@@ -1,0 +1,1 @@
+// This file lets verdict.go declare functions without a body.
