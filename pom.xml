@@ -44,6 +44,7 @@
     <module>examples/jobs</module>
     <module>examples/sql</module>
     <module>system-tests</module>
+    <module>.build/last</module>
   </modules>
 
   <properties>
@@ -75,10 +76,14 @@
 
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
-    <dist.skip>false</dist.skip>
+    <!-- The profile dist turns these on. -->
+    <dist.skip>true</dist.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <format.skip>true</format.skip>
     <format.mode>check</format.mode>
     <errorprone.runs>false</errorprone.runs>
+    <!-- The kind of compilation in .build/budgets. -->
+    <compilation>forked</compilation>
     <!-- A test that is selected by name exists in only one module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -89,8 +94,8 @@
     <test.forks>1</test.forks>
     <!-- Most tests end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <!-- JUnit's tag expressions for the unit tests and the system tests that run. Profiles change them. -->
-    <unit.tags>!slow &amp; !full</unit.tags>
+    <!-- JUnit's tag expressions for the unit tests and the system tests that run. Surefire reads `groups`. -->
+    <groups>!slow &amp; !full</groups>
     <system.tags>smoke</system.tags>
     <!-- The number of processes that run the system tests. -->
     <system.forks>2</system.forks>
@@ -205,7 +210,6 @@
           <configuration>
             <argLine>${test.jit} ${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
-            <groups>${unit.tags}</groups>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -252,6 +256,21 @@
                 <argument>${project.build.directory}</argument>
                 <argument>${project.version}</argument>
                 <argument>${errorprone.runs}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>note-compile-time</id>
+            <phase>test-compile</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/.build/stamp</executable>
+              <toolchain>none</toolchain>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+                <argument>${compilation}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -360,11 +379,30 @@
 
   <profiles>
     <profile>
+      <!-- On this JDK, Maven compiles all modules in its own process. -->
+      <id>on-jdk-25</id>
+      <activation>
+        <jdk>25</jdk>
+      </activation>
+      <properties>
+        <compilation>inside</compilation>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn package -Pdist: the tar.gz, with its AOT caches and the client's Javadoc. -->
+      <id>dist</id>
+      <properties>
+        <dist.skip>false</dist.skip>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- The format check, compiler warnings and Error Prone. -->
       <id>checks</id>
       <properties>
         <format.skip>false</format.skip>
         <errorprone.runs>true</errorprone.runs>
+        <compilation>checked</compilation>
       </properties>
       <build>
         <pluginManagement>
@@ -416,16 +454,26 @@
       <id>run</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <dist.skip>true</dist.skip>
       </properties>
     </profile>
     <profile>
       <!-- The tests that .ci/run adds to those of `mvn verify`. -->
       <id>slow</id>
       <properties>
-        <unit.tags>slow &amp; !full</unit.tags>
+        <groups>slow &amp; !full</groups>
         <system.tags>!smoke &amp; !full &amp; !consumers</system.tags>
+        <test.jit></test.jit>
+      </properties>
+    </profile>
+    <profile>
+      <!-- .ci/full: tests run all their variants. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>full</name>
+        </property>
+      </activation>
+      <properties>
         <test.jit></test.jit>
       </properties>
     </profile>
@@ -433,6 +481,8 @@
       <!-- The tests that install and start programs that use Quorate, which takes minutes. -->
       <id>consumers</id>
       <properties>
+        <dist.skip>false</dist.skip>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
         <skipUnitTests>true</skipUnitTests>
         <system.tags>consumers</system.tags>
         <system.forks>1</system.forks>
@@ -447,7 +497,7 @@
         </property>
       </activation>
       <properties>
-        <unit.tags>any() | none()</unit.tags>
+        <groups>any() | none()</groups>
         <system.tags>any() &amp; none()</system.tags>
         <test.jit></test.jit>
       </properties>
@@ -466,12 +516,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pquick: only the unit tests of `mvn verify`, without packaging. -->
+      <!-- mvn -Pquick: only the unit tests of `mvn verify`. -->
       <id>quick</id>
       <properties>
         <skipITs>true</skipITs>
-        <dist.skip>true</dist.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
       <build>
         <defaultGoal>test</defaultGoal>

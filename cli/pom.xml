@@ -152,7 +152,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Prepares the jars and the AOT caches of the tar.gz, unless -Ddist.skip is set. -->
+            <!-- Prepares the jars and the AOT caches of the tar.gz, with the profile dist. -->
             <id>dist</id>
             <phase>package</phase>
             <goals>

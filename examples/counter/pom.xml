@@ -15,6 +15,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <quorate.version>0.5.0</quorate.version>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <groups>!slow</groups>
   </properties>
 
   <dependencies>
@@ -73,7 +74,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -98,4 +99,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- mvn verify -Pslow: the test with three processes. -->
+      <id>slow</id>
+      <properties>
+        <groups>slow</groups>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -15,7 +15,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <quorate.version>0.5.0</quorate.version>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <test.tags>!slow</test.tags>
+    <groups>!slow</groups>
   </properties>
 
   <dependencies>
@@ -79,8 +79,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
-          <groups>${test.tags}</groups>
+          <argLine>-XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -111,7 +110,7 @@
       <!-- mvn verify -Pslow: the test with three processes. -->
       <id>slow</id>
       <properties>
-        <test.tags>slow</test.tags>
+        <groups>slow</groups>
       </properties>
     </profile>
   </profiles>

@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the client port of a node does while the node is out of service.
+@Tag("slow")
 class OutOfServiceTest {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final List<Server> servers = new ArrayList<>();

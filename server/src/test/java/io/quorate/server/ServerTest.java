@@ -34,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -205,6 +206,7 @@ class ServerTest {
 
   /// Scrapes must neither delay a stop nor access a closed store.
   @RepeatedTest(5)
+  @Tag("full")
   void pagesAreUnavailableAfterTheStoreCloses() throws Exception {
     nodes(1);
     int metrics = FreePorts.next();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dcrash.step=1` tries every operation. By default, only every few operations are tried, from
 /// `-Dcrash.offset` on.
 @Tag("slow")
+@Tag(Variants.TAG)
 class ChangeCrashPointsTest {
   private static final long GAP = 20 * MILLISECOND;
   private static final int ALL_OTHERS = 4;
@@ -141,8 +142,8 @@ class ChangeCrashPointsTest {
 
   static List<Arguments> changes() {
     var changes = new ArrayList<Arguments>();
-    for (var protocol : Scenario.protocols()) {
-      for (var change : Change.values()) {
+    for (var change : Change.values()) {
+      for (var protocol : Variants.protocols(changes.size())) {
         changes.add(Arguments.of(change, protocol));
       }
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.consensus.Protocol;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
-import io.quorate.node.Protocols;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.RevisionCheck;
@@ -32,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dcrash.step=1` tries every operation. By default, only every few operations are tried, from
 /// `-Dcrash.offset` on.
 @Tag("slow")
+@Tag(Variants.TAG)
 class CrashPointsTest {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1_000 * MILLISECOND;
@@ -142,9 +142,9 @@ class CrashPointsTest {
 
   static List<Arguments> stories() {
     var stories = new ArrayList<Arguments>();
-    for (var protocol : Protocols.names()) {
-      for (var story : Story.values()) {
-        stories.add(Arguments.of(story, Protocols.named(protocol)));
+    for (var story : Story.values()) {
+      for (var protocol : Variants.protocols(stories.size())) {
+        stories.add(Arguments.of(story, protocol));
       }
     }
     return stories;

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 /// it also has another locale with other digits, another time zone, another charset and another
 /// garbage collector.
 @Tag("slow")
+@Tag("sweeps")
 class DeterminismTest {
-  private static final boolean IS_FULL = Boolean.getBoolean("full");
+  private static final boolean IS_FULL = Variants.isFull();
   private static final List<Long> SEEDS = IS_FULL ? List.of(1L, 2L, 3L) : List.of(1L);
 
   /// One line per seed, with the length and the hash of its trace.

@@ -115,6 +115,7 @@ class ExtremeRequestsTest {
 
   @ParameterizedTest
   @MethodSource("methods")
+  @Tag("full")
   void nodeServesAndRestartsAfterEachRequest(MethodDescriptor method) {
     var random = new Random(SEED);
     var ofMetadata = ExtremeRequest.changesOfMetadata();

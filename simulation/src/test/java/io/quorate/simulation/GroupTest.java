@@ -31,6 +31,7 @@ import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests groups beside `default` with complete nodes.
@@ -119,6 +120,7 @@ class GroupTest extends GroupFixture {
 
   /// Nodes crash while the groups write their checkpoints into a new segment.
   @Test
+  @Tag("slow")
   void sleepingGroupsSurviveNewJournalSegments() {
     for (int i = 0; i < 40; i++) {
       create(0, "g" + i, i % 2 == 0 ? "paxos" : "zab");

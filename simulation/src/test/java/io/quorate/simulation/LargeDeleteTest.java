@@ -18,11 +18,10 @@ import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Nodes write a large delete in many slices, each of which takes a while.
 @ParameterizedClass
-@MethodSource("io.quorate.simulation.Scenario#protocols")
+@Variants.OneProtocol
 class LargeDeleteTest {
   private static final int KEYS = 300;
   private static final ByteString FROM = ByteString.copyFromUtf8("k");

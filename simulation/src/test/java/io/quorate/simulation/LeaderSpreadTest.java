@@ -29,12 +29,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Leaders of groups spread over the nodes by themselves.
 @ParameterizedClass
-@MethodSource("io.quorate.simulation.Scenario#protocols")
+@Variants.OneProtocol
 class LeaderSpreadTest {
   private static final int GROUPS = 8;
 

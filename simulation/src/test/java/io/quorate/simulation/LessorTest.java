@@ -23,11 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests the expiry of leases with complete nodes.
 @ParameterizedClass
-@MethodSource("io.quorate.simulation.Scenario#protocols")
+@Variants.OneProtocol
 class LessorTest {
   private static final long LEASE = 7;
   private static final long TTL = 5 * SECOND;

@@ -26,7 +26,6 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clients compete for a lock while nodes crash and are cut off. They repeat calls at other nodes
 /// with the same lease, and the first node notices late that its client has gone (etcd-L4).
@@ -171,7 +170,7 @@ class LockFaultsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.quorate.simulation.Scenario#protocols")
+  @Variants.OneProtocol
   void lockHasOneHolderAndNoneIsForgotten(Protocol protocol) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       random = new Random(seed);

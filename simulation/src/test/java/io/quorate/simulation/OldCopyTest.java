@@ -14,12 +14,11 @@ import io.quorate.simulation.world.World;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member whose data directory is replaced by an older copy lacks acknowledged writes.
 @ParameterizedClass
-@MethodSource("io.quorate.simulation.Scenario#protocols")
+@Variants.OneProtocol
 class OldCopyTest {
   private final Protocol protocol;
 

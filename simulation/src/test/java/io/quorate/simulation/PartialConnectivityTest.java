@@ -22,9 +22,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// quorum, there must be a stable leader within four election timeouts, whichever node led before.
 /// Otherwise terms must not grow. Nodes are numbered from 1, as in the sources of the scenarios.
 @Tag("slow")
+@Tag(Variants.TAG)
 class PartialConnectivityTest {
   private static final int NODES = 5;
-  private static final int SEEDS = 4;
+  private static final int SEEDS = Variants.isFull() ? 4 : 1;
   private static final long ELECTION = Self.Timing.DEFAULT.electionNanos();
   private static final long FOUR_TIMEOUTS = 4 * ELECTION;
   private static final long LONG = 30 * ELECTION;

@@ -16,7 +16,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Crashes nodes at the disk operations of a group's restore, and kills its command after each
 /// step. The group must then be complete on all nodes, or gone without remains.
@@ -86,7 +85,7 @@ class RestoreCrashPointsTest {
 
   /// The second restore replaces the first one.
   @ParameterizedTest
-  @MethodSource("io.quorate.simulation.Scenario#protocols")
+  @Variants.OneProtocol
   void aRestoreFinishesAfterACrashAtAnyOperation(Protocol protocol) {
     var plain = new Run(protocol);
     long before = plain.world.operations();

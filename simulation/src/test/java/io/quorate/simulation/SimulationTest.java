@@ -256,6 +256,7 @@ class SimulationTest {
 
   @Tag("full")
   @Test
+  @Tag("sweeps")
   void changeSweep() {
     var totals = new Totals();
     Sweep.runUntil(
@@ -273,6 +274,7 @@ class SimulationTest {
   @Tag("full")
   @ParameterizedTest
   @MethodSource("protocols")
+  @Tag("sweeps")
   void seedSweep(Protocol protocol) {
     long start = System.nanoTime();
     var totals = new Totals();

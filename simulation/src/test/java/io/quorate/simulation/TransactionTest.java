@@ -43,7 +43,7 @@ class TransactionTest extends TransactionScenario {
 
   /// With a small stack, few groups are enough to reveal a recursion over them.
   @Test
-  @Tag("slow")
+  @Tag("full")
   void wideTransactionNeedsNoDeepStack() throws Exception {
     var parts = new ArrayList<>(List.of(writing("a", "k", "1")));
     for (int i = 0; i < 200; i++) {

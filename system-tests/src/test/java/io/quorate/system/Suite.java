@@ -12,6 +12,14 @@ public final class Suite {
   /// Runs only in `.ci/full`.
   public static final String FULL = "full";
 
+  /// Runs with some of its variants in `.ci/run`, and with all in `.ci/full`.
+  public static final String VARIANTS = "variants";
+
+  // The parts of `.ci/full` with these names select these tags.
+  public static final String FAULTS = "faults";
+  public static final String JUDGE = "judge";
+  public static final String UPGRADE = "upgrade";
+
   /// The source of arguments for tests of an API.
   public static final String PROTOCOLS = "io.quorate.system.Suite#protocols";
 
@@ -30,6 +38,11 @@ public final class Suite {
   /// Whether tests run with all their variants, as in `.ci/full`.
   public static boolean isFull() {
     return Boolean.getBoolean("full");
+  }
+
+  /// The size of a test: `whole` in a full run, otherwise a fifth of it.
+  public static int size(int whole) {
+    return isFull() ? whole : whole / 5;
   }
 
   static List<String> protocols() {

@@ -33,6 +33,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("full")
   void changesSwitchProtocols() {
     assertThat(run("--changes", "--seed", "7", "--faults", "calm", "--protocol", "zab")).isZero();
     assertThat(out.toString()).contains("(group switched)", "seed 7, no violation");
@@ -50,6 +51,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("full")
   void manySeedsRunOnAllCores() {
     assertThat(run("--seeds", "6", "--from", "1", "--threads", "3")).isZero();
     assertThat(out.toString()).contains("6 seeds from 1 ").contains("no violation");

@@ -29,12 +29,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The part of the Java client that the simulator does not run: threads, listeners and sockets.
 @Timeout(120)
 @SuppressWarnings("LockNotBeforeTry") // the locks themselves are tested
+@Tag("slow")
 class ClientThreadsTest {
   private static final EmbeddedCluster cluster = EmbeddedCluster.start();
 

@@ -7,6 +7,7 @@ import io.quorate.client.Member;
 import io.quorate.client.QuorateException;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ class EmbeddedClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "paxos", "zab"})
+  @Tag("slow")
   void threeNodesSurviveTheLossOfEach(String protocol) {
     try (var cluster = EmbeddedCluster.builder().nodes(3).protocol(protocol).start();
         var client = cluster.connect().writingOnce()) {
@@ -38,6 +40,7 @@ class EmbeddedClusterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "paxos", "zab"})
+  @Tag("slow")
   void nodesRestartOneByOneAfterAnOutage(String protocol) {
     try (var cluster = EmbeddedCluster.builder().nodes(3).protocol(protocol).start()) {
       try (var client = cluster.connect()) {
@@ -68,6 +71,7 @@ class EmbeddedClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void directoryKeepsChangedMembersAndProtocol(@TempDir Path directory) {
     var builder = EmbeddedCluster.builder().directory(directory);
     try (var cluster = builder.start()) {

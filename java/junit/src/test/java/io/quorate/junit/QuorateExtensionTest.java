@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -90,6 +91,7 @@ class QuorateExtensionTest {
 
   /// Its lease and its group disappear between the repetitions.
   @RepeatedTest(3)
+  @Tag("slow")
   void clientOfTheClassKeepsWorking() throws InterruptedException {
     ofTheClass.groups().create("orders");
     for (var client : new QuorateClient[] {ofTheClass, ofTheClass.inGroup("orders")}) {

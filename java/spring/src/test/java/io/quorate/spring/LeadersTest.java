@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
@@ -21,6 +22,7 @@ import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 
 /// The contracts of `Candidate`, `Context` and the leader events.
+@Tag("slow")
 class LeadersTest extends Applications {
   private static final KeyRange CANDIDATES = KeyRange.prefix("quorate/election/");
   private static final List<String> HEARD = new CopyOnWriteArrayList<>();

@@ -16,9 +16,11 @@ import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegr
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// ShedLock's test kit without changes, and the promises that go beyond it.
+@Tag("full")
 class LockProviderTest extends AbstractExtensibleLockProviderIntegrationTest {
   private static final EmbeddedCluster CLUSTER = EmbeddedCluster.start();
   private static final QuorateClient CLIENT = CLUSTER.connect();

@@ -13,10 +13,12 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A killed process leaves the state of a flush, complete in all families.
+@Tag("slow")
 class RocksKillTest {
   private static final int ROUNDS = 3;
 

@@ -5,8 +5,10 @@ import io.quorate.store.engine.Engines;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RocksStoreModelTest extends StoreModelSuite {
   @TempDir private Path directory;
 

@@ -4,25 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.consensus.Protocol;
-import io.quorate.node.Protocols;
 import io.quorate.services.rpc.Consistency.Level;
+import io.quorate.simulation.Variants;
 import io.quorate.simulation.experiment.Cost.Load;
 import io.quorate.simulation.experiment.Takeover.Cause;
 import java.util.List;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The experiments confirm the known properties of each protocol.
 @ParameterizedClass
-@MethodSource("protocols")
+@Variants.OneProtocol
 @Tag("slow")
 class ExperimentsTest {
   private static final double MILLISECOND = 1e6;
@@ -31,10 +29,6 @@ class ExperimentsTest {
 
   ExperimentsTest(Protocol protocol) {
     this.protocol = protocol;
-  }
-
-  static Stream<Protocol> protocols() {
-    return Protocols.names().stream().map(Protocols::named);
   }
 
   @ParameterizedTest

@@ -23,6 +23,7 @@ class CourseTest {
 
   @ParameterizedTest
   @EnumSource(names = "FREE", mode = EnumSource.Mode.EXCLUDE)
+  @Tag("slow")
   void leadsFromAQuestionToOneLesson(Scene scene) {
     assertThat(scene.opening()).endsWith("?");
     for (var protocol : scene.protocols()) {
@@ -42,9 +43,9 @@ class CourseTest {
     }
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = "FREE", mode = EnumSource.Mode.EXCLUDE)
+  @Tag("full")
   void reachesItsLessonWithOtherSeeds(Scene scene) {
     for (var protocol : scene.protocols()) {
       for (long seed = 2; seed <= 4; seed++) {

@@ -91,9 +91,9 @@ class LabTest {
         List.of(required));
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"paxos, 4, TRANSACTIONS", "zab, 7, CHANGES"})
+  @Tag("full")
   void recordingDoesNotChangeTheRunOfASeed(String protocol, long seed, Plan.Part part) {
     var plan = shortPlan(seed, protocol, part);
     var recorder = new Recorder(0, 3_000_000, 20_000);

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.quorate.simulation.Variants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that the simulator detects deliberate bugs.
 @Tag("full")
+@Tag("mutants")
 class MutantTest {
   private static final String OURS = "io.quorate.";
   private static final String ALL = "ALL";
@@ -44,6 +47,12 @@ class MutantTest {
   static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
 
   private final MutantCompiler compiler = new MutantCompiler(ROOT);
+
+  /// A bug may show with only one protocol.
+  @BeforeAll
+  static void runAllVariants() {
+    System.setProperty(Variants.FULL, "true");
+  }
 
   private static List<Mutant> mutants() {
     var only = System.getProperty("mutants.only", ".*");

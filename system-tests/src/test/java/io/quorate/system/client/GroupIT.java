@@ -15,6 +15,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -122,6 +124,7 @@ class GroupIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void leadersSpreadAfterARollingRestart() throws Exception {
     for (int i = 0; i < 9; i++) {
       quorate.groups().create("spread-" + i, List.of("raft", "paxos", "zab").get(i % 3));

@@ -16,6 +16,7 @@ import io.quorate.client.Replicated;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
+import io.quorate.system.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -84,6 +85,7 @@ class MachineIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void survivesAKillASwitchAReplacementAndARestore() throws Exception {
     var backup = directory.resolve("backup");
     List<Long> saved;
@@ -171,7 +173,7 @@ class MachineIT {
   }
 
   /// Each copy has a heap of only 1.25 times its state.
-  @Tag("full")
+  @Tag(Suite.FULL)
   @Test
   void aLargeStateNeedsLittleMoreMemory() throws Exception {
     try (var cluster = Cluster.of(3, "machine-large").startAll()) {

@@ -13,6 +13,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.SoftwareTransaction;
 import io.quorate.client.TransactionStatus;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -363,6 +365,7 @@ class TransactionIT {
 
   /// Nodes are killed at random while money moves between groups with different protocols.
   @Test
+  @Tag(Suite.FULL)
   void sumStaysTheSameWhileNodesAreKilled() throws Exception {
     long seed = Long.getLong("bank.seed", 1);
     var random = new Random(seed);

@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Writes that take effect once, by the Java client.
 @Timeout(180)
+@Tag(Suite.FULL)
 class WriteOnceIT {
   private static final int THREADS = 4;
   private static final int KILLS = 4;

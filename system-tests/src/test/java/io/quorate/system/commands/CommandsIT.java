@@ -10,6 +10,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.Etcd;
 import io.quorate.system.Follow;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -158,6 +160,7 @@ class CommandsIT {
 
   /// Without a locale, as under cron and systemd, with and without the launcher.
   @Test
+  @Tag(Suite.FULL)
   void keysKeepTheirBytesWithoutALocale() throws Exception {
     var umlauts = List.of("$(printf 'umlaut/k\\303\\244se')", "$(printf 'umlaut/k\\303\\266se')");
     for (var quorate : List.of(Cluster.quorate(), Cluster.withoutLauncher())) {
@@ -225,6 +228,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void keepAliveRenewsUntilInterrupted() throws Exception {
     out("lease", "grant", "9", "--id=7c");
     try (var keepAlive = new Follow(command("lease", "keep-alive", "7c"))) {

@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +77,7 @@ class FailOverIT {
         "alarm list",
         "alarm disarm"
       })
+  @Execution(ExecutionMode.CONCURRENT)
   void commandSucceeds(String typed) throws Exception {
     var ran = Cluster.run(command(typed));
     assertThat(ran.exit()).as(ran.err()).isZero();

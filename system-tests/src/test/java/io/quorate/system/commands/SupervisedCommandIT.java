@@ -17,6 +17,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -77,6 +79,7 @@ class SupervisedCommandIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void lossEndsAllDescendants() throws Exception {
     try (var command = start(endpoint, 10, STUBBORN)) {
       client.delete(Delete.of(KeyRange.prefix(ByteSequence.EMPTY)));
@@ -89,6 +92,7 @@ class SupervisedCommandIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void cutOffCommandEndsBeforeTheLeaseExpires() throws Exception {
     try (var relay = new Relay(endpoint);
         var command = start(relay.endpoint(), 10, STUBBORN)) {
@@ -102,6 +106,7 @@ class SupervisedCommandIT {
 
   /// The command takes longer to end than the lease lasts, so renewals must continue.
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void signalEndsAllDescendantsBeforeTheRelease() throws Exception {
     try (var command = start(endpoint, 8, STUBBORN)) {
       ProcessHandle.of(command.pid()).orElseThrow().destroy();

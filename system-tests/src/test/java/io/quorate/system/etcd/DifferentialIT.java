@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,8 +55,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// | etcd-83 | which fault of a transaction with two is reported |
 /// | etcd-93, 117 | watches from the compacted revision, of which 3.4.23 forgets deletes |
 /// | etcd-121 | the previous value of a key that is deleted and put again in one transaction |
+@Tag(Suite.VARIANTS)
 class DifferentialIT {
-  private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
+  private static final int REQUESTS =
+      Integer.getInteger("differential.requests", Suite.size(3_000));
   private static final int WATCHES = 12;
 
   /// Lets etcd's watchers catch up before a compaction. etcd synchronizes them every 100 ms.

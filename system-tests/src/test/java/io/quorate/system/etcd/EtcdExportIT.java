@@ -21,10 +21,12 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +35,7 @@ class EtcdExportIT {
   private static final String OPEN = "authentication is off in this file";
 
   @Test
+  @Tag(Suite.FULL)
   void dataAndUsersOfEtcdReturnToIt() throws Exception {
     try (var first = new Etcd("export-trip-first");
         var cluster = Cluster.of(1, "export-trip");
@@ -96,6 +99,7 @@ class EtcdExportIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void revisionSurvivesWithoutAChangeAtIt() throws Exception {
     try (var cluster = Cluster.of(1, "export-revision").startAll()) {
       save(cluster);

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Suite;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests `etcdctl check`, which generates load and then deletes all keys with one request.
+@Tag(Suite.FULL)
 class EtcdctlCheckIT {
   private static Ran etcdctl(Cluster cluster, String... arguments) throws Exception {
     var ran = Cluster.run(EtcdTools.etcdctl(cluster.endpoints(), arguments), Duration.ofMinutes(2));

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests a three-node cluster with Debian's `etcdctl` and each protocol.
 @ParameterizedClass
 @MethodSource(Suite.PROTOCOLS)
+@Tag(Suite.VARIANTS)
 class EtcdctlIT {
   @Parameter String protocol = "";
 

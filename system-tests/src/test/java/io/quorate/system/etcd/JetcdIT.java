@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests a three-node cluster with etcd's Java client and each protocol.
 @ParameterizedClass
 @MethodSource(Suite.PROTOCOLS)
+@Tag(Suite.VARIANTS)
 class JetcdIT {
   @Parameter String protocol = "";
 

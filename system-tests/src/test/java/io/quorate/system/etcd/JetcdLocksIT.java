@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// three-node cluster with each protocol.
 @ParameterizedClass
 @MethodSource(Suite.PROTOCOLS)
+@Tag(Suite.VARIANTS)
 class JetcdLocksIT {
   @Parameter String protocol = "";
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// protocol.
 @ParameterizedClass
 @MethodSource(Suite.PROTOCOLS)
+@Tag(Suite.VARIANTS)
 class JetcdStreamsIT {
   @Parameter String protocol = "";
 

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// each protocol.
 @ParameterizedClass
 @MethodSource(Suite.PROTOCOLS)
+@Tag(Suite.VARIANTS)
 class LeaseIT {
   @Parameter String protocol = "";
 
@@ -141,6 +143,7 @@ class LeaseIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void keepAliveSurvivesTheLossOfTheLeader() throws Exception {
     int leader = cluster().awaitLeader();
     var lease = grant(4);

@@ -14,11 +14,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests a three-node cluster with `etcd3`, an npm client, and each protocol. See
 /// `src/test/node/etcd3.js`.
+@Tag(Suite.VARIANTS)
 class NodeClientIT {
   private static final Path SOURCE = Path.of("src", "test", "node");
   private static final Path DIRECTORY = Path.of("target", "node").toAbsolutePath();

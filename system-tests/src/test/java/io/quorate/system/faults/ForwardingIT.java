@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class ForwardingIT {
   }
 
   @Test
-  @Tag("full")
+  @Tag(Suite.FULL)
   void ownerWorksThroughANodeThatLacksTheHome(@TempDir Path directory) throws Exception {
     try (var cluster = Cluster.of(1, "forwarding", "--catch-up-rate=4194304").startAll()) {
       cluster.command("group", "create", "shop").success();

@@ -8,13 +8,16 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A leader whose disk hangs is replaced, and follows again when the disk works.
+@Tag(Suite.FULL)
 class HangIT {
   /// @param bytes size of a value. The journal's thread writes large values. If flushes take less
   ///   than a millisecond, the node's loop writes small ones itself and then blocks

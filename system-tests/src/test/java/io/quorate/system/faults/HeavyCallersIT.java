@@ -32,6 +32,7 @@ import io.quorate.server.rpc.BytesMarshaller;
 import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -48,6 +49,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -184,6 +186,7 @@ class HeavyCallersIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void eachHeavyRequestIsAnswered() throws Exception {
     for (var request : (Iterable<HeavyRequest>) HeavyRequest.all()::iterator) {
       var json = json(request);

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// may be lost, no linearizable read may be stale, and all nodes must end with equal data.
 ///
 /// `-Dkill.seconds=600` runs longer, and `-Dkill.seed=N` repeats the random choices of a run.
+@Tag(Suite.FAULTS)
 class KillIT {
   private static final int SECONDS = Integer.getInteger("kill.seconds", 10);
 
@@ -31,7 +33,7 @@ class KillIT {
   private final AtomicInteger kills = new AtomicInteger();
 
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
+  @MethodSource(Suite.PROTOCOLS)
   void acknowledgedWritesSurvive(String protocol) throws Exception {
     System.out.println("kill test of " + protocol + ": seed " + seed + ", " + SECONDS + " s");
     var flags =

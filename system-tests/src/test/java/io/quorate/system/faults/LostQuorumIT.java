@@ -9,10 +9,12 @@ import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Trees;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Recovers a cluster from one node with `--force-new-cluster`.
@@ -49,6 +51,7 @@ class LostQuorumIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void oneOfThreeNodesKeepsAllGroupsAndTheClusterGrowsAgain() throws Exception {
     try (var cluster = Cluster.of(3, "lost-quorum", "--protocol=paxos").startAll()) {
       List<List<String>> written;

@@ -52,6 +52,7 @@ class MemberChangesIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void clusterGrowsFromOneToFiveNodesAndBack() throws Exception {
     try (var cluster = Cluster.of(1, "grow", "--protocol=paxos", SMALL_LOG).startAll();
         var load = new CheckedLoad(cluster, WRITERS, 1)) {
@@ -67,6 +68,7 @@ class MemberChangesIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void allNodesAreReplacedAroundASwitchAndTheLeaderIsRemoved() throws Exception {
     try (var cluster = Cluster.of(3, "replace", SMALL_LOG).startAll();
         var load = new CheckedLoad(cluster, WRITERS, 2)) {

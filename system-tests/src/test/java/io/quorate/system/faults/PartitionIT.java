@@ -3,7 +3,9 @@ package io.quorate.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.PrivateNetwork;
+import io.quorate.system.Suite;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Links between real processes fail at random while clients commit transactions across groups with
@@ -12,6 +14,8 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dpartition.seconds=600` runs longer, and `-Dpartition.seed=N` repeats the random choices of a
 /// run.
+@Tag(Suite.FULL)
+@Tag(Suite.FAULTS)
 class PartitionIT {
   private static final int SECONDS = Integer.getInteger("partition.seconds", 30);
 

@@ -12,6 +12,7 @@ import io.quorate.server.tls.CertificateDirectory;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.DebianPrograms;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +63,7 @@ class MonitoringIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void queriesFindTheMetricsOfRealNodes() throws Exception {
     try (var cluster = Cluster.of(3, "monitoring", certificateFlags()).startAll()) {
       startPrometheus(cluster);

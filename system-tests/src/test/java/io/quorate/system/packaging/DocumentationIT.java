@@ -7,6 +7,7 @@ import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compiles the Java examples of the documentation as Java 17 and runs them in their order, with
 /// the client's jar as the only library.
+@Tag(Suite.FULL)
 class DocumentationIT {
   private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
   private static final Path DOCS = Path.of("..", "docs");

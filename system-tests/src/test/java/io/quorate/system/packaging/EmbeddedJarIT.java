@@ -7,6 +7,7 @@ import io.quorate.server.disk.Trees;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
+import io.quorate.system.Suite;
 import io.quorate.system.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs a program with the jar of embedded clusters, and with only the dependencies of that jar.
@@ -98,6 +100,7 @@ class EmbeddedJarIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void nodesRunInAChildProcessOnOlderJavaAndEndWithTheProgram() throws Exception {
     var older = olderJavas();
     if (older.isEmpty()) {

@@ -9,6 +9,7 @@ import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.Follow;
+import io.quorate.system.Suite;
 import io.quorate.system.sources.Markdown;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,9 +22,10 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Tests the result of `mvn package` in an environment that has only a JDK 25.
+/// Tests the result of `mvn package -Pdist` in an environment that has only a JDK 25.
 class PackageIT {
   private static final Path PLACE = Path.of("target", "it", "package").toAbsolutePath();
   private static final Path HOME = PLACE.resolve(Built.PACKAGE);
@@ -200,6 +202,7 @@ class PackageIT {
 
   /// The log says that it warmed up, but has no lines of the nodes used for that.
   @Test
+  @Tag(Suite.FULL)
   void warmsUpBeforeServing() throws Exception {
     var printed = serve("warm", Map.of("QUORATE_WARM_UP", "1s"));
     assertThat(printed).filteredOn(line -> line.contains("warmed up with")).hasSize(1);
@@ -209,6 +212,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void archiveOfAnotherJvmIsIgnored() throws Exception {
     var archive = HOME.resolve("lib/server.aot");
     var whole = PLACE.resolve("server.aot.whole");
@@ -255,6 +259,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void newerJavaRunsANodeWithPlainOptions() throws Exception {
     var log = PLACE.resolve("plain.log");
     var printed = serve("plain", javaOfVersion("26-ea", "-Xlog:arguments:file=" + log));
@@ -269,6 +274,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void manyCoresGetTheParallelCollectorUnlessAnotherIsChosen() throws Exception {
     var options = "-XX:ActiveProcessorCount=16 -Xlog:gc:stderr";
 

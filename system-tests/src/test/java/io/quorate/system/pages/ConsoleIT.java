@@ -22,6 +22,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -278,6 +280,7 @@ class ConsoleIT {
 
   @Test
   @Order(Integer.MAX_VALUE - 1)
+  @Tag(Suite.FULL)
   void pageSaysWhenItsNodeIsCutOffOrLost() throws Exception {
     var third = nameOf(3);
     page.open("cluster");

@@ -6,15 +6,18 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.server.local.LocalMember;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
 import io.quorate.system.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Follows `docs/security.md` from its ten lines to an open console, and manages users there.
+@Tag(Suite.FULL)
 class SafeConsoleIT {
   private static final Pattern SCRIPT = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 

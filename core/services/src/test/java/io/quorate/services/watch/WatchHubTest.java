@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -574,6 +575,7 @@ class WatchHubTest {
 
   /// A watcher that is almost synced needs only one replay, although others need many.
   @Test
+  @Tag("slow")
   void watcherFarBehindDelaysNoOther() {
     var keys = IntStream.range(0, 100).mapToObj("k%02d"::formatted).toList();
     for (int i = 0; i < 2_500; i++) {
@@ -597,6 +599,7 @@ class WatchHubTest {
   /// Random clients, start revisions and worker delays.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  @Tag("slow")
   void everyWatcherGetsAllEventsOnceAndInOrder(long seed) {
     var random = new Random(seed);
     record Watch(Client client, Watcher watcher, long from) {}

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -317,6 +318,7 @@ class PendingDeletesTest {
 
   /// Long keys reach the limit of a command sooner than many keys do.
   @Test
+  @Tag("slow")
   void limitsHoldOnlyIfALaterOperationUsesTheRange() throws Exception {
     int length = (int) WriteLimits.MAX_TAKEN_OVER_BYTES / 2;
     for (var in : List.of(store, whole)) {

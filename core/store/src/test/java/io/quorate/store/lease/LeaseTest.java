@@ -20,6 +20,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.request.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTest {
@@ -208,6 +209,7 @@ class LeaseTest {
   }
 
   @Test
+  @Tag("slow")
   void revokeMayExceedTheLimitOfADelete() throws Exception { // etcd-157
     store.grant(3, 60);
     var puts = new ArrayList<Bytes>();

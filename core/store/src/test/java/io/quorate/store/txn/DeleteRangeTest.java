@@ -9,6 +9,7 @@ import io.quorate.store.StoreHarness;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.WriteLimits;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeleteRangeTest {
@@ -70,6 +71,7 @@ class DeleteRangeTest {
   }
 
   @Test
+  @Tag("slow")
   void largestAllowedDeleteTakesOneRevision() throws Exception {
     store.fill("many-", WriteLimits.MAX_CHANGES - 4);
     long before = store.store.revision();
@@ -81,6 +83,7 @@ class DeleteRangeTest {
   }
 
   @Test
+  @Tag("slow")
   void largerDeleteTakesOneRevisionFromItsFeatureLevelOn() throws Exception {
     store.entry(StoreHarness.raiseLevel(FeatureLevel.LARGE_DELETES.number()));
     store.fill("many-", WriteLimits.MAX_CHANGES);
@@ -113,6 +116,7 @@ class DeleteRangeTest {
   }
 
   @Test
+  @Tag("slow")
   void longKeysCountByTheirBytes() throws Exception {
     var half = (int) WriteLimits.MAX_TAKEN_OVER_BYTES / 2;
     for (var last : new String[] {"x", "y"}) {
