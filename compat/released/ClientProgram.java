@@ -1,11 +1,15 @@
 import io.quorate.client.ByteSequence;
+import io.quorate.client.Codec;
 import io.quorate.client.Comparison;
 import io.quorate.client.Delete;
 import io.quorate.client.Event;
 import io.quorate.client.Found;
+import io.quorate.client.GroupOptions;
 import io.quorate.client.KeyRange;
 import io.quorate.client.LeaseListener;
 import io.quorate.client.LockListener;
+import io.quorate.client.Machine;
+import io.quorate.client.MachineType;
 import io.quorate.client.Put;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
@@ -14,6 +18,9 @@ import io.quorate.client.Transaction;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +86,40 @@ public final class ClientProgram {
       check("leader", elected.get(20, TimeUnit.SECONDS), election.leader().orElseThrow().token());
     }
     client.groups().delete("program");
+  }
+
+  private static final class Sum implements Machine<Long, Long> {
+    private long value;
+
+    @Override
+    public Long apply(Long step, Context context) {
+      value += step;
+      return value;
+    }
+
+    @Override
+    public void save(DataOutputStream out) throws IOException {
+      out.writeLong(value);
+    }
+
+    @Override
+    public void load(DataInputStream in) throws IOException {
+      value = in.readLong();
+    }
+  }
+
+  /** A machine, and the options of its group. */
+  private static void replicate(QuorateClient client) {
+    client.groups().create("sum", "paxos", GroupOptions.NONE.quota(100 << 20));
+    try (var sum = client.replicate("sum", MachineType.of("sum", Sum::new, Codec.LONG))) {
+      sum.apply(2L);
+      check("answer", 5L, sum.submit(3L).join());
+      check("read", 5L, sum.read(machine -> machine.value));
+    }
+    var usage = client.groups().listUsage();
+    check("quota", true, usage.stream().anyMatch(group -> group.quotaBytes() == 100 << 20));
+    check("placement", 1, client.membership().placement().nodes().size());
+    client.groups().delete("sum");
   }
 
   public static void main(String[] endpoints) throws Exception {
@@ -162,6 +203,7 @@ public final class ClientProgram {
 
       check("deleted", 2L, client.delete(Delete.of(all).previous(true)).deleted());
       coordinate(client);
+      replicate(client);
       var snapshot = new ByteArrayOutputStream();
       var taken = client.maintenance().snapshot((piece, remaining) -> snapshot.write(piece));
       check("snapshot", (long) snapshot.size(), taken.bytes());

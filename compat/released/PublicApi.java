@@ -1,5 +1,7 @@
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
 /// supertype.
 public final class PublicApi {
   private static final String API_CLASS =
-      "io/quorate/(client|embedded|junit|spring)/[\\w$]+\\.class";
+      "io/quorate/(client|embedded|junit|testing|spring|spring/test)/[\\w$]+\\.class";
   private static final String PROPERTIES = "META-INF/spring-configuration-metadata.json";
 
   private PublicApi() {}
@@ -28,6 +30,13 @@ public final class PublicApi {
       try (var jar = new JarFile(path)) {
         lines.addAll(properties(jar));
         for (var entry : jar.stream().filter(each -> each.getName().matches(API_CLASS)).toList()) {
+          // Other classes may need libraries that only the application brings.
+          if (!ClassFile.of()
+              .parse(jar.getInputStream(entry).readAllBytes())
+              .flags()
+              .has(AccessFlag.PUBLIC)) {
+            continue;
+          }
           var name = entry.getName().replace(".class", "").replace('/', '.');
           var type = Class.forName(name, false, ClassLoader.getSystemClassLoader());
           if (isPublic(type)) {

@@ -210,11 +210,11 @@ class PlacementIT {
         .nodeId();
   }
 
-  private static int[] votersOf(Cluster cluster, String group) {
+  static int[] votersOf(Cluster cluster, String group) {
     try (var client = cluster.connect()) {
       var placement = client.membership().placement();
       var voters = placement.group(group).orElseThrow().voters();
-      return IntStream.rangeClosed(1, NODES)
+      return IntStream.rangeClosed(1, cluster.size())
           .filter(node -> voters.contains(idOf(placement, node)))
           .toArray();
     }

@@ -21,27 +21,35 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that this build opens data of released versions and runs programs compiled against their
 /// client. `compat/released/write` created the files.
+@Tag(Suite.VARIANTS)
 class ReleasedDataIT {
   private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
+  private static final String LAST_RELEASE = "9663916";
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final Path SCRIPTS = Path.of("../compat/released").toAbsolutePath();
 
+  /// The files of the last release, or of all in a full run.
   private static List<Path> files(String ending) throws IOException {
-    try (var files = Files.walk(RELEASED)) {
+    return files(Suite.isFull() ? RELEASED : RELEASED.resolve(LAST_RELEASE), ending);
+  }
+
+  private static List<Path> files(Path directory, String ending) throws IOException {
+    try (var files = Files.walk(directory)) {
       var found = files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
       assertThat(found).isNotEmpty();
       return found;
     }
   }
 
-  /// At least one for each release and protocol.
+  /// At least one for each protocol.
   static Stream<Path> dataDirectories() throws IOException {
     return Suite.isFull()
         ? Stream.concat(files("-TERM.tar.gz").stream(), files("-KILL.tar.gz").stream())
@@ -95,6 +103,9 @@ class ReleasedDataIT {
       var flags =
           members.get(node - 1).flags(members, "released-" + net, directory.resolve("n" + node));
       flags.add("--warm-up=0s");
+      if (Files.exists(directory.resolve("zone"))) {
+        flags.add("--zone=" + Files.readString(directory.resolve("zone")).strip() + node);
+      }
       cluster.startWith(node, flags.toArray(String[]::new));
     }
     return members.stream().map(LocalMember::endpoint).toList();
@@ -111,6 +122,7 @@ class ReleasedDataIT {
 
   /// The lost node never publishes the feature level that changes of members need.
   @Test
+  @Tag(Suite.FULL)
   void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
     var directory = unpack(Path.of("src/test/resources/released/adb7fa1/raft-3-TERM.tar.gz"));
     var expected = Files.readAllLines(directory.resolve("expected"));
@@ -157,6 +169,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void defragmentationMovesOldValuesToFiles() throws Exception {
     var directory = unpack(RELEASED.resolve("3f81653/raft-1-KILL.tar.gz"));
     var expected = new ArrayList<>(strip(Files.readAllLines(directory.resolve("expected"))));
@@ -203,6 +216,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void erasAndUsersAreKeptAndALargeDeleteIsFinished() throws Exception {
     for (var archive : files("changed-3-deleting.tar.gz")) {
       try (var cluster = Cluster.of(3, "released/changed")) {
@@ -223,6 +237,30 @@ class ReleasedDataIT {
       try (var cluster = Cluster.of(1, "released/restored-users")) {
         restore(cluster, unpack(archive));
         RecordedChanges.checkKeysAndRights(List.of(cluster.endpoint(1)));
+      }
+    }
+  }
+
+  /// The nodes were killed. Each group is read through the drained node, which forwards the calls.
+  @Test
+  void placedGroupsKeepValueFilesMachinesAndOwners() throws Exception {
+    for (var archive : files("placed-4-killed.tar.gz")) {
+      var directory = unpack(archive);
+      assertThat(directory).isDirectoryRecursivelyContaining("glob:**.values");
+      try (var cluster = Cluster.of(4, "released/placed")) {
+        var endpoints = start(cluster, directory);
+        RecordedPlacement.checkMap(endpoints);
+        RecordedPlacement.checkGroups(endpoints.subList(3, 4));
+      }
+    }
+  }
+
+  @Test
+  void backupOfPlacedGroupsIsRestored() throws Exception {
+    for (var archive : files("placed-backup.tar.gz")) {
+      try (var cluster = Cluster.of(1, "released/restored-placed")) {
+        restore(cluster, unpack(archive));
+        RecordedPlacement.checkGroups(List.of(cluster.endpoint(1)));
       }
     }
   }
@@ -274,19 +312,23 @@ class ReleasedDataIT {
   @Test
   void artifactsKeepTheirPublicApi() throws Exception {
     var starter = Built.jar("java/spring/target", "spring-boot-starter");
+    var springTest = Built.jar("java/spring-test/target", "spring-boot-test");
     var today =
         run(
             JAVA,
             "-cp",
             System.getProperty("java.class.path")
-                + ":%s:%s"
-                    .formatted(starter, Files.readString(starter.resolveSibling("libraries"))),
+                + ":%s:%s:%s"
+                    .formatted(
+                        springTest, starter, Files.readString(starter.resolveSibling("libraries"))),
             SCRIPTS.resolve("PublicApi.java").toString(),
             Built.jar("java/client/target", "client-core").toString(),
             Built.jar("java/embedded/target", "embedded").toString(),
             Built.jar("java/junit/target", "junit").toString(),
+            Built.jar("java/testing/target", "testing").toString(),
+            springTest.toString(),
             starter.toString());
-    for (var released : files("public-api.txt")) {
+    for (var released : files(RELEASED, "public-api.txt")) {
       var missing = new ArrayList<>(Files.readAllLines(released));
       assertThat(missing).isNotEmpty();
       missing.removeAll(today.lines().toList());
