@@ -302,6 +302,12 @@ public final class Cluster implements AutoCloseable {
     nodes.kill(node - 1);
   }
 
+  /// @param name such as `STOP` or `CONT`
+  public void signal(int node, String name) throws IOException, InterruptedException {
+    long pid = machine(node).process().process().pid();
+    run(List.of("sh", "-c", "kill -%s %s".formatted(name, pid))).success();
+  }
+
   /// SIGTERM.
   ///
   /// @return the exit code

@@ -47,6 +47,11 @@ public final class EtcdTools {
     return built("etcdutl").orElseThrow(() -> Tools.missing("etcdutl", REMEDY));
   }
 
+  /// The program that lets the model of etcd's robustness tests check a cluster.
+  public static synchronized Path judge() {
+    return built("judge").orElseThrow(() -> Tools.missing("judge", REMEDY));
+  }
+
   /// Debian 12 has 3.4.
   public static Path etcdOfDebian() {
     return DebianPrograms.find("etcd", "etcd-server");

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A network with links that fail on demand. Each of its three hosts is a network namespace, and a
+/// A network with links that fail on demand. Each of its four hosts is a network namespace, and a
 /// bridge joins them with the program that uses them.
 ///
 /// That program runs in namespaces of its own, for processes and mounts too. The kernel removes
 /// them with everything in them when the program ends, even if it is killed. Their addresses are
 /// invisible outside.
 public final class PrivateNetwork {
-  private static final int HOSTS = 3;
+  private static final int HOSTS = 4;
 
   private static final String SET_UP =
       """
@@ -25,7 +25,7 @@ public final class PrivateNetwork {
       ip link add name bridge0 type bridge
       ip addr add 10.0.0.254/24 dev bridge0
       ip link set bridge0 up
-      for i in 1 2 3; do
+      for i in 1 2 3 4; do
         ip netns add host$i
         ip link add port$i type veth peer name eth0 netns host$i
         ip link set port$i master bridge0 up
@@ -94,6 +94,16 @@ public final class PrivateNetwork {
     run("ip link set port%d down", host);
   }
 
+  /// Breaks all links between a host and the other hosts. The program still reaches it.
+  public static void isolate(int host) {
+    for (int other = 1; other <= HOSTS; other++) {
+      if (other != host) {
+        run("ip -n host%d route add blackhole " + address(other), host);
+        run("ip -n host%d route add blackhole " + address(host), other);
+      }
+    }
+  }
+
   /// The host still sends, but receives nothing.
   public static void deafen(int host) {
     run("tc qdisc replace dev port%d root " + FAIL, host);
@@ -117,6 +127,7 @@ public final class PrivateNetwork {
       run("tc -n host%d qdisc replace dev eth0 root " + WORK, host);
       run("tc qdisc replace dev port%d root " + WORK, host);
       run("ip link set port%d up", host);
+      run("ip -n host%d route flush type blackhole", host);
     }
   }
 
