@@ -27,6 +27,9 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class Cluster implements AutoCloseable {
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  /// How long a JVM may need until its first line. An overloaded host takes half a minute.
+  private static final Duration START_TIME = Duration.ofMinutes(3);
+
   /// How a node starts.
   private static final class Launch {
     List<String> runner = List.of();
@@ -273,10 +276,16 @@ public final class Cluster implements AutoCloseable {
     awaitLog(node, "ready to serve client requests");
   }
 
-  /// Waits until the node has logged a text since its last start.
+  /// Waits until the node has logged a text since its last start. [#PATIENCE] begins with its first
+  /// line, because the time before that depends only on the load of the host.
   public void awaitLog(int node, String text) {
     var launch = launch(node);
     try {
+      Awaitility.await()
+          .atMost(START_TIME)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> !isUp(node) || log(node).length() > launch.logged);
       Awaitility.await()
           .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(20))
