@@ -49,6 +49,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -203,8 +204,9 @@ class HeavyCallersIT {
     }
   }
 
-  /// Together they are larger than the heap, and each waits for its password to be checked.
-  @Test
+  /// Together they are larger than the heap, and each waits for its password to be checked. Read
+  /// buffers that are not counted exhaust the direct memory, but seldom in the first round.
+  @RepeatedTest(4)
   void largeLoginsAreRefused() {
     var login = AuthenticateRequest.newBuilder().setName("user").setPassword("x".repeat(1_000_000));
     var request = Bytes.of(login.build().toByteArray());
