@@ -100,7 +100,7 @@ final class Connection {
       sending.clear();
       unacknowledged.clear();
       early.clear();
-      open.forEach(End::onClosed);
+      open.forEach(call -> call.end(Call.Receiver::onBroken));
     }
   }
 
@@ -269,7 +269,7 @@ final class Connection {
           incomplete = null;
           requireNonNull(receiver).onMessage(message);
         }
-        case CALL -> onClosed();
+        case CALL -> end(Call.Receiver::onClosed);
       }
     }
 
@@ -281,10 +281,10 @@ final class Connection {
       return incomplete;
     }
 
-    void onClosed() {
+    void end(Consumer<Call.Receiver> event) {
       if (calls.remove(number) != null) {
         dropQueued();
-        requireNonNull(receiver).onClosed();
+        event.accept(requireNonNull(receiver));
       }
     }
   }

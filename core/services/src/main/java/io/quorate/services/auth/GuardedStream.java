@@ -180,11 +180,20 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
   @Override
   public void onCancel() {
+    end(StreamRpc.Requests::onCancel);
+  }
+
+  @Override
+  public void onInterrupted() {
+    end(StreamRpc.Requests::onInterrupted);
+  }
+
+  private void end(Consumer<StreamRpc.Requests> event) {
     var requests = service;
     close();
     service = null;
     if (requests != null) {
-      requests.onCancel();
+      event.accept(requests);
     }
   }
 
@@ -204,7 +213,7 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
       gate.audit(method, metadata, Bytes.EMPTY, caller, error.code());
       close();
       client.fail(error.code(), error.text());
-      onCancel();
+      onInterrupted();
     }
   }
 

@@ -43,6 +43,10 @@ final class LeaseTie implements StreamRpc.Requests {
     }
   }
 
+  /// The client may still trust its lease, so the lease has to expire.
+  @Override
+  public void onInterrupted() {}
+
   @Override
   public void onEnd() {}
 

@@ -11,6 +11,7 @@ import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one call that another node has forwarded, like that of a client.
@@ -60,7 +61,7 @@ public final class ForwardedServer implements Call.Receiver {
     } catch (MalformedException e) {
       node.log("dropped a forwarded call: " + e.getMessage());
       call.close();
-      onClosed();
+      onBroken();
     }
   }
 
@@ -104,12 +105,21 @@ public final class ForwardedServer implements Call.Receiver {
 
   @Override
   public void onClosed() {
+    abandon(StreamRpc.Requests::onCancel);
+  }
+
+  @Override
+  public void onBroken() {
+    abandon(StreamRpc.Requests::onInterrupted);
+  }
+
+  private void abandon(Consumer<StreamRpc.Requests> event) {
     var service = requests;
     isCancelled = true;
     isOver = true;
     requests = null;
     if (service != null) {
-      service.onCancel();
+      event.accept(service);
     } else if (cancel != null) {
       cancel.run();
     }
