@@ -279,6 +279,56 @@ class GroupRecoveryTest {
     return survivor;
   }
 
+  /// The old voters reach all nodes, but cannot catch up with `default`.
+  private void assertOldVotersServeNothingOld(List<Site> old) {
+    var acknowledged = new ArrayList<String>();
+    var reads = new ArrayList<AdminCall<RangeResponse>>();
+    for (int i = 0; i < 20; i++) {
+      for (var site : old) {
+        var key = "late%s-%s".formatted(i, site.host.id());
+        var put = calls.put(site, "a", key, "");
+        put.whenOver(() -> {
+          if (put.isDone()) {
+            acknowledged.add(key);
+          }
+        });
+        reads.add(calls.readAll(site, "a"));
+      }
+      scenario.world.run(SECOND / 4);
+    }
+    assertThat(directory(old.getFirst()).numberOf("a")).hasValue(GROUP_A);
+    assertThat(scenario.keys(with(RECOVERED).getFirst(), "a")).containsAll(acknowledged);
+    assertThat(reads)
+        .filteredOn(AdminCall::isDone)
+        .allMatch(read -> read.response().getHeader().getRevision() > BUMP);
+  }
+
+  @Test
+  void oldVotersThatRestartServeNothingOld() {
+    place(3, 3);
+    var old = lose(GROUP_A, 1);
+    recover("a");
+    running().forEach(site -> scenario.withhold(site, Node.DEFAULT_GROUP));
+    old.forEach(site -> site.host.switchOn());
+    assertOldVotersServeNothingOld(old);
+  }
+
+  /// Their links have stayed open, so they get no hello.
+  @Test
+  void oldVotersThatWerePausedServeNothingOld() {
+    place(3, 3);
+    var old = with(GROUP_A).subList(1, 3);
+    long end = scenario.world.timeline().now() + 20 * SECOND;
+    for (var site : old) {
+      scenario.withhold(site, Node.DEFAULT_GROUP);
+    }
+    scenario.world.run(SECOND / 10);
+    old.forEach(site -> site.host.pause(20 * SECOND));
+    recover(with(GROUP_A).getFirst(), of("a")).response();
+    scenario.world.run(end + SECOND / 5 - scenario.world.timeline().now());
+    assertOldVotersServeNothingOld(old);
+  }
+
   @Test
   void oldReplicasThatReturnAreDeleted() {
     place(3, 3);

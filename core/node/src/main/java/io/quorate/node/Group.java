@@ -14,6 +14,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
+import io.quorate.node.peers.KnownGroups;
 import io.quorate.node.peers.Network;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
@@ -28,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,6 +50,9 @@ public final class Group<R> {
 
     /// The group's replica has fallen asleep or woken up.
     void onSleepChange();
+
+    /// Another node has said which groups exist.
+    void onExisting(KnownGroups groups);
   }
 
   /// Opens the group's replica.
@@ -331,8 +336,13 @@ public final class Group<R> {
   }
 
   void sendToOthers(GroupMessage message) {
+    sendToOthers(message, _ -> true);
+  }
+
+  /// @param isMeant chooses among the nodes of the other members
+  void sendToOthers(GroupMessage message, LongPredicate isMeant) {
     for (var member : replica.era().members()) {
-      if (!member.equals(self)) {
+      if (!member.equals(self) && isMeant.test(member.node())) {
         sender.send(member, message);
       }
     }
@@ -471,6 +481,7 @@ public final class Group<R> {
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Ping _ -> replica.wake();
       case GroupMessage.Leading(long groups) -> ledGroups.put(from.node(), groups);
+      case GroupMessage.Existing(var groups) -> sender.onExisting(groups);
       case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);

@@ -10,6 +10,7 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.Hello;
+import io.quorate.node.peers.KnownGroups;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -87,6 +88,9 @@ sealed interface GroupMessage {
   /// The number of groups that the sender leads. Sent in the group `default`.
   record Leading(long groups) implements GroupMessage {}
 
+  /// Tells a node that was down which groups are deleted. Sent in the group `default`.
+  record Existing(KnownGroups groups) implements GroupMessage {}
+
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
@@ -110,6 +114,7 @@ sealed interface GroupMessage {
       case AskActivity _ -> 20;
       case Activity _ -> 21;
       case Leading _ -> 23;
+      case Existing _ -> 24;
     };
   }
 
@@ -163,6 +168,7 @@ sealed interface GroupMessage {
             case AskTransfer(long node) -> out.u64(node);
             case AskActivity(long number) -> out.varint(number);
             case Leading(long groups) -> out.varint(groups);
+            case Existing(var groups) -> KnownGroups.CODEC.write(groups, out);
             case Activity(long number, var report) -> {
               out.varint(number);
               out.bytes(report);
@@ -207,6 +213,7 @@ sealed interface GroupMessage {
             case 20 -> new AskActivity(in.count());
             case 21 -> new Activity(in.count(), in.bytes());
             case 23 -> new Leading(in.count());
+            case 24 -> new Existing(KnownGroups.CODEC.read(in));
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

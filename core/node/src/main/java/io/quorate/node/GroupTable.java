@@ -9,6 +9,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
+import io.quorate.node.peers.KnownGroups;
 import io.quorate.replica.ImageLimits;
 import io.quorate.replica.JournalHistory;
 import io.quorate.replica.Liveness;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The groups of a node: opens their replicas, knows which are awake, and deletes their data.
@@ -91,6 +94,8 @@ public final class GroupTable<R> {
 
   private @Nullable Group<R> ofDefault;
   private boolean isWithheld;
+  private KnownGroups known = KnownGroups.NONE;
+  private IntConsumer fenceListener = _ -> {};
 
   GroupTable(
       Owner node, Node.Settings settings, Node.Ports ports, Node.StateMachines<R> stateMachines) {
@@ -119,9 +124,13 @@ public final class GroupTable<R> {
   /// @param own the replica of `default`
   /// @param era the era with which it begins, unless the journal knows it
   void openAll(ReplicaId own, Era era) throws DamageException {
-    var known = histories.remove(Node.DEFAULT_GROUP);
+    var journaled = histories.remove(Node.DEFAULT_GROUP);
     ofDefault =
-        add(Node.DEFAULT_GROUP, own, known == null ? emptyHistory(Node.DEFAULT_GROUP) : known, era);
+        add(
+            Node.DEFAULT_GROUP,
+            own,
+            journaled == null ? emptyHistory(Node.DEFAULT_GROUP) : journaled,
+            era);
     for (var each : histories.entrySet()) {
       var history = each.getValue();
       var last = history.era();
@@ -141,7 +150,7 @@ public final class GroupTable<R> {
   public Group<R> begin(int number, Era firstEra) throws DamageException {
     var made = add(number, new ReplicaId(node.id(), 1), emptyHistory(number), firstEra);
     made.replica().requireOrigin(firstEra.origin());
-    made.replica().withhold(isWithheld);
+    made.replica().withhold(withholds(made));
     made.replica().begin();
     return made;
   }
@@ -153,7 +162,7 @@ public final class GroupTable<R> {
   public Group<R> join(int number, ReplicaId own, Era era) throws DamageException {
     var history = JournalHistory.ofJoining(settings.protocols().apply(number), own.era());
     var made = add(number, own, history, era);
-    made.replica().withhold(isWithheld);
+    made.replica().withhold(withholds(made));
     made.replica().join(deleted.get(number));
     return made;
   }
@@ -208,6 +217,47 @@ public final class GroupTable<R> {
     }
   }
 
+  // Groups that other nodes know to be deleted
+
+  KnownGroups known() {
+    return known;
+  }
+
+  /// Takes the groups of this node's directory or of another one, and fences the replicas of
+  /// deleted groups. Such a replica takes no part and serves no call, until the directory retires
+  /// it. Otherwise the returning voters of a recovered group would form a quorum.
+  public void learn(KnownGroups more) {
+    int deletions = known.deletions();
+    known = known.with(more);
+    if (known.deletions() == deletions) {
+      return;
+    }
+    tellDeletions(node::isDown); // a paused node reads this before it goes on
+    for (var group : groups) {
+      if (known.isDeleted(group.number())) {
+        group.replica().withhold(true);
+        group.stop();
+        fenceListener.accept(group.number());
+      }
+    }
+  }
+
+  /// Sets who ends the streams of a replica that is fenced. It may hear of one several times.
+  public void onFenced(IntConsumer listener) {
+    fenceListener = listener;
+  }
+
+  /// Tells some nodes which groups are deleted. A node that connects anew hears it in the hello.
+  void tellDeletions(LongPredicate isMeant) {
+    if (known.deletions() > 0) {
+      ofDefault().sendToOthers(new GroupMessage.Existing(known), isMeant);
+    }
+  }
+
+  private boolean withholds(Group<R> group) {
+    return isWithheld || known.isDeleted(group.number());
+  }
+
   private Group<R> add(int number, ReplicaId id, JournalHistory history, Era era)
       throws DamageException {
     require(
@@ -231,6 +281,9 @@ public final class GroupTable<R> {
     onChange();
     if (number != Node.DEFAULT_GROUP) {
       node.onOtherGroup();
+    }
+    if (known.isDeleted(number)) {
+      made.stop(); // a lagging directory has just reached its creation
     }
     return made;
   }
@@ -291,6 +344,11 @@ public final class GroupTable<R> {
     }
 
     @Override
+    public void onExisting(KnownGroups existing) {
+      learn(existing);
+    }
+
+    @Override
     public void onSleepChange() {
       isAwakeCurrent = false;
     }
@@ -339,7 +397,7 @@ public final class GroupTable<R> {
   void withhold(boolean isWithheldNow) {
     if (isWithheld != isWithheldNow) {
       isWithheld = isWithheldNow;
-      groups.forEach(each -> each.replica().withhold(isWithheldNow));
+      groups.forEach(each -> each.replica().withhold(withholds(each)));
     }
   }
 

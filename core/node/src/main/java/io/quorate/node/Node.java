@@ -23,6 +23,7 @@ import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Handshake;
 import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.Join;
+import io.quorate.node.peers.KnownGroups;
 import io.quorate.node.peers.Members;
 import io.quorate.node.peers.Network;
 import io.quorate.node.peers.PeerDisks;
@@ -300,6 +301,9 @@ public final class Node<R> implements Scheduler {
 
   private void onLiveness(long node, boolean isDown) {
     leaderSpread.onLivenessChange();
+    if (!isDown) {
+      groups.tellDeletions(other -> other == node);
+    }
     for (var each : groups()) {
       if (isDown) {
         each.replica().onNodeDown(node);
@@ -333,6 +337,16 @@ public final class Node<R> implements Scheduler {
     @Override
     public long featureLevel() {
       return group().replica().featureLevel();
+    }
+
+    @Override
+    public KnownGroups knownGroups() {
+      return groups.known();
+    }
+
+    @Override
+    public void learn(KnownGroups known) {
+      groups.learn(known);
     }
 
     @Override

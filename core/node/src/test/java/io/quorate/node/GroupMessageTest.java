@@ -11,10 +11,12 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.peers.Hello;
+import io.quorate.node.peers.KnownGroups;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +43,7 @@ class GroupMessageTest {
                   new GroupMessage.AskPositions(7),
                   new GroupMessage.AskActivity(8),
                   new GroupMessage.Leading(12),
+                  new GroupMessage.Existing(new KnownGroups(5, new TreeSet<>(List.of(1, 4)))),
                   new GroupMessage.Activity(8, Bytes.utf8("a report")),
                   new GroupMessage.Positions(7, new TreeMap<>(Map.of(1L, 300L, 9L, 0L))),
                   new GroupMessage.Report(6, new NodeReport(1, 2, 3)),

@@ -45,6 +45,11 @@ public final class Handshake {
     /// The feature level of the group `default`.
     long featureLevel();
 
+    KnownGroups knownGroups();
+
+    /// Takes what another node of the cluster knows, before the link to it is used.
+    void learn(KnownGroups groups);
+
     Join.Answer onJoin(Join join);
 
     /// See [FoundingGuard#isExpectedElsewhere].
@@ -138,7 +143,8 @@ public final class Handshake {
         disks.starts(),
         disks.isReplaced(to),
         Hello.KINDS,
-        new Hello.Situation(peers.ownUrls(), node.hasBegun(), peers.boundDisk(to)));
+        new Hello.Situation(
+            peers.ownUrls(), node.hasBegun(), peers.boundDisk(to), node.knownGroups()));
   }
 
   // Hellos from other nodes
@@ -179,6 +185,7 @@ public final class Handshake {
   private long learn(Hello hello) {
     hellos.put(hello.from(), hello);
     peers.onHello(hello.from(), hello.peerUrls());
+    node.learn(hello.groups());
     return disks.learn(hello);
   }
 

@@ -36,7 +36,7 @@ public record Hello(
     @Nullable Situation situation) {
   /// The highest kind of group message that this version supports. A node gets no higher kind than
   /// it named: it would drop the link.
-  public static final int KINDS = 23;
+  public static final int KINDS = 24;
 
   /// Stands for the segments of calls, which are no messages of a group.
   public static final int KIND_OF_CALLS = 22;
@@ -50,7 +50,9 @@ public record Hello(
   /// @param hasBegun whether it belongs to a running cluster
   /// @param receiverDisk the data directory that its directory binds to the receiver's id; null if
   ///   none
-  record Situation(List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk) {}
+  /// @param groups [KnownGroups#NONE] from a version before 0.5.0
+  record Situation(
+      List<String> peerUrls, boolean hasBegun, @Nullable DiskId receiverDisk, KnownGroups groups) {}
 
   /// The start of the agreement of a group that is past its first era.
   private static final String CHANGED = "a changed protocol";
@@ -83,12 +85,16 @@ public record Hello(
             added.bool(hello.replaces);
             added.u8(hello.kinds);
           }
-          if (hello.situation instanceof Situation(var urls, boolean hasBegun, var receiverDisk)) {
+          if (hello.situation
+              instanceof Situation(var urls, boolean hasBegun, var receiverDisk, var groups)) {
             added.strings(urls);
             added.bool(hasBegun);
             added.bool(receiverDisk != null);
             if (receiverDisk != null) {
               DiskId.CODEC.write(receiverDisk, added);
+            }
+            if (!groups.equals(KnownGroups.NONE)) {
+              KnownGroups.CODEC.write(groups, added);
             }
           }
           out.bytes(added.toBytes());
@@ -132,7 +138,8 @@ public record Hello(
                   : new Situation(
                       added.strings(),
                       added.bool(),
-                      added.bool() ? DiskId.CODEC.read(added) : null));
+                      added.bool() ? DiskId.CODEC.read(added) : null,
+                      added.remaining() == 0 ? KnownGroups.NONE : KnownGroups.CODEC.read(added)));
         }
       };
 
@@ -149,6 +156,10 @@ public record Hello(
   /// The sender's addresses; empty if it does not name them.
   List<String> peerUrls() {
     return situation == null ? List.of() : situation.peerUrls();
+  }
+
+  KnownGroups groups() {
+    return situation == null ? KnownGroups.NONE : situation.groups();
   }
 
   /// The sender's latest starts.

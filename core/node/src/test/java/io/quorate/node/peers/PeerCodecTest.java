@@ -12,6 +12,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Hellos and requests to join are decoded correctly, and invalid bytes are refused with a reason.
@@ -31,7 +32,11 @@ class PeerCodecTest {
           STARTS,
           true,
           10,
-          new Hello.Situation(List.of("http://a:1"), true, new DiskId(7, 8)));
+          new Hello.Situation(
+              List.of("http://a:1"),
+              true,
+              new DiskId(7, 8),
+              new KnownGroups(5, new TreeSet<>(List.of(1, 4)))));
   private static final ReplicaId VOTER = new ReplicaId(-7, 1);
 
   private static final List<Hello.Answer> ANSWERS =

@@ -187,6 +187,14 @@ class PeerTransportTest {
     }
 
     @Override
+    public KnownGroups knownGroups() {
+      return KnownGroups.NONE;
+    }
+
+    @Override
+    public void learn(KnownGroups groups) {}
+
+    @Override
     public Join.Answer onJoin(Join join) {
       return new Join.NotYet("");
     }

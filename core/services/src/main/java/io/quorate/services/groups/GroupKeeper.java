@@ -6,6 +6,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
+import io.quorate.node.peers.KnownGroups;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
@@ -99,6 +100,14 @@ public final class GroupKeeper {
     }
     node.group().onProgress(this::check);
     node.onService(_ -> endStreamsIfOut());
+    node.table().onFenced(this::endStreamsOfFenced);
+  }
+
+  private void endStreamsOfFenced(int number) {
+    var fenced = served.get(number);
+    if (fenced != null && fenced.leaderless().end() == null) {
+      fenced.leaderless().endAll();
+    }
   }
 
   /// Watches would fall silent, and leases would expire. Their clients continue at another node.
@@ -192,6 +201,8 @@ public final class GroupKeeper {
       // replicas.
       store.makeDurable(() -> ended.forEach(this::delete));
     }
+    existing.add(Node.DEFAULT_GROUP);
+    node.table().learn(new KnownGroups(directory.lastNumber(), existing));
   }
 
   private void index(GroupDirectory now) {
