@@ -1,8 +1,10 @@
 package io.quorate.services.groups;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DamageException;
+import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.services.auth.AuthPorts;
@@ -183,8 +185,16 @@ public final class ServedGroups {
     var services =
         EtcdServices.of(
             node, name, group, store, hub, locks, lessor, reports.reads(), settings.services());
-    QueueServices.addTo(services, hub);
+    QueueServices.addTo(services, hub, this::proposeElsewhere);
     return new Parts(store, hub, lessor, services);
+  }
+
+  private boolean proposeElsewhere(int group, Bytes command, Callback<Outcome> call) {
+    boolean exists = keeper.exists(group);
+    if (exists) {
+      parties.proposeElsewhere(group, command, call);
+    }
+    return exists;
   }
 
   private void startTasks(GroupServices services) {

@@ -40,9 +40,6 @@ final class OwnerQueue {
   /// The TTL of the lease that a client without one gets (etcd-L2).
   private static final long TTL_SECONDS = 60;
 
-  /// A key that could not be deleted is deleted again after this time.
-  private static final long RETRY_NANOS = 500_000_000;
-
   /// A client's request for a name.
   ///
   /// @param lease 0: the node grants one
@@ -62,11 +59,18 @@ final class OwnerQueue {
   private final LocalCalls calls;
   private final WatchHub hub;
   private final LeaderlessStreams streams;
+  private final Cleanup cleanup;
 
   /// The calls that watch the key before their own.
   private final Set<Place> waiting = new LinkedHashSet<>();
 
-  OwnerQueue(ServedGroup served, LocalCalls calls, WatchHub hub, LeaderlessStreams streams) {
+  OwnerQueue(
+      ServedGroup served,
+      LocalCalls calls,
+      WatchHub hub,
+      LeaderlessStreams streams,
+      OtherReplicas others) {
+    this.cleanup = new Cleanup(served, calls, others);
     this.served = served;
     this.calls = calls;
     this.hub = hub;
@@ -92,7 +96,7 @@ final class OwnerQueue {
   private void failWaiting(RpcError why) {
     for (var place : List.copyOf(waiting)) {
       place.stopWaiting();
-      place.answer(why);
+      place.leaveAndFail(why);
     }
   }
 
@@ -242,7 +246,7 @@ final class OwnerQueue {
       } else if (before == null) {
         own(hasWaited ? place.header() : entered);
       } else if (obstacle != null) {
-        answer(obstacle);
+        leaveAndFail(obstacle);
       } else {
         hasWaited = true;
         waiting.add(this);
@@ -317,8 +321,12 @@ final class OwnerQueue {
     }
 
     private void fail(RpcError why) {
-      answer(why);
-      leave();
+      if (cleanup.needsOthers()) {
+        leaveAndFail(why);
+      } else {
+        answer(why);
+        leave();
+      }
     }
 
     private void answer(RpcError why) {
@@ -328,13 +336,16 @@ final class OwnerQueue {
       }
     }
 
-    /// Deletes what this call has created, and repeats that until it is certain. If it is unknown
-    /// whether the key was created, it stays until the client repeats its call or its lease ends.
-    /// The node does this in its own name, because the client may have lost its rights.
     private void leave() {
+      leaveAndFail(RpcError.STOPPED);
+    }
+
+    /// Deletes what this call has created, and answers after the first attempt. So a client that
+    /// repeats the call does not meet its old key. If it is unknown whether the key was created, it
+    /// stays until the client repeats its call or its lease ends.
+    private void leaveAndFail(RpcError why) {
       if (isLeaseOurs) {
-        var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
-        calls.revoke(revoke, this::onLeaveFailed, done -> answer(RpcError.STOPPED));
+        cleanup.revoke(LeaseRevokeRequest.newBuilder().setID(lease).build(), () -> answer(why));
       } else if (written != 0) {
         var isUnchanged =
             Compare.newBuilder()
@@ -342,16 +353,9 @@ final class OwnerQueue {
                 .setTarget(Compare.CompareTarget.MOD)
                 .setModRevision(written);
         var txn = TxnRequest.newBuilder().addCompare(isUnchanged).addSuccess(delete(key)).build();
-        calls.txn(txn, this::onLeaveFailed, done -> answer(RpcError.STOPPED));
+        cleanup.txn(txn, () -> answer(why));
       } else {
-        answer(RpcError.STOPPED);
-      }
-    }
-
-    private void onLeaveFailed(RpcError why) {
-      answer(RpcError.STOPPED);
-      if (LocalCalls.isTransient(why) && !why.equals(RpcError.STOPPED)) {
-        served.node().after(RETRY_NANOS, this::leave);
+        answer(why);
       }
     }
   }

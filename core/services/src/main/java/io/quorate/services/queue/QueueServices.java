@@ -15,11 +15,11 @@ public final class QueueServices {
   /// Adds these services to the others of a group, on which they are built.
   ///
   /// @param hub sends the changes of the group's store to watchers
-  public static void addTo(GroupServices services, WatchHub hub) {
+  public static void addTo(GroupServices services, WatchHub hub, OtherReplicas others) {
     var served = services.served();
     var calls = new LocalCalls(served.rpcs().unary());
     served.offer(QueueService.METHODS, new QueueService(served, calls, hub));
-    var queue = new OwnerQueue(served, calls, hub, services.leaderless());
+    var queue = new OwnerQueue(served, calls, hub, services.leaderless(), others);
     served.offer(LockService.METHODS, new LockService(calls, queue));
     served.offer(
         ElectionService.METHODS,

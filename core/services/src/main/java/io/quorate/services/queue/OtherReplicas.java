@@ -1,0 +1,13 @@
+package io.quorate.services.queue;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Callback;
+import io.quorate.store.request.Outcome;
+
+/// Reaches a group whose replica on this node no longer serves it.
+public interface OtherReplicas {
+  /// Proposes an encoded command at a voter of the group.
+  ///
+  /// @return false if the group is deleted. Then the callback is not called
+  boolean propose(int group, Bytes command, Callback<Outcome> call);
+}
