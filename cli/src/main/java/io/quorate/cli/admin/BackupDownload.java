@@ -8,6 +8,7 @@ import io.quorate.client.BackupSink;
 import io.quorate.client.Snapshot;
 import io.quorate.client.SnapshotSink;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.ExclusiveFile;
 import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.SnapshotFile;
 import io.quorate.store.command.GroupEntry;
@@ -25,6 +26,7 @@ final class BackupDownload implements BackupSink, Closeable {
 
   private final Path directory;
   private final Output output;
+  private final ExclusiveFile marker;
   private final Map<String, Saved> saved = new LinkedHashMap<>();
   private @Nullable SnapshotDownload current;
 
@@ -33,7 +35,7 @@ final class BackupDownload implements BackupSink, Closeable {
     this.directory = directory;
     this.output = output;
     try {
-      ClusterSnapshot.prepare(directory);
+      marker = ClusterSnapshot.prepare(directory);
     } catch (IOException e) {
       throw new UsageException(
           "cannot use %s: %s".formatted(directory, FileErrors.reason(directory, e)));
@@ -45,7 +47,7 @@ final class BackupDownload implements BackupSink, Closeable {
     if (!GroupEntry.isName(group)) {
       throw new IOException("the node has sent the invalid group name \"%s\"".formatted(group));
     }
-    close();
+    closeCurrent();
     current =
         new SnapshotDownload(ClusterSnapshot.newFile(directory, group, saved.keySet()), output);
     return current;
@@ -68,13 +70,19 @@ final class BackupDownload implements BackupSink, Closeable {
   Map<String, Saved> complete() throws IOException {
     var sums = new LinkedHashMap<String, String>();
     saved.forEach((group, each) -> sums.put(group, each.snapshot.sha256()));
-    ClusterSnapshot.complete(directory, sums);
+    ClusterSnapshot.complete(directory, marker, sums);
     return saved;
   }
 
   /// Deletes an incomplete file.
   @Override
   public void close() throws IOException {
+    try (marker) {
+      closeCurrent();
+    }
+  }
+
+  private void closeCurrent() throws IOException {
     if (current != null) {
       current.close();
     }

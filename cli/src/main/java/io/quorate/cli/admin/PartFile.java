@@ -5,25 +5,25 @@ import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Terminal;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.OwnerOnly;
+import io.quorate.server.disk.ExclusiveFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// The file `FILE.part`, which becomes `FILE` when it is complete.
+/// The file `FILE.part`, which becomes `FILE` when it is complete. One command at a time has it.
 final class PartFile implements Closeable {
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final Path file;
   private final Path part;
   private final Output output;
-  private final FileChannel channel;
+  private final ExclusiveFile taken;
+
+  /// For Ctrl-C.
+  private final Thread atExit = new Thread(this::deleteAtExit);
+
   private long shown = System.nanoTime();
 
   /// @param output shows the progress
@@ -31,31 +31,28 @@ final class PartFile implements Closeable {
     this.file = file;
     this.part = file.resolveSibling(file.getFileName() + ".part");
     this.output = output;
-    this.channel = open(part);
-    part.toFile().deleteOnExit(); // for Ctrl-C
+    this.taken = take();
+    Runtime.getRuntime().addShutdownHook(atExit);
   }
 
-  private static FileChannel open(Path part) {
+  private ExclusiveFile take() {
     try {
-      if (Files.isRegularFile(part)) {
-        // It would keep its permissions, and pass them on to the snapshot.
-        Files.setPosixFilePermissions(part, OwnerOnly.FILE.value());
-      }
-      return FileChannel.open(
-          part,
-          Set.of(
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.READ,
-              StandardOpenOption.WRITE),
-          OwnerOnly.FILE);
+      return ExclusiveFile.take(part, file);
     } catch (IOException e) {
       throw new UsageException("cannot write %s: %s".formatted(part, FileErrors.reason(part, e)));
     }
   }
 
+  private void deleteAtExit() {
+    try {
+      taken.delete();
+    } catch (IOException e) {
+      // The next save takes the file over.
+    }
+  }
+
   FileChannel channel() {
-    return channel;
+    return taken.channel();
   }
 
   /// Adds the name of the file to an error of its channel.
@@ -81,16 +78,17 @@ final class PartFile implements Closeable {
 
   /// Makes the content durable, and renames the file. The caller makes the new name durable.
   Path complete() throws IOException {
-    channel.force(true);
-    channel.close();
-    return Files.move(
-        part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    return taken.moveTo(file);
   }
 
   /// Deletes an incomplete file.
   @Override
   public void close() throws IOException {
-    channel.close();
-    Files.deleteIfExists(part);
+    try (taken) {
+      taken.delete();
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException e) {
+      // The process is ending already.
+    }
   }
 }

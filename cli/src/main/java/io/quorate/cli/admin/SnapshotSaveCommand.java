@@ -28,8 +28,9 @@ import picocli.CommandLine.Parameters;
       "With --format etcd, FILE is for etcdutl snapshot restore. It has the keys, history and"
           + " leases of one group, and for default also the users and roles.",
       "A node without a leader saves what it has, with a warning.",
-      "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified"
-          + " and it is durable. That replaces an existing FILE."
+      "Each snapshot is first written to FILE.part, and renamed once its SHA-256 is verified and it"
+          + " is durable. That replaces an existing FILE. A second command with the same FILE is"
+          + " refused meanwhile."
     },
     exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"})
 final class SnapshotSaveCommand extends ClusterCommand {

@@ -5,6 +5,7 @@ import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Terminal;
+import io.quorate.cli.output.TextFiles;
 import io.quorate.node.Protocols;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -102,9 +103,9 @@ public final class CompareCommand extends BaseCommand {
     try {
       figures = measure();
       clearLine();
-      Files.writeString(output, Page.of(figures));
+      TextFiles.write(output, Page.of(figures));
       if (json != null) {
-        Files.writeString(json, Page.json(figures));
+        TextFiles.write(json, Page.json(figures));
       }
     } catch (IOException | IllegalStateException e) {
       clearLine();

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.TextFiles;
 import io.quorate.cli.process.StopLatch;
 import io.quorate.cli.sim.PlanOptions;
 import io.quorate.simulation.lab.Scene;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -140,7 +140,7 @@ public final class LabCommand extends BaseCommand {
   private static void save(Programme programme, Path file) throws IOException {
     var page = LabPage.standalone(programme.show(programme.opening()));
     try {
-      Files.writeString(file, page);
+      TextFiles.write(file, page);
     } catch (IOException e) {
       throw new IOException("cannot write %s: %s".formatted(file, FileErrors.reason(file, e)), e);
     }

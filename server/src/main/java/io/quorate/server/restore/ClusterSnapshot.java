@@ -2,18 +2,16 @@ package io.quorate.server.restore;
 
 import io.quorate.node.Node;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.ExclusiveFile;
 import io.quorate.server.disk.OwnerOnly;
 import io.quorate.server.disk.Trees;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -64,42 +62,48 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
   /// Creates a directory for snapshots. It may exist if it is empty, or if an earlier save did not
   /// finish.
   ///
-  /// @throws UsageException if it has other content
-  public static void prepare(Path directory) throws IOException {
+  /// @return the marker of the unfinished directory, which keeps other saves out until it is closed
+  /// @throws UsageException if it has other content, or another command saves to it
+  public static ExclusiveFile prepare(Path directory) throws IOException {
     if (Files.notExists(directory)) {
       Files.createDirectory(directory, OwnerOnly.DIRECTORY);
       forceEntry(directory);
     }
     var marker = directory.resolve(UNFINISHED);
-    if (Files.exists(marker)) {
-      return;
-    }
     try (var inside = Files.list(directory)) {
-      if (inside.findAny().isPresent()) {
-        throw new UsageException(directory + " is not empty: choose a new directory");
+      if (Files.notExists(marker) && inside.findAny().isPresent()) {
+        throw notEmpty(directory);
       }
     }
-    Files.createFile(marker);
+    var taken = ExclusiveFile.take(marker, directory);
+    if (Files.exists(directory.resolve(LIST))) { // another save has just finished
+      try (taken) {
+        taken.delete();
+      }
+      throw notEmpty(directory);
+    }
+    return taken;
+  }
+
+  private static UsageException notEmpty(Path directory) {
+    return new UsageException(directory + " is not empty: choose a new directory");
   }
 
   /// Completes a directory of snapshots.
   ///
+  /// @param marker from [#prepare]
   /// @param sums the SHA-256 of each snapshot by the name of its group, with `default` first
-  public static void complete(Path directory, Map<String, String> sums) throws IOException {
+  public static void complete(Path directory, ExclusiveFile marker, Map<String, String> sums)
+      throws IOException {
     var list = new StringBuilder();
     sums.forEach((group, sum) -> list.append(sum).append("  ").append(group).append('\n'));
-    var marker = directory.resolve(UNFINISHED);
-    try (var channel =
-        FileChannel.open(marker, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-      var bytes = ByteBuffer.wrap(list.toString().getBytes(StandardCharsets.UTF_8));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
+    var bytes = ByteBuffer.wrap(list.toString().getBytes(StandardCharsets.UTF_8));
+    while (bytes.hasRemaining()) {
+      marker.channel().write(bytes);
     }
     // The list must not become durable before the names of the snapshots.
-    forceEntry(marker);
-    forceEntry(Files.move(marker, directory.resolve(LIST), StandardCopyOption.ATOMIC_MOVE));
+    Trees.force(directory);
+    forceEntry(marker.moveTo(directory.resolve(LIST)));
   }
 
   /// Makes the name of a file durable, and all others in its directory.

@@ -4,6 +4,7 @@ import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.ExclusiveFile;
 import io.quorate.server.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,10 +118,18 @@ public final class CertificateDirectory {
           "%s is missing, and a new list would undo earlier revocations: copy it back from a node"
               .formatted(file));
     }
-    PemFiles.replace(
-        issuer.revoke(
-            Files.exists(file) ? TlsFile.read(file).revocationLists() : List.of(), certificates),
-        file);
+    // Two commands at once would each omit the revocations of the other.
+    try (var lock = ExclusiveFile.take(file.resolveSibling(file.getFileName() + ".lock"), file)) {
+      try {
+        PemFiles.replace(
+            issuer.revoke(
+                Files.exists(file) ? TlsFile.read(file).revocationLists() : List.of(),
+                certificates),
+            file);
+      } finally {
+        lock.delete();
+      }
+    }
   }
 
   /// The end of a certificate's validity, which is not after that of the CA.
