@@ -175,6 +175,7 @@ final class Life {
         new GroupMetrics(started.groups())::text,
         () -> !isServing);
     if (started.isInService()) {
+      parts.fileCheck.start();
       parts.loop.submit(this::recordActivity);
       parts.loop.submit(this::awaitService);
     }

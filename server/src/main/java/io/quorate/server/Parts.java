@@ -54,6 +54,7 @@ final class Parts {
   final ServerAuth auth;
   final NettyNetwork network;
   final RocksEngines engines;
+  final FileCheck fileCheck;
   final Measurements measurements = new Measurements();
   final KvStores stores;
   final Node<Outcome> node;
@@ -87,6 +88,8 @@ final class Parts {
             config.dataDir().resolve("store"),
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
             config.storage().caches().storage());
+    fileCheck =
+        new FileCheck(config.name(), () -> disk.findLostFile().or(engines::findLostFile), failed);
     var storageWorker = new ThreadWorker(storage, loop::submit);
 
     stores =

@@ -159,6 +159,7 @@ final class Shutdown {
 
   private void endWorkers() {
     try {
+      parts.fileCheck.stop();
       parts.passwords.finishWithin(0);
       parts.auth.close();
       if (!parts.readers.finishWithin(LAST_READ_MILLIS)) {

@@ -25,10 +25,18 @@ final class DiskFile implements Disk.File {
   private final DiskThread flusher;
   private final Executor loop;
   private final FlushTimes times;
+  private final Runnable onClose;
   private volatile long length;
 
-  DiskFile(Path path, FileChannel channel, DiskThread flusher, Executor loop, FlushTimes times)
+  DiskFile(
+      Path path,
+      FileChannel channel,
+      DiskThread flusher,
+      Executor loop,
+      FlushTimes times,
+      Runnable onClose)
       throws IOException {
+    this.onClose = onClose;
     this.path = path;
     this.channel = channel;
     this.flusher = flusher;
@@ -131,6 +139,7 @@ final class DiskFile implements Disk.File {
 
   @Override
   public void close() {
+    onClose.run();
     try {
       channel.close();
     } catch (IOException e) {

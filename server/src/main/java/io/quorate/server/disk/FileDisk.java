@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -33,6 +34,9 @@ public final class FileDisk implements Disk {
   private final DiskThread background;
   private final Executor loop;
   private final FlushTimes times = new FlushTimes();
+
+  /// The files that are open.
+  private final ExpectedFiles expected = new ExpectedFiles();
 
   /// Opens a directory and locks it against other processes.
   ///
@@ -122,7 +126,8 @@ public final class FileDisk implements Disk {
               path,
               Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
               OwnerOnly.FILE);
-      return new DiskFile(path, channel, flusher, loop, times);
+      expected.add(path);
+      return new DiskFile(path, channel, flusher, loop, times, () -> expected.remove(path));
     } catch (IOException e) {
       throw failure("cannot open " + path, e);
     }
@@ -130,6 +135,7 @@ public final class FileDisk implements Disk {
 
   @Override
   public void rename(String from, String to) {
+    expected.remove(path(from));
     try {
       Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
@@ -139,6 +145,7 @@ public final class FileDisk implements Disk {
 
   @Override
   public void delete(String name) {
+    expected.remove(path(name));
     try {
       Files.deleteIfExists(path(name));
     } catch (IOException e) {
@@ -171,6 +178,11 @@ public final class FileDisk implements Disk {
     } catch (IOException e) {
       throw failure("cannot determine the free space of " + root, e);
     }
+  }
+
+  /// Finds an open file that somebody has deleted or moved.
+  public Optional<Path> findLostFile() {
+    return expected.findLost();
   }
 
   /// Durations of flushes.

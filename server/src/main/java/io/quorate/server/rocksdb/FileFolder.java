@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.quorate.base.Bytes;
+import io.quorate.server.disk.ExpectedFiles;
 import io.quorate.server.disk.OwnerOnly;
 import io.quorate.server.disk.Trees;
 import io.quorate.store.engine.EngineException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -38,11 +40,17 @@ final class FileFolder implements Folder, AutoCloseable {
   /// The names of the open files, in the order in which they are closed to make room.
   private final ArrayDeque<String> order = new ArrayDeque<>();
 
+  private final ExpectedFiles expected = new ExpectedFiles();
   private boolean isClosed;
 
   FileFolder(Path directory, int maxOpenFiles) {
     this.directory = directory;
     this.maxOpenFiles = maxOpenFiles;
+    list().forEach(name -> expected.add(directory.resolve(name)));
+  }
+
+  Optional<Path> findLostFile() {
+    return expected.findLost();
   }
 
   @Override
@@ -91,6 +99,7 @@ final class FileFolder implements Folder, AutoCloseable {
       }
       if (isNew) {
         Trees.force(directory);
+        expected.add(path);
       }
     } catch (IOException e) {
       throw failed("written", name, e);
@@ -157,6 +166,7 @@ final class FileFolder implements Folder, AutoCloseable {
 
   @Override
   public void delete(String name) {
+    expected.remove(directory.resolve(name));
     try {
       close(name);
       Files.deleteIfExists(directory.resolve(name));

@@ -7,6 +7,7 @@ import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.engine.Folder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,6 +45,7 @@ final class RocksEngine implements Engine {
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
   private static final long OWN_FILES = 20 << 10;
 
+  private final Path path;
   private final RocksDB database;
   private final StorageTimes times;
   private final FileFolder folder;
@@ -86,6 +88,7 @@ final class RocksEngine implements Engine {
       new LinkedHashMap<>();
 
   RocksEngine(Path path, RocksSettings settings, StorageTimes times) throws RocksDBException {
+    this.path = path;
     this.times = times;
     this.folder = new FileFolder(path.resolve("values"), settings.openValueFiles());
     var families =
@@ -109,9 +112,13 @@ final class RocksEngine implements Engine {
   ///
   /// @throws EngineException if the engine is closed
   void enter() {
-    if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+    if (!tryEnter()) {
       throw new EngineException("the store is closed");
     }
+  }
+
+  private boolean tryEnter() {
+    return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
   }
 
   void leave() {
@@ -361,6 +368,32 @@ final class RocksEngine implements Engine {
       endDefragmentation();
       leave();
     }
+  }
+
+  /// Finds a file of this engine that somebody else has deleted or moved.
+  Optional<Path> findLostFile() {
+    if (!tryEnter()) {
+      return Optional.empty();
+    }
+    try {
+      // A compaction may delete a file just after it was listed. The directory of a closed engine
+      // may be deleted too.
+      return liveFiles().stream()
+          .filter(file -> Files.notExists(file) && liveFiles().contains(file))
+          .findFirst()
+          .or(folder::findLostFile)
+          .filter(_ -> !isClosed());
+    } finally {
+      leave();
+    }
+  }
+
+  private List<Path> liveFiles() {
+    var files = new ArrayList<>(List.of(path.resolve("CURRENT")));
+    database
+        .getLiveFilesMetaData()
+        .forEach(file -> files.add(Path.of(file.path(), file.fileName())));
+    return files;
   }
 
   boolean isClosed() {

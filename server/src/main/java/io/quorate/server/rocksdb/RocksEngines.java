@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -101,6 +102,11 @@ public final class RocksEngines implements Engines, AutoCloseable {
     } catch (IOException | UnsupportedOperationException e) {
       return false;
     }
+  }
+
+  /// Finds a file of an open engine that somebody has deleted or moved.
+  public Optional<Path> findLostFile() {
+    return opened.stream().flatMap(engine -> engine.findLostFile().stream()).findFirst();
   }
 
   /// The durations of all engines.

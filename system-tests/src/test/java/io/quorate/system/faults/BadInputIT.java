@@ -15,12 +15,15 @@ import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests invalid input, garbage on the wire and faulty disks. Each gives a clear error, nothing is
 /// lost, and other nodes continue.
@@ -272,6 +275,29 @@ class BadInputIT {
       has(cluster, 3, "before");
       has(cluster, 3, "without the full one");
       assertThat(Files.exists(small.directory())).isTrue();
+    }
+  }
+
+  /// Writes to the open files would go on succeeding.
+  @ParameterizedTest
+  @ValueSource(strings = {"glob:**", "glob:**/journal/*", "glob:**.sst", "glob:**.values"})
+  void nodeStopsWhenItsFilesAreDeleted(String pattern) throws Exception {
+    try (var cluster = Cluster.of(1, "deleted").startAll();
+        var client = cluster.connect()) {
+      cluster.awaitLog(1, "the cluster has feature level");
+      client.put("large", "x".repeat(100_000));
+      client.maintenance().defragment(); // writes the store's files
+      var matcher = FileSystems.getDefault().getPathMatcher(pattern);
+      try (var files = Files.walk(cluster.data(1))) {
+        var deleted = files.filter(Files::isRegularFile).filter(matcher::matches).toList();
+        assertThat(deleted).isNotEmpty();
+        for (var file : deleted) {
+          Files.deleteIfExists(file);
+        }
+      }
+
+      assertThat(cluster.awaitExit(1)).isEqualTo(1);
+      assertThat(cluster.log(1)).contains("was deleted or moved while this node ran");
     }
   }
 

@@ -1,0 +1,62 @@
+package io.quorate.server;
+
+import io.quorate.journal.DiskException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Stops a node whose files were deleted or moved while it runs. It would go on acknowledging
+/// writes that its next start cannot find.
+final class FileCheck {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Thread thread;
+
+  /// @param findLost may block
+  /// @param failed called if the node must stop
+  FileCheck(String nodeName, Supplier<Optional<Path>> findLost, Consumer<Throwable> failed) {
+    Runnable check =
+        () -> {
+          try {
+            var lost = awaitLoss(findLost);
+            if (lost.isPresent() && ended.getCount() > 0) {
+              failed.accept(explain(lost.get(), nodeName));
+            }
+          } catch (InterruptedException | RuntimeException e) {
+            failed.accept(e);
+          }
+        };
+    thread = Thread.ofPlatform().name("quorate-file-check").daemon().unstarted(check);
+  }
+
+  private Optional<Path> awaitLoss(Supplier<Optional<Path>> findLost) throws InterruptedException {
+    Optional<Path> lost = Optional.empty();
+    while (lost.isEmpty() && !ended.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+      lost = findLost.get();
+    }
+    return lost;
+  }
+
+  private static DiskException explain(Path lost, String nodeName) {
+    return new DiskException(
+        "%s was deleted or moved while this node ran; if it was moved, move it back; otherwise, %s"
+            .formatted(lost, Server.afterDamage(nodeName)));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /// Waits briefly for a look that is under way, because it keeps an engine open.
+  void stop() throws InterruptedException {
+    ended.countDown();
+    if (thread.isAlive() && !thread.equals(Thread.currentThread())) {
+      thread.join(INTERVAL);
+    }
+  }
+}
