@@ -129,7 +129,7 @@ class HeavyCallersTest extends AuthFixture {
 
   /// The requests of [ExtremeRequestsTest], from no user and from one who may use their keys.
   @Test
-  @Tag("slow")
+  @Tag("full")
   void workForExtremeValuesIsBounded() {
     var owner = owner(ExtremeRequest.NAME);
     ExtremeRequestsTest.methods()
@@ -260,6 +260,7 @@ class HeavyCallersTest extends AuthFixture {
   }
 
   @Test
+  @Tag("slow")
   void locksCountForTheMemoryOfTransactions() {
     var session = user.session(user.lease());
     var outcomes =

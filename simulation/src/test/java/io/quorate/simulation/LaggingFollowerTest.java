@@ -18,12 +18,11 @@ import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// A follower that needs an image of the state catches up although writes go on. While it reads the
 /// image, clients write more than the journal usually keeps.
 @ParameterizedClass
-@MethodSource("io.quorate.simulation.Scenario#protocols")
+@Variants.OneProtocol
 @Tag("slow")
 class LaggingFollowerTest {
   private static final int VALUE_BYTES = 20_000;

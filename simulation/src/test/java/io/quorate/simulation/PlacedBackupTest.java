@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Backups of five nodes, on which the groups `a` and `b` have three replicas each.
@@ -127,6 +128,7 @@ class PlacedBackupTest {
 
   /// A client writes rising numbers to the groups in turn. The backup reaches `a` late.
   @Test
+  @Tag("slow")
   void writesAreSavedInTheirOrder() {
     var writer = with(GROUP_A).getFirst();
     var slow = withoutA();

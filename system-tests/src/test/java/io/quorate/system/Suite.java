@@ -40,11 +40,6 @@ public final class Suite {
     return Boolean.getBoolean("full");
   }
 
-  /// The size of a test: `whole` in a full run, otherwise a fifth of it.
-  public static int size(int whole) {
-    return isFull() ? whole : whole / 5;
-  }
-
   static List<String> protocols() {
     return isFull() ? Protocols.names() : List.of("raft");
   }

@@ -40,6 +40,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("full")
   void traceHasALinePerEventAndIsReproducible() {
     run("--seed", "3", "--keep", "none", "--nodes", "3", "--trace");
     var first = out.toString().lines().filter(line -> line.contains(" node ")).toList();

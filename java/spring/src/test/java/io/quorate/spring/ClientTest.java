@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class ClientTest extends Applications {
   }
 
   @Test
+  @Tag("slow")
   void healthAndMetricsShowAnOutage() throws Exception {
     var context = start(Plain.class, "quorate.timeout=5s");
     var client = context.getBean(QuorateClient.class);
@@ -167,6 +169,7 @@ class ClientTest extends Applications {
   }
 
   @Test
+  @Tag("slow")
   void userWithFewRightsConnectsWithTls(@TempDir Path directory) throws Exception {
     var pem = selfSigned(directory);
     try (var secure = EmbeddedCluster.builder().tls(pem, pem, pem).rootPassword("root").start();

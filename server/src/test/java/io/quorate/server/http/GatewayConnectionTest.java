@@ -50,6 +50,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -413,6 +414,7 @@ class GatewayConnectionTest {
   }
 
   @Test
+  @Tag("slow")
   void streamThatTakesNoRequestsPausesTheClient() throws Exception {
     var socket = send(head("/v3/watch", "Transfer-Encoding: chunked"));
     var stream = next(streams);
@@ -518,6 +520,7 @@ class GatewayConnectionTest {
 
   /// `-Dfuzz.rounds=N` runs longer, and `-Dfuzz.seed=N` draws other inputs.
   @Test
+  @Tag("slow")
   void damagedRequestsLeaveNoCallBehind() throws Exception {
     var random = new Random(Long.getLong("fuzz.seed", 1));
     var valid =

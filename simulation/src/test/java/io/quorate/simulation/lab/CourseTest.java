@@ -82,9 +82,9 @@ class CourseTest {
   }
 
   /// A script may wait in vain, but it must not act on a node that does not exist.
-  @Tag("slow")
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void survivesTheLossOfAllNodes(Scene scene) {
     var usual = Lab.Setup.of(scene);
     for (int share = 1; share < 4; share++) {

@@ -24,10 +24,9 @@ import org.junit.jupiter.api.Test;
 ///
 /// The version of the policy is not compared, because Quorate's also rises with `auth enable`.
 /// `docs/clients.md` lists the other differences, which are not requested.
-@Tag(Suite.VARIANTS)
+@Tag(Suite.FULL)
 class AuthDifferentialIT {
-  private static final int REQUESTS =
-      Integer.getInteger("differential.requests", Suite.size(3_000));
+  private static final int REQUESTS = Integer.getInteger("differential.requests", 3_000);
   private static final String QUICK_HASHES = "--bcrypt-cost=4";
 
   private final long seed = Long.getLong("differential.seed", 1);

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag(Suite.VARIANTS)
 class DifferentialIT {
   private static final int REQUESTS =
-      Integer.getInteger("differential.requests", Suite.size(3_000));
+      Integer.getInteger("differential.requests", Suite.isFull() ? 3_000 : 600);
   private static final int WATCHES = 12;
 
   /// Lets etcd's watchers catch up before a compaction. etcd synchronizes them every 100 ms.
@@ -90,6 +90,7 @@ class DifferentialIT {
 
   /// The neighbour sends requests of the same kind, with the same keys and leases.
   @Test
+  @Tag(Suite.FULL)
   void anOwnerSeesAnEtcdOfItsOwn() throws Exception {
     try (var etcd = new Etcd("differential-etcd-home");
         var cluster =

@@ -232,6 +232,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void backupWithUsersIsRestored() throws Exception {
     for (var archive : files("users-backup.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/restored-users")) {

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the class files against the rules for modules in `docs/ARCHITECTURE.md`.
+@Tag("slow")
 class ArchitectureTest {
   /// The modules in order. Each imports only modules above it.
   private static final List<String> MODULES =

@@ -25,7 +25,7 @@ class TagsTest {
 
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\((.*)\\)");
   private static final Pattern VARIES =
-      Pattern.compile("(Suite|Variants)\\.(isFull|PROTOCOLS|protocols|size)\\b");
+      Pattern.compile("(Suite|Variants)\\.(isFull|PROTOCOLS|protocols)\\b");
 
   private static final Map<Path, String> SOURCES = new TreeMap<>();
 
