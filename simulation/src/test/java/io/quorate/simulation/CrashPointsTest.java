@@ -157,6 +157,7 @@ class CrashPointsTest {
     calm.tell();
     calm.recover();
     var crashes = crashes(story, calm.world.operations());
+    assertThat(crashes).isNotEmpty();
     for (var crash : crashes) {
       var run = new Run(story, protocol);
       try {
