@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
           + " is durable. That replaces an existing FILE. A second command with the same FILE is"
           + " refused meanwhile."
     },
-    exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage"})
+    exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage, or FILE is in use"})
 final class SnapshotSaveCommand extends ClusterCommand {
   enum Format {
     QUORATE,

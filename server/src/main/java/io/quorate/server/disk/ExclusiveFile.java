@@ -1,5 +1,6 @@
 package io.quorate.server.disk;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -41,8 +42,13 @@ public final class ExclusiveFile implements Closeable {
   /// @throws UsageException if another command uses the file
   public static ExclusiveFile take(Path path, Path subject) throws IOException {
     boolean isNew = create(path);
+    if (Files.isSymbolicLink(path)) {
+      throw new UsageException(
+          "%s is a symbolic link, but is needed as a temporary file: remove it".formatted(path));
+    }
     var named = identity(path);
-    var channel = FileChannel.open(path, Set.of(CREATE, READ, WRITE), OwnerOnly.FILE);
+    var channel =
+        FileChannel.open(path, Set.of(CREATE, READ, WRITE, NOFOLLOW_LINKS), OwnerOnly.FILE);
     try {
       // The last holder may have renamed the file just before it released the lock.
       if (isTaken(channel) || !Objects.equals(named, identity(path))) {

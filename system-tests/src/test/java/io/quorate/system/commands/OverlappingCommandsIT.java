@@ -50,6 +50,18 @@ class OverlappingCommandsIT {
   }
 
   @Test
+  void linkInThePlaceOfTheTemporaryFileIsNotFollowed() throws Exception {
+    var backup = Files.writeString(directory.resolve("backup"), "earlier");
+    Files.createSymbolicLink(directory.resolve("backup.part"), backup);
+    try (var cluster = EmbeddedCluster.start()) {
+      var endpoint = "--endpoints=" + cluster.addresses().getFirst();
+      var refused = Cluster.run(Cluster.quorate("snapshot", "save", backup.toString(), endpoint));
+      assertThat(refused.err()).contains("is a symbolic link");
+    }
+    assertThat(backup).hasContent("earlier");
+  }
+
+  @Test
   void secondRevocationIsRefused() throws Exception {
     var in = "--dir=" + directory;
     Cluster.run(Cluster.quorate("certs", in, "--client=ann")).success();
