@@ -1,6 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.journal.DiskException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,7 +24,7 @@ final class FileCheck {
           try {
             var lost = awaitLoss(findLost);
             if (lost.isPresent() && ended.getCount() > 0) {
-              failed.accept(explain(lost.get(), nodeName));
+              failed.accept(new LostFileException(lost.get(), nodeName));
             }
           } catch (InterruptedException | RuntimeException e) {
             failed.accept(e);
@@ -40,12 +39,6 @@ final class FileCheck {
       lost = findLost.get();
     }
     return lost;
-  }
-
-  private static DiskException explain(Path lost, String nodeName) {
-    return new DiskException(
-        "%s was deleted or moved while this node ran; if it was moved, move it back; otherwise, %s"
-            .formatted(lost, Server.afterDamage(nodeName)));
   }
 
   void start() {

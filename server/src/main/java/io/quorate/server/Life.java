@@ -2,6 +2,7 @@ package io.quorate.server;
 
 import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
+import io.quorate.journal.Identity;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
@@ -175,6 +176,7 @@ final class Life {
         new GroupMetrics(started.groups())::text,
         () -> !isServing);
     if (started.isInService()) {
+      parts.disk.expect(Identity.FILE);
       parts.fileCheck.start();
       parts.loop.submit(this::recordActivity);
       parts.loop.submit(this::awaitService);

@@ -1,5 +1,6 @@
 package io.quorate.cli.process;
 
+import io.quorate.server.LostFileException;
 import io.quorate.server.Server;
 import io.quorate.store.engine.EngineException;
 import java.util.concurrent.CountDownLatch;
@@ -31,6 +32,9 @@ public final class FirstFailure {
   }
 
   static String explain(String node, Throwable failure) {
+    if (failure instanceof LostFileException) {
+      return String.valueOf(failure.getMessage());
+    }
     var text = failure.getMessage() + "; acknowledged writes are safe";
     return failure instanceof EngineException engine && engine.isDamage()
         ? text + "; a restart does not repair the damage; " + Server.afterDamage(node)

@@ -35,7 +35,7 @@ public final class FileDisk implements Disk {
   private final Executor loop;
   private final FlushTimes times = new FlushTimes();
 
-  /// The files that are open.
+  /// The files that are open, and those of [#expect].
   private final ExpectedFiles expected = new ExpectedFiles();
 
   /// Opens a directory and locks it against other processes.
@@ -180,7 +180,14 @@ public final class FileDisk implements Disk {
     }
   }
 
-  /// Finds an open file that somebody has deleted or moved.
+  /// Lets [#findLostFile] also check a file that is closed, if it exists now.
+  public void expect(String name) {
+    if (Files.exists(path(name))) {
+      expected.add(path(name));
+    }
+  }
+
+  /// Finds a file that somebody has deleted or moved.
   public Optional<Path> findLostFile() {
     return expected.findLost();
   }

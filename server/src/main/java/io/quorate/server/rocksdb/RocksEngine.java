@@ -6,6 +6,7 @@ import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.engine.Folder;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -389,7 +390,13 @@ final class RocksEngine implements Engine {
   }
 
   private List<Path> liveFiles() {
-    var files = new ArrayList<>(List.of(path.resolve("CURRENT")));
+    var current = path.resolve("CURRENT");
+    var files = new ArrayList<>(List.of(current));
+    try {
+      files.add(path.resolve(Files.readString(current).strip())); // the manifest
+    } catch (IOException e) {
+      // CURRENT itself is lost, or RocksDB will report the failing disk.
+    }
     database
         .getLiveFilesMetaData()
         .forEach(file -> files.add(Path.of(file.path(), file.fileName())));

@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SmallDisk;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -279,9 +281,19 @@ class BadInputIT {
   }
 
   /// Writes to the open files would go on succeeding.
+  @Test
+  void nodeStopsWhenAllItsFilesAreDeleted() throws Exception {
+    assertStopsWithout("glob:**");
+  }
+
+  @Tag(Suite.FULL)
   @ParameterizedTest
-  @ValueSource(strings = {"glob:**", "glob:**/journal/*", "glob:**.sst", "glob:**.values"})
-  void nodeStopsWhenItsFilesAreDeleted(String pattern) throws Exception {
+  @ValueSource(strings = {"**/journal/*", "**/identity", "**/MANIFEST-*", "**.sst", "**.values"})
+  void nodeStopsWhenSomeFilesAreDeleted(String files) throws Exception {
+    assertStopsWithout("glob:" + files);
+  }
+
+  private static void assertStopsWithout(String pattern) throws Exception {
     try (var cluster = Cluster.of(1, "deleted").startAll();
         var client = cluster.connect()) {
       cluster.awaitLog(1, "the cluster has feature level");
@@ -297,7 +309,9 @@ class BadInputIT {
       }
 
       assertThat(cluster.awaitExit(1)).isEqualTo(1);
-      assertThat(cluster.log(1)).contains("was deleted or moved while this node ran");
+      assertThat(cluster.log(1))
+          .contains("was deleted or moved while this node ran")
+          .doesNotContain("writes are safe");
     }
   }
 
