@@ -24,7 +24,12 @@ func checkWatches(*zap.Logger, validate.Config, []report.ClientReport, *model.Et
 //go:linkname checkOldReads go.etcd.io/etcd/tests/v3/robustness/validate.validateSerializableOperations
 func checkOldReads(*zap.Logger, []porcupine.Operation, *model.EtcdReplay) validate.Result
 
-const searchTime = 2 * time.Minute
+const (
+	searchTime = 2 * time.Minute
+
+	// Fewer answers prove too little.
+	leastAnswers = 100
+)
 
 // An outcome is also the exit code.
 type outcome int
@@ -81,6 +86,9 @@ func judge(reports []report.ClientReport, load traffic.Traffic, runFailure error
 		found.outcome = wrong
 	} else if !isOrderKnown || result.Error() != nil {
 		found.outcome = undecided
+	} else if calls.all-calls.failed < leastAnswers {
+		found.outcome = undecided
+		found.text += "; too few calls were answered"
 	}
 	for _, err := range []error{runFailure, gap, result.Assumptions.Error()} {
 		if err != nil {
