@@ -232,7 +232,7 @@ public final class GroupTable<R> {
     if (known.deletions() == deletions) {
       return;
     }
-    tellDeletions(node::isDown); // a paused node reads this before it goes on
+    tellDeletions(node::isDown); // a paused node finds this in its socket
     for (var group : groups) {
       if (known.isDeleted(group.number())) {
         group.replica().withhold(true);
@@ -242,7 +242,7 @@ public final class GroupTable<R> {
     }
   }
 
-  /// Sets who ends the streams of a replica that is fenced. It may hear of one several times.
+  /// Sets the listener for fenced replicas. It may be called several times for the same group.
   public void onFenced(IntConsumer listener) {
     fenceListener = listener;
   }
