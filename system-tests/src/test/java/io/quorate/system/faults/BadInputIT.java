@@ -296,9 +296,13 @@ class BadInputIT {
   private static void assertStopsWithout(String pattern) throws Exception {
     try (var cluster = Cluster.of(1, "deleted").startAll();
         var client = cluster.connect()) {
-      cluster.awaitLog(1, "the cluster has feature level");
-      client.put("large", "x".repeat(100_000));
-      client.maintenance().defragment(); // writes the store's files
+      Awaitility.await("the store has written its files")
+          .atMost(Cluster.PATIENCE)
+          .until(() -> {
+            client.put("large", "x".repeat(100_000));
+            client.maintenance().defragment();
+            return !cluster.valueFiles(1).isEmpty();
+          });
       var matcher = FileSystems.getDefault().getPathMatcher(pattern);
       try (var files = Files.walk(cluster.data(1))) {
         var deleted = files.filter(Files::isRegularFile).filter(matcher::matches).toList();
