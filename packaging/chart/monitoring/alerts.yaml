@@ -15,11 +15,13 @@ groups:
         expr: >-
           min by (job) (
             quorate_groups_without_leader{job=~".*quorate.*"} unless quorate_out_of_service{job=~".*quorate.*"} == 1
+          ) > 0 or min by (job) (
+            quorate_groups_without_quorum{job=~".*quorate.*"} unless quorate_out_of_service{job=~".*quorate.*"} == 1
           ) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Every node of {{ $labels.job }} has a group without a leader.
+          summary: A group of {{ $labels.job }} has no quorum or no leader, as each node sees it.
           description: Writes to that group fail. Run quorate status, and start the nodes that are down.
 
       - alert: QuorateAlarm
@@ -29,6 +31,22 @@ groups:
         annotations:
           summary: A group of {{ $labels.job }} is full or corrupt.
           description: Writes to that group fail. Run quorate alarm list, and see docs/reliability.md.
+
+      - alert: QuorateDiskFull
+        expr: quorate_disk_free_bytes{job=~".*quorate.*"} < quorate_disk_reserve_bytes{job=~".*quorate.*"}
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.instance }} has only its reserve left.
+          description: The groups on this node refuse puts. Enlarge the disk, drain the node, or delete keys and compact.
+
+      - alert: QuorateGroupWaitsForMove
+        expr: max by (job, reason) (quorate_placement_waiting_groups{job=~".*quorate.*"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A group of {{ $labels.job }} needs another replica, and cannot get it ({{ $labels.reason }}).
+          description: The group tolerates one failure less. Run quorate status, which says why.
 
       - alert: QuorateNodeDown
         expr: up{job=~".*quorate.*"} == 0
@@ -93,13 +111,13 @@ groups:
 
       - alert: QuorateQuotaNearlyUsed
         expr: >-
-          etcd_mvcc_db_total_size_in_bytes{job=~".*quorate.*"} / etcd_server_quota_backend_bytes{job=~".*quorate.*"}
-          > 0.8
+          etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*quorate.*"}
+          / etcd_server_quota_backend_bytes{job=~".*quorate.*"} > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The group default uses {{ $value | humanizePercentage }} of its quota on {{ $labels.instance }}.
-          description: Compact its history and run quorate defrag, or raise --quota-backend-bytes.
+          description: Compact its history, or raise --quota-backend-bytes.
 
       - alert: QuorateFileLimitNearlyUsed
         expr: process_open_fds{job=~".*quorate.*"} / process_max_fds{job=~".*quorate.*"} > 0.8

@@ -63,9 +63,55 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, severity: critical}
             exp_annotations:
-              summary: Every node of quorate has a group without a leader.
+              summary: A group of quorate has no quorum or no leader, as each node sees it.
               description: Writes to that group fail. Run quorate status, and start the nodes that are down.
       - {alertname: QuorateNoQuorum, eval_time: 3m}
+
+  - name: a placed group has no quorum, and no running node has its replica
+    interval: 1m
+    input_series:
+      - series: quorate_groups_without_leader{job="quorate", instance="n1"}
+        values: 0x3
+      - series: quorate_groups_without_quorum{job="quorate", instance="n1"}
+        values: 0 1 1 0
+      - series: quorate_groups_without_quorum{job="quorate", instance="n2"}
+        values: 1x3
+    alert_rule_test:
+      - alertname: QuorateNoQuorum
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: A group of quorate has no quorum or no leader, as each node sees it.
+              description: Writes to that group fail. Run quorate status, and start the nodes that are down.
+      - {alertname: QuorateNoQuorum, eval_time: 3m}
+
+  - name: a disk is full, and a group waits for room
+    interval: 1m
+    input_series:
+      - series: quorate_disk_free_bytes{job="quorate", instance="n1"}
+        values: 200 90x10
+      - series: quorate_disk_reserve_bytes{job="quorate", instance="n1"}
+        values: 100x11
+      - series: quorate_placement_waiting_groups{job="quorate", instance="n2", reason="no_room"}
+        values: 1x11
+    alert_rule_test:
+      - {alertname: QuorateDiskFull, eval_time: 1m}
+      - alertname: QuorateDiskFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: n1, severity: critical}
+            exp_annotations:
+              summary: The disk of n1 has only its reserve left.
+              description: The groups on this node refuse puts. Enlarge the disk, drain the node, or delete keys and compact.
+      - {alertname: QuorateGroupWaitsForMove, eval_time: 9m}
+      - alertname: QuorateGroupWaitsForMove
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: quorate, reason: no_room, severity: warning}
+            exp_annotations:
+              summary: A group of quorate needs another replica, and cannot get it (no_room).
+              description: The group tolerates one failure less. Run quorate status, which says why.
 
   - name: a group has an alarm
     interval: 1m
@@ -229,11 +275,11 @@ tests:
   - name: one node is nearly full
     interval: 1m
     input_series:
-      - series: etcd_mvcc_db_total_size_in_bytes{job="quorate", instance="n1"}
+      - series: etcd_mvcc_db_total_size_in_use_in_bytes{job="quorate", instance="n1"}
         values: 85x20
       - series: etcd_server_quota_backend_bytes{job="quorate", instance="n1"}
         values: 100x20
-      - series: etcd_mvcc_db_total_size_in_bytes{job="quorate", instance="n2"}
+      - series: etcd_mvcc_db_total_size_in_use_in_bytes{job="quorate", instance="n2"}
         values: 79x20
       - series: etcd_server_quota_backend_bytes{job="quorate", instance="n2"}
         values: 100x20
@@ -245,7 +291,7 @@ tests:
           - exp_labels: {job: quorate, instance: n1, severity: warning}
             exp_annotations:
               summary: The group default uses 85% of its quota on n1.
-              description: Compact its history and run quorate defrag, or raise --quota-backend-bytes.
+              description: Compact its history, or raise --quota-backend-bytes.
 
   - name: one node has many open files
     interval: 1m

@@ -15,6 +15,8 @@ import io.quorate.server.config.UsageException;
 import io.quorate.server.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -136,8 +138,15 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   /// Exit code 0 also follows a signal. This file tells a script that the data may be deleted.
-  private static void markRemoved(ServerConfig config) {
+  private static void markRemoved(ServerConfig config) throws InterruptedException {
     var mark = config.dataDir().resolve("removed");
+    // The node may have been removed because its disk hangs.
+    if (!Thread.ofPlatform().daemon().start(() -> create(mark)).join(Duration.ofSeconds(5))) {
+      LOG.warn("cannot create {}: the disk does not answer", mark);
+    }
+  }
+
+  private static void create(Path mark) {
     try {
       Files.write(mark, new byte[0]);
     } catch (IOException e) {

@@ -21,6 +21,7 @@ import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
 import io.quorate.server.tls.TlsSide;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Unread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -72,6 +73,7 @@ final class ClientListeners {
       Health health,
       Supplier<String> metrics,
       Supplier<String> groupMetrics,
+      Unread unread,
       BooleanSupplier turnsAway)
       throws IOException {
     var toWatch =
@@ -81,11 +83,9 @@ final class ClientListeners {
         HttpPages.toWatch(health, probes, metrics)
             .withVersion(health, Version.QUORATE, Version.ETCD_API)
             .with(browserRules(config.gateway().hostWhitelist()));
-    // Netty may use as much direct memory as the maximum heap size.
-    long waitingBytes = Runtime.getRuntime().maxMemory() / 4;
+
     var services =
-        new RpcServices(
-            rpcs, calls, loop::take, loops, waitingBytes, config.tls().client().certAuth());
+        new RpcServices(rpcs, calls, loop::take, loops, unread, config.tls().client().certAuth());
     if (config.gateway().enabled()) {
       gateway = new Gateway(services, config.calls().maxRequestBytes());
       gateway.turnAwayWhile(turnsAway);

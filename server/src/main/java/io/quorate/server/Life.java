@@ -129,6 +129,7 @@ final class Life {
         new ServedGroups(
             node,
             parts.stores,
+            parts.unread,
             GroupSettings.of(config),
             parts.measurements.reports(LOG::info),
             parts.auth.start(new ThreadWorker(parts.passwords, parts.loop::submit)));
@@ -168,12 +169,19 @@ final class Life {
     var unverified = new PeerWarning(config, started.groups());
     unverified.logOn(parts.loops.next());
     Supplier<List<String>> warnings =
-        () -> Stream.concat(parts.tls.warnings().stream(), unverified.text().stream()).toList();
+        () ->
+            Stream.of(
+                    parts.tls.warnings().stream(),
+                    unverified.text().stream(),
+                    parts.network.timeouts().stream())
+                .flatMap(lines -> lines)
+                .toList();
     parts.listeners.open(
         StatusWarnings.addTo(started.rpcs(), warnings),
         new NodeHealth(parts.node, started),
         metrics()::text,
         new GroupMetrics(started.groups())::text,
+        parts.unread,
         () -> !isServing);
     if (started.isInService()) {
       parts.disk.expect(Identity.FILE);

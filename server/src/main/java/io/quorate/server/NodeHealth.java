@@ -4,6 +4,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.server.http.Health;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.request.Outcome;
 import java.util.List;
@@ -61,10 +62,13 @@ final class NodeHealth implements Health {
 
   @Override
   public void read(boolean linearizable, Result result) {
+    var unfit = started.isInService() ? node.group().fitness().refusal() : null;
     if (!started.isInService()) {
       result.onResult(started.outOfService());
     } else if (linearizable && absence() != null) {
       result.onResult(absence());
+    } else if (linearizable && unfit != null) {
+      result.onResult(RpcError.of(unfit).text());
     } else if (linearizable) {
       node.group().barrier(new BarrierCallback(result));
     } else {

@@ -20,6 +20,7 @@ import io.quorate.server.rpc.ClientLoops;
 import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
 import io.quorate.services.groups.KvStores;
+import io.quorate.services.rpc.Unread;
 import io.quorate.store.KvStore;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.request.Outcome;
@@ -58,6 +59,7 @@ final class Parts {
   final Measurements measurements = new Measurements();
   final KvStores stores;
   final Node<Outcome> node;
+  final Unread unread;
   final ClientListeners listeners;
 
   /// Locks the data directory and connects the parts. Nothing runs or listens yet.
@@ -119,8 +121,10 @@ final class Parts {
                 new SecureRandom(),
                 LOG::warn),
             stores);
-    listeners =
-        new ClientListeners(config, tls.clients(), new ClientLoops(loops, clientLoops), loop);
+    var connections = new ClientLoops(loops, clientLoops);
+    // Netty may use as much direct memory as the maximum heap size.
+    unread = new Unread(Runtime.getRuntime().maxMemory() / 4, connections.node());
+    listeners = new ClientListeners(config, tls.clients(), connections, loop);
   }
 
   /// The peer URLs of a node by the directory, and by the members at the start.

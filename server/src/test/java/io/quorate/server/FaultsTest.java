@@ -29,6 +29,7 @@ import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Unread;
 import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -195,7 +196,7 @@ class FaultsTest {
                     new RpcCounters(),
                     nodeLoop::take,
                     new ClientLoops(loops, loops),
-                    1 << 20,
+                    new Unread(1 << 20, Runnable::run),
                     false),
                 () -> HttpHandler.handlers(pages, nodeLoop::take, open)));
     port.start();

@@ -8,6 +8,7 @@ import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.raft.Raft;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
@@ -70,6 +71,17 @@ final class ChangeScenario {
     return scenario;
   }
 
+  /// A cluster at rest whose groups `a` and `b` are placed, in three zones.
+  static ChangeScenario placed(int nodes, int replicas, long deadAfter) {
+    var scenario = new ChangeScenario(nodes, Raft.PROTOCOL);
+    scenario.cluster.useZones(deadAfter);
+    scenario.cluster.found(groups(Raft.PROTOCOL), Map.of("a", replicas, "b", replicas));
+    scenario.write(scenario.site(1));
+    scenario.world.run(5 * SECOND); // until the cluster counts as healthy
+    scenario.settle();
+    return scenario;
+  }
+
   /// The groups of a cluster whose `default` has this protocol, each with another one.
   static SequencedMap<String, String> groups(Protocol protocol) {
     var others = Protocols.names().stream().filter(name -> !name.equals(protocol.name())).toList();
@@ -102,6 +114,42 @@ final class ChangeScenario {
   /// The nodes that vote in the newest era of a group.
   List<Long> voters(int group) {
     return cluster.watch.era(group).voters().stream().map(ReplicaId::node).toList();
+  }
+
+  /// The sites of those nodes.
+  List<Site> with(int group) {
+    return voters(group).stream().map(node -> requireNonNull(cluster.siteOf(node))).toList();
+  }
+
+  /// The members without a vote in a group.
+  List<Site> without(int group) {
+    return cluster.sites(Site.Use.MEMBER).stream()
+        .filter(site -> !with(group).contains(site))
+        .toList();
+  }
+
+  /// A voter that leads neither its group nor `default`.
+  Site followerOf(int group) {
+    return with(group).stream()
+        .filter(
+            site -> !site.host.equals(world.leaderOf(group)) && !site.host.equals(world.leader()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Puts values of 20 kB.
+  void fill(Site at, String group, int values) {
+    for (int i = 0; i < values; i++) {
+      calls.await(calls.put(at, group, "large" + writes++, "x".repeat(20_000)));
+    }
+  }
+
+  /// Runs the world until a call has ended.
+  ///
+  /// @return its error; empty if it has succeeded
+  String errorOf(AdminCall<?> call) {
+    until("the call ends", call::isOver);
+    return call.error();
   }
 
   /// Runs the world up to the event after which a condition holds.

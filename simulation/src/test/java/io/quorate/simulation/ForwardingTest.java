@@ -207,6 +207,7 @@ class ForwardingTest {
 
   @Test
   void slowWatcherHoldsItsServerBackAndMissesNothing() {
+    var server = server();
     var watch = watchAll();
     watch.reads = false;
     var value = "x".repeat(20_000);
@@ -214,7 +215,8 @@ class ForwardingTest {
     keys.forEach(
         key -> scenario.calls.await(scenario.calls.put(scenario.site(1), "a", key, value)));
     scenario.world.run(SECOND);
-    assertThat(watch.eventKeys()).hasSizeBetween(1, 20);
+    assertThat(watch.eventKeys()).isEmpty();
+    assertThat(scenario.cluster.machines.unread(server.host).bytes()).isBetween(20_000L, 300_000L);
 
     watch.reads = true;
     joined.host.onLoop(() -> requireNonNull(watch.requests).onReady());

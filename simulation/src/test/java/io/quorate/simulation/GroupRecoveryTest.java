@@ -41,8 +41,10 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
+import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.AdminCalls;
+import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.Site;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDirectory;
@@ -693,5 +695,15 @@ class GroupRecoveryTest {
     recover("b");
     recover("a");
     assertEnded(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void trialOfTheSeedsPasses(long seed) {
+    place(3, 3);
+
+    new RecoveryTrial(scenario.cluster, new Draw(seed)).run();
+
+    assertThat(scenario.world.coverage().counts()).containsKey("group recovered");
   }
 }

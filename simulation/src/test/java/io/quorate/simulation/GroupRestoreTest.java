@@ -10,6 +10,7 @@ import io.quorate.api.CompactionRequest;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseRevokeRequest;
+import io.quorate.api.PutResponse;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.SnapshotRequest;
 import io.quorate.api.SnapshotResponse;
@@ -22,6 +23,7 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -351,5 +353,28 @@ class GroupRestoreTest extends AuthFixture {
     assertThat(groups().getLast().getSettings()).isEqualTo(before.getSettings());
     assertThat(groups().getLast().getProtocol()).isEqualTo("paxos");
     assertNoRemains(Scenario.FIRST_GROUP);
+  }
+
+  private static long termOf(Client client) {
+    return client
+        .get("etcdserverpb.KV/Put", put("term"), PutResponse.parser())
+        .getHeader()
+        .getRaftTerm();
+  }
+
+  @Test
+  void termOfAHomeNeverFalls() throws Exception {
+    var parts = saveHistory();
+    enable();
+    var ann = settle("ann", OTHER);
+    root.does(GROUPS + "Switch", SwitchGroupRequest.newBuilder().setName(OTHER).setProtocol("zab"));
+    var terms = new ArrayList<>(List.of(termOf(ann)));
+
+    for (int i = 0; i < 2; i++) {
+      restore(restoreOf(OTHER).setReplace(true), parts);
+      terms.add(termOf(ann));
+    }
+
+    assertThat(terms).isSorted().doesNotHaveDuplicates();
   }
 }

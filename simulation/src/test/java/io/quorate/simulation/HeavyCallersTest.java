@@ -179,14 +179,17 @@ class HeavyCallersTest extends AuthFixture {
   }
 
   @Test
-  void watchersHaveALimitForTheirKeys() {
+  void oneUserGetsOnlyAShareOfTheMemoryForWatches() {
     var request = WatchRequest.newBuilder();
     request.getCreateRequestBuilder().setKey(copyFromUtf8("user/" + "x".repeat(500_000)));
+    var ofOther = WatchRequest.newBuilder();
+    ofOther.getCreateRequestBuilder().setKey(copyFromUtf8("other/" + "x".repeat(500_000)));
     var reasons =
         IntStream.range(0, 35)
             .mapToObj(_ -> user.open(WATCH, request))
             .flatMap(stream -> stream.cancelReasons().stream());
-    assertThat(reasons).singleElement().asString().contains("too much memory");
+    assertThat(reasons).hasSize(18).allMatch(reason -> reason.contains("too much memory"));
+    assertThat(other.open(WATCH, ofOther).cancelReasons()).isEmpty();
   }
 
   @Test

@@ -9,6 +9,8 @@ import io.quorate.api.AlarmType;
 import io.quorate.api.AuthDisableRequest;
 import io.quorate.api.AuthUserChangePasswordRequest;
 import io.quorate.api.AuthUserGrantRoleRequest;
+import io.quorate.api.AuthenticateRequest;
+import io.quorate.api.AuthenticateResponse;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.DefragmentRequest;
 import io.quorate.api.HashKVRequest;
@@ -334,5 +336,27 @@ class HomeTest extends AuthFixture {
         .containsExactly(
             ownedBy("").setQuotaBytes(1 << 22).setRetentionMillis(0).build(),
             ownedBy("ann").setQuotaBytes(1 << 20).setRetentionRevisions(7).build());
+  }
+
+  @Test
+  void ownerGetsNoTermOfDefault() {
+    var ann = ann();
+    var login = AuthenticateRequest.newBuilder().setName("ann").setPassword("ann");
+    var list = ListGroupsRequest.newBuilder();
+
+    assertThat(
+            anonymous
+                .get("etcdserverpb.Auth/Authenticate", login, AuthenticateResponse.parser())
+                .getHeader()
+                .getRaftTerm())
+        .isZero();
+    var header = ann.get("quorate.v1.Groups/List", list, ListGroupsResponse.parser()).getHeader();
+    assertThat(header.getRaftTerm()).isZero();
+    assertThat(header.getClusterId()).isNotZero();
+    assertThat(
+            root.get("quorate.v1.Groups/List", list, ListGroupsResponse.parser())
+                .getHeader()
+                .getRaftTerm())
+        .isPositive();
   }
 }

@@ -222,18 +222,25 @@ class LockServiceTest {
   }
 
   @Test
-  void waitingSurvivesTheLossOfTheLeader() { // etcd-L9
+  void waitingSurvivesAnElectionButNotTheLossOfTheQuorum() { // etcd-L9
     done(lock(scenario.leader(), 1));
     var alone = scenario.follower();
     var second = lock(alone, 2);
     waits(second);
     scenario.cutOff(alone);
-    world.run(20 * SECOND);
+    world.run(3 * SECOND);
     assertThat(failed(lock(alone, 3))).isEqualTo("14 etcdserver: no leader");
     done(unlock("l/1"));
-    waits(second);
     scenario.reconnect(alone);
     done(second);
+
+    var third = lock(alone, 3);
+    waits(third);
+    scenario.cutOff(alone);
+    assertThat(failed(third)).isEqualTo("14 etcdserver: no leader");
+    scenario.reconnect(alone);
+    world.run(5 * SECOND);
+    assertThat(keys()).containsExactly("l/2");
   }
 
   @Test

@@ -177,6 +177,7 @@ class PlacedBackupTest {
   @Test
   void anotherReplicaReplacesOneThatIsLostBeforeTheCut() {
     var at = withoutA();
+    scenario.calls.await(scenario.calls.put(at, "a", "counter", "6")); // names the leader
     var put = scenario.calls.await(scenario.calls.put(at, "a", "counter", "7"));
     var server = requireNonNull(scenario.cluster.siteOf(put.getHeader().getMemberId()));
     scenario.lead(at, Node.DEFAULT_GROUP);

@@ -6,7 +6,7 @@ import static io.quorate.simulation.ChangeScenario.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.consensus.raft.Raft;
+import io.quorate.api.quorate.GroupChange;
 import io.quorate.node.Node;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.world.AdminCall;
@@ -16,7 +16,6 @@ import io.quorate.store.directory.PlanChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,14 +27,7 @@ class PlacementTest {
   private static final long DEAD_AFTER = 6 * SECOND;
 
   private static ChangeScenario placed(int nodes, int replicas) {
-    var scenario = new ChangeScenario(nodes, Raft.PROTOCOL);
-    scenario.cluster.useZones(DEAD_AFTER);
-    scenario.cluster.found(
-        ChangeScenario.groups(Raft.PROTOCOL), Map.of("a", replicas, "b", replicas));
-    scenario.write(scenario.site(1));
-    scenario.world.run(5 * SECOND); // until the cluster counts as healthy
-    scenario.settle();
-    return scenario;
+    return ChangeScenario.placed(nodes, replicas, DEAD_AFTER);
   }
 
   /// A voter of `a` that does not lead `default`, so that the placer outlives it.
@@ -310,5 +302,83 @@ class PlacementTest {
         placer(scenario), Node.DEFAULT_GROUP, new PlanChange.Place(List.of(stale)).command());
 
     assertThat(plan(scenario).topology()).isEqualTo(before);
+  }
+
+  private static List<String> reasons(List<GroupChange> changes, String group) {
+    return changes.stream()
+        .filter(each -> each.getGroup().equals(group))
+        .map(GroupChange::getReason)
+        .toList();
+  }
+
+  /// Drains a voter of `a`, whose successor cannot receive the group.
+  private static Site drainSlowly(ChangeScenario scenario) {
+    var leaving = scenario.followerOf(GROUP_A);
+    scenario.without(GROUP_A).forEach(site -> site.host.hangStorage(20 * SECOND));
+    scenario.calls.await(scenario.calls.drain(leaving, leaving.host.nodeId()));
+    scenario.until(
+        "the copy begins", () -> !scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+    return leaving;
+  }
+
+  @Test
+  void pausedVoterKeepsItsVoteUntilItsSuccessorHasOne() {
+    var scenario = ChangeScenario.placed(5, 3, 600 * SECOND);
+    var leaving = drainSlowly(scenario);
+
+    leaving.host.pause(5 * SECOND);
+    scenario.world.run(6 * SECOND);
+
+    assertThat(scenario.with(GROUP_A)).hasSize(3).contains(leaving);
+    var changes = scenario.calls.await(scenario.calls.changes(leaving)).getGroupsList();
+    assertThat(reasons(changes, "a")).containsExactly("drained");
+    scenario.verify();
+    assertThat(scenario.with(GROUP_A)).hasSize(3).doesNotContain(leaving);
+  }
+
+  @Test
+  void undoneDrainTakesItsMoveBack() {
+    var scenario = ChangeScenario.placed(5, 3, 600 * SECOND);
+    var before = scenario.voters(GROUP_A);
+    var leaving = drainSlowly(scenario);
+
+    scenario.calls.await(scenario.calls.undrain(leaving, leaving.host.nodeId()));
+
+    scenario.until("the copy ends", () -> scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+    assertThat(scenario.voters(GROUP_A)).isEqualTo(before);
+  }
+
+  @Test
+  void drainedNodeThatIsOffIsNoSignOfAPartition() {
+    var scenario = placed(5, 3);
+    var drained = scenario.site(5);
+    scenario.calls.await(scenario.calls.drain(drained, drained.host.nodeId()));
+    scenario.settle();
+    drained.host.switchOff();
+    var dead = scenario.followerOf(GROUP_A);
+
+    dead.host.switchOff();
+
+    scenario.until(
+        "the replica is replaced",
+        () ->
+            !scenario.voters(GROUP_A).contains(dead.host.nodeId())
+                && scenario.voters(GROUP_A).size() == 3);
+    assertThat(scenario.errorOf(scenario.calls.add(placer(scenario), scenario.site(6), false)))
+        .isEmpty();
+  }
+
+  @Test
+  void groupWithoutAQuorumGetsNoMove() {
+    var scenario = placed(5, 1);
+    var lost = scenario.with(GROUP_A).getFirst();
+    var at = scenario.without(GROUP_A).getFirst();
+
+    lost.host.switchOff();
+    scenario.world.run(DEAD_AFTER + 8 * SECOND);
+
+    assertThat(plan(scenario).placement(GROUP_A).voters()).containsExactly(lost.host.nodeId());
+    var waiting = scenario.calls.await(scenario.calls.changes(at)).getWaitingList();
+    assertThat(reasons(waiting, "a")).containsExactly("no_quorum");
   }
 }

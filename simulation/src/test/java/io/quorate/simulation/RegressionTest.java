@@ -152,6 +152,7 @@ class RegressionTest {
     before.crash(Loss.EVERYTHING);
     next.start();
     world.run(5 * SECOND);
+    world.network().heal();
     before.start();
     world.run(5 * SECOND);
     allHave("kept");

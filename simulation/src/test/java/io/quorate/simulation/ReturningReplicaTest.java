@@ -33,6 +33,8 @@ class ReturningReplicaTest {
   private final Site steady = scenario.site(1);
   private final Site home = scenario.site(3);
   private final Site spare = scenario.site(4);
+  private final long homeId = home.host.nodeId();
+  private final long spareId = spare.host.nodeId();
   private final List<String> keys = new ArrayList<>();
 
   @BeforeEach
@@ -63,8 +65,12 @@ class ReturningReplicaTest {
     return store(steady, Node.DEFAULT_GROUP).plan();
   }
 
-  /// Plans the third replica on a node.
+  /// Plans the third replica on a node. The other one is drained, or the placer would take the move
+  /// back.
   private void beginMoveTo(long node) {
+    long other = node == homeId ? spareId : homeId;
+    scenario.propose(steady, Node.DEFAULT_GROUP, new PlanChange.Drain(node, false).command());
+    scenario.propose(steady, Node.DEFAULT_GROUP, new PlanChange.Drain(other, true).command());
     var planned = requireNonNull(plan().topology().voters().get(GROUP_A));
     var next = new TreeSet<>(List.of(scenario.id(1), scenario.id(2), node));
     var place = new PlanChange.Place(List.of(new PlanChange.Move(GROUP_A, planned, next)));
@@ -165,7 +171,7 @@ class ReturningReplicaTest {
     moveTo(spare);
     scenario.until("it is deleted", () -> !scenario.cluster.machines.hasData(home.host, GROUP_A));
     var outcomes = new ArrayList<Outcome>();
-    old.hashAll(outcomes::add);
+    old.hashAll(() -> false, outcomes::add);
     assertThat(outcomes).containsExactly(new Outcome.Failed(Failure.REPLICA_MOVED));
     assertThat(scenario.keys(home, "a")).containsAll(keys);
   }

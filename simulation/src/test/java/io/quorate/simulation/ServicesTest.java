@@ -117,9 +117,9 @@ class ServicesTest {
   /// Writes at other nodes until a node has this many unapplied entries.
   private void decide(SimulatedHost behind, int entries) {
     var replica = Scenario.nodeOf(behind).group().replica();
-    for (int i = 0; i < 2 * entries && replica.decided() - replica.applied() < entries; i++) {
+    for (int i = 0; i < 4 * entries && replica.decided() - replica.applied() < entries; i++) {
       Scenario.write(scenario.leader());
-      world.run(MILLISECOND);
+      world.run(MILLISECOND / 4); // after three seconds, the storage would count as hanging
     }
   }
 

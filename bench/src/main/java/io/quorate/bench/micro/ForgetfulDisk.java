@@ -54,8 +54,8 @@ final class ForgetfulDisk implements Disk {
   }
 
   @Override
-  public long freeSpace() {
-    return Long.MAX_VALUE;
+  public Space space() {
+    return Space.UNLIMITED;
   }
 
   @Override

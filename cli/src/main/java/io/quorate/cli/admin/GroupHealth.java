@@ -81,10 +81,9 @@ final class GroupHealth {
         switch (raised.alarm().type()) {
           case "NOSPACE" ->
               ("storage has reached its quota, and writes are refused. Delete keys, then run"
-                   + " quorate compact REVISION%s, quorate defrag%s (not as an owner) and quorate"
-                   + " alarm disarm%s. Or raise the quota with quorate group set. The log of a"
-                   + " state machine needs a higher quota")
-                  .formatted(option, option, option);
+                      + " quorate compact REVISION%s and quorate alarm disarm%s. Or raise the quota"
+                      + " with quorate group set. The log of a state machine needs a higher quota")
+                  .formatted(option, option);
           case "CORRUPT" ->
               ("%s, and writes are refused. Stop %s, and start it with an empty data directory."
                       + " Then run quorate member replace %s and quorate alarm disarm%s")

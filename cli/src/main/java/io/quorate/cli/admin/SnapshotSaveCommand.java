@@ -2,6 +2,7 @@ package io.quorate.cli.admin;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
@@ -14,6 +15,8 @@ import io.quorate.store.command.GroupEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,8 +35,15 @@ import picocli.CommandLine.Parameters;
           + " is durable. That replaces an existing FILE. A second command with the same FILE is"
           + " refused meanwhile."
     },
-    exitCodeList = {"0:saved", "1:failed; FILE is unchanged", "2:wrong usage, or FILE is in use"})
+    exitCodeList = {
+      "0:saved",
+      "1:failed; FILE is unchanged",
+      "2:wrong usage, or FILE is in use",
+      "3:saved, but without the groups that stderr names"
+    })
 final class SnapshotSaveCommand extends ClusterCommand {
+  private static final int INCOMPLETE = 3;
+
   enum Format {
     QUORATE,
     ETCD
@@ -72,8 +82,7 @@ final class SnapshotSaveCommand extends ClusterCommand {
       }
       int others = otherGroups(client.inGroup(GroupEntry.DEFAULT));
       if (allGroups) {
-        saveAll(client);
-        return 0;
+        return saveAll(client);
       }
       saveOne(client);
       if (others > 0 && cluster.coversAll()) {
@@ -100,13 +109,12 @@ final class SnapshotSaveCommand extends ClusterCommand {
 
   // All groups
 
-  private void saveAll(QuorateClient client) throws IOException {
+  private int saveAll(QuorateClient client) throws IOException {
     try (var backup = new BackupDownload(file, output)) {
       boolean isConsistent = saveOneMoment(client, backup);
-      if (!isConsistent) {
-        saveInTurn(client, backup);
-      }
-      printAll(backup.complete(), isConsistent);
+      var missing = isConsistent ? List.<String>of() : saveInTurn(client, backup);
+      printAll(backup.complete(), isConsistent, missing);
+      return missing.isEmpty() ? 0 : INCOMPLETE;
     }
   }
 
@@ -131,19 +139,28 @@ final class SnapshotSaveCommand extends ClusterCommand {
     }
   }
 
-  private void saveInTurn(QuorateClient client, BackupDownload backup) throws IOException {
+  /// @return the groups that the node could not reach
+  private List<String> saveInTurn(QuorateClient client, BackupDownload backup) throws IOException {
+    var missing = new ArrayList<String>();
     save(client, GroupEntry.DEFAULT, backup);
     for (var group : backup.otherGroups()) {
       try {
         save(client, group.name(), backup);
       } catch (QuorateException e) {
-        if (!e.code().equals("NOT_FOUND")) {
+        if (e.code().equals("NOT_FOUND")) {
+          output.note(
+              "The group %s is not saved, because it was deleted meanwhile."
+                  .formatted(group.name()));
+        } else if (e.code().equals("UNAVAILABLE")) {
+          otherGroups(client.inGroup(GroupEntry.DEFAULT)); // fails if the node itself is gone
+          missing.add(group.name());
+          output.note("The group %s is not saved: %s".formatted(group.name(), e.getMessage()));
+        } else {
           throw e;
         }
-        output.note(
-            "The group %s is not saved, because it was deleted meanwhile.".formatted(group.name()));
       }
     }
+    return missing;
   }
 
   private static void save(QuorateClient client, String group, BackupDownload backup)
@@ -151,7 +168,8 @@ final class SnapshotSaveCommand extends ClusterCommand {
     backup.end(group, client.inGroup(group).maintenance().snapshot(backup.begin(group)));
   }
 
-  private void printAll(Map<String, BackupDownload.Saved> saved, boolean isConsistent) {
+  private void printAll(
+      Map<String, BackupDownload.Saved> saved, boolean isConsistent, List<String> missing) {
     var groups = new JsonArray();
     var table = new Table("GROUP", "FILE", "SIZE", "SHA-256");
     saved.forEach((group, each) -> {
@@ -162,7 +180,9 @@ final class SnapshotSaveCommand extends ClusterCommand {
       table.row(group, each.file(), Table.bytes(each.snapshot().bytes()), each.snapshot().sha256());
     });
     if (output.isJson()) {
-      output.json(Json.object("groups", groups, "consistent", isConsistent));
+      var object = Json.object("groups", groups, "consistent", isConsistent);
+      object.add("missing", Json.array(missing, JsonPrimitive::new));
+      output.json(object);
     } else {
       output.table(table);
     }

@@ -7,6 +7,7 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
 import io.quorate.server.restore.SnapshotFile;
+import io.quorate.store.command.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ final class SnapshotStatusCommand extends BaseCommand {
   /// @param allGroups whether there is a snapshot of each group
   /// @param found what the snapshots contain, by the name of the group
   static void print(Output output, boolean allGroups, Map<String, SnapshotFile.Status> found) {
+    if (allGroups) {
+      warnOfMissingGroups(output, found);
+    }
     if (!output.isJson()) {
       output.table(table(allGroups, found));
     } else if (allGroups) {
@@ -53,6 +57,18 @@ final class SnapshotStatusCommand extends BaseCommand {
       var object = new JsonObject();
       describe(found.values().iterator().next(), object);
       output.json(object);
+    }
+  }
+
+  private static void warnOfMissingGroups(Output output, Map<String, SnapshotFile.Status> found) {
+    var listed = found.values().iterator().next().summary().groups().groups();
+    var missing =
+        listed.stream().map(GroupEntry::name).filter(name -> !found.containsKey(name)).toList();
+    if (!missing.isEmpty()) {
+      output.note(
+          "Warning: the backup lacks %s %s. Add what is missing from an earlier backup with quorate group restore."
+              .formatted(
+                  missing.size() == 1 ? "the group" : "the groups", GroupHealth.names(missing)));
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
+import io.quorate.client.Membership;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
@@ -17,6 +18,8 @@ import io.quorate.client.QuorateException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,7 +35,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:every endpoint answered without problems",
-      "1:an endpoint did not answer, or a group has an alarm or no leader",
+      "1:an endpoint did not answer or has a problem, or a group has an alarm or no leader",
       "2:wrong usage"
     })
 public final class StatusCommand extends ClusterCommand {
@@ -133,7 +136,7 @@ public final class StatusCommand extends ClusterCommand {
       answers.add(ask(client.only(i), missing));
     }
     var rows = answers.stream().flatMap(answer -> answer.rows.stream()).toList();
-    var placement = placement(client, rows);
+    var placement = askFurthest(client, rows, Membership::placement, UNKNOWN);
     var view = new View(rows, new GroupHealth(), new ArrayList<>(), new ArrayList<>(), placement);
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
@@ -144,6 +147,7 @@ public final class StatusCommand extends ClusterCommand {
     view.problems.addAll(missing.problems(client));
     view.problems.addAll(view.groups.describeAlarms(id -> nameOf(id, view.rows)));
     view.warnings.addAll(map(view).warnings());
+    view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;
   }
 
@@ -158,17 +162,38 @@ public final class StatusCommand extends ClusterCommand {
     return answer.groups.stream().filter(group -> !lacking.contains(group.name())).toList();
   }
 
+  /// One line for each reason why groups wait for a move.
+  private List<String> waitingGroups(QuorateClient client, List<Row> rows, Placement placement) {
+    if (placement.groups().isEmpty()) {
+      return List.of();
+    }
+    var byReason = new TreeMap<String, List<String>>();
+    for (var group :
+        askFurthest(client, rows, Membership::waitingGroups, List.<Changes.Group>of())) {
+      if (cluster.covers(group.name())) {
+        byReason.computeIfAbsent(group.description(), _ -> new ArrayList<>()).add(group.name());
+      }
+    }
+    var lines = new ArrayList<String>();
+    byReason.forEach((reason, names) ->
+        lines.add(
+            (names.size() == 1 ? "group %s waits: %s" : "groups %s wait: %s")
+                .formatted(GroupHealth.names(names), reason)));
+    return lines;
+  }
+
   /// Asks the node that has applied the most entries, because the others may miss changes.
-  private static Placement placement(QuorateClient client, List<Row> rows) {
+  private static <T> T askFurthest(
+      QuorateClient client, List<Row> rows, Function<Membership, T> question, T otherwise) {
     var furthestFirst = Comparator.comparingLong((Row row) -> row.replica.applied()).reversed();
     for (var row : rows.stream().sorted(furthestFirst).toList()) {
       try {
-        return client.only(client.addresses().indexOf(row.endpoint)).membership().placement();
+        return question.apply(client.only(client.addresses().indexOf(row.endpoint)).membership());
       } catch (QuorateException e) {
         // Nodes before version 0.3.0 lack the call. Another one may have it.
       }
     }
-    return UNKNOWN;
+    return otherwise;
   }
 
   private PlacementMap map(View view) {
@@ -196,6 +221,7 @@ public final class StatusCommand extends ClusterCommand {
       var node = client.status();
       node.replicas().forEach(replica -> answer.rows.add(new Row(endpoint, node, replica)));
       client.warnings().forEach(warning -> answer.warnings.add(endpoint + ": " + warning));
+      client.problems().forEach(problem -> answer.problems.add(endpoint + ": " + problem));
       answer.groups.addAll(groups(client, node));
       node.refusals().stream()
           .distinct()

@@ -34,12 +34,12 @@ class GroupHealthTest {
     assertThat(alarms())
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
-                + " refused. Delete keys, then run quorate compact REVISION --group big, quorate"
-                + " defrag --group big (not as an owner) and quorate alarm disarm --group big. Or"
+                + " refused. Delete keys, then run quorate compact REVISION --group big and"
+                + " quorate alarm disarm --group big. Or"
                 + " raise the quota with quorate group set. The log of a state machine needs a"
                 + " higher quota",
             "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Delete"
-                + " keys, then run quorate compact REVISION, quorate defrag (not as an owner) and"
+                + " keys, then run quorate compact REVISION and"
                 + " quorate alarm disarm. Or raise the quota with quorate group set. The log of a"
                 + " state machine needs a higher quota");
   }

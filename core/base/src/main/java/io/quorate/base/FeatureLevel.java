@@ -31,7 +31,14 @@ public enum FeatureLevel {
   HOMES(10, "0.4.0"),
 
   /// A group may have its replicas on some of the nodes. Nodes may have zones, and be drained.
-  PLACEMENT(11, "0.4.0");
+  PLACEMENT(11, "0.4.0"),
+  /// A store records its counted size. A node asks for room before it sends a large forwarded
+  /// response.
+  ACCOUNTS(12, "0.5.0"),
+  /// Long leases keep their remaining time when the leader changes.
+  LEASE_TICKS(13, "0.5.0"),
+  /// The terms of a restored group continue above those of the group that it replaces.
+  CONTINUED_TERMS(14, "0.5.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -46,6 +46,17 @@ public sealed interface ElectionEvent {
     }
   }
 
+  /// The busiest node hands a group over to spread the load.
+  ///
+  /// @param loadThere the requests per second that the other node handles as a leader
+  record Relieved(ReplicaId to, long loadThere, long loadHere) implements ElectionEvent {
+    @Override
+    public String describe(Function<ReplicaId, String> names) {
+      return "handing leadership over to %s, whose groups are less busy (load %s) than those of this node (%s)"
+          .formatted(names.apply(to), loadThere, loadHere);
+    }
+  }
+
   /// A reason with its details.
   ///
   /// @param peer the member that the reason names, if any

@@ -32,8 +32,14 @@ public interface Disk extends AutoCloseable {
   /// @param done runs on the owner's loop, never within this call
   void inBackground(Runnable work, Runnable done);
 
-  /// Free space in bytes.
-  long freeSpace();
+  /// The size of the file system, and how much of it is free, in bytes.
+  record Space(long total, long free) {
+    /// Stands for a disk that has no limit, or does not tell it.
+    public static final Space UNLIMITED = new Space(Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  /// Any thread may ask. It may wait for the disk.
+  Space space();
 
   @Override
   void close();

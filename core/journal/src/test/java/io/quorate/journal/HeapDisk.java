@@ -59,8 +59,8 @@ public final class HeapDisk implements Disk {
   }
 
   @Override
-  public long freeSpace() {
-    return Long.MAX_VALUE;
+  public Space space() {
+    return Space.UNLIMITED;
   }
 
   @Override

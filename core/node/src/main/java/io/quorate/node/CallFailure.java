@@ -9,6 +9,15 @@ public enum CallFailure {
   /// No effect: the group exists, but this node has no replica of it, or an empty one.
   NO_REPLICA,
 
+  /// No effect: see [Fitness#NO_QUORUM].
+  NO_QUORUM,
+
+  /// No effect: see [Fitness#BEHIND].
+  BEHIND,
+
+  /// No effect: see [Fitness#DISK_HANGS].
+  DISK_HANGS,
+
   /// May have taken effect.
   UNKNOWN,
   /// May have taken effect; the leader changed at about the time of the call.

@@ -50,9 +50,16 @@ public final class Group<R> {
 
     /// The group's replica has fallen asleep or woken up.
     void onSleepChange();
+  }
 
+  /// Takes the messages in the group `default` that concern the whole node.
+  interface NodeListener {
     /// Another node has said which groups exist.
     void onExisting(KnownGroups groups);
+
+    void onDiskState(long node, GroupMessage.DiskState state);
+
+    void onLeading(long node, GroupMessage.Leading report);
   }
 
   /// Opens the group's replica.
@@ -67,7 +74,7 @@ public final class Group<R> {
     void onRequest(
         boolean renew, long lease, Bytes authority, Consumer<@Nullable LeaseState> answer);
 
-    /// Whether this node is the lessor, and a lease has used more than half of its TTL.
+    /// Whether this node is the lessor, and a short lease has used more than half of its TTL.
     default boolean hasLeaseRunningOut() {
       return false;
     }
@@ -81,6 +88,8 @@ public final class Group<R> {
 
   /// Open lease requests of other nodes; further ones are dropped in the same way.
   private static final int MAX_LEASE_REQUESTS = 100_000;
+
+  private static final int LOAD_BYTES = 256;
 
   private static final long BASE_TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -109,19 +118,19 @@ public final class Group<R> {
   private final Questions<SortedMap<Long, Long>> positions;
   private final Questions<Bytes> activity;
   private final Replica<R> replica;
+  private final FitnessJudge judge;
 
   /// Barriers that the replica was asked for, by the number of their [ReadId].
   private final Map<Long, RequestId> openBarriers = new TreeMap<>();
-
-  /// How many groups each node has last said that it leads. Only in the group `default`.
-  private final Map<Long, Long> ledGroups = new TreeMap<>();
 
   private final Set<RequestId> openLeaseRequests = new TreeSet<>();
   private final List<Runnable> progressListeners = new ArrayList<>();
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
   private final List<Consumer<Era>> eraListeners = new ArrayList<>();
+  private final List<Runnable> fitnessListeners = new ArrayList<>();
   private long nextRead = 1;
+  private long leaderLoad;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
   private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
@@ -172,6 +181,7 @@ public final class Group<R> {
         new Questions<>(
             self, incarnation, sender, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
     this.replica = opener.open(new Listener());
+    this.judge = new FitnessJudge(replica, electionTimeoutNanos);
     stopIfLeft();
   }
 
@@ -179,7 +189,33 @@ public final class Group<R> {
   /// succeed.
   private void stopIfLeft() {
     if (!isStopped && replica.hasLeft() && replica.applied() >= replica.era().base()) {
-      stop();
+      leave();
+    }
+  }
+
+  /// The replica has left its group, or the group is deleted.
+  void leave() {
+    stop();
+    if (judge.markGone()) {
+      fitnessListeners.forEach(Runnable::run);
+    }
+  }
+
+  /// The one answer whether this replica is fit to serve.
+  public Fitness fitness() {
+    return judge.fitness();
+  }
+
+  /// Runs an action whenever [#fitness] has changed. The replica may be applying an entry then.
+  public void onFitness(Runnable action) {
+    fitnessListeners.add(action);
+  }
+
+  /// Called in each round while the replica is awake. One that sleeps has a leader, and lacks
+  /// nothing.
+  void checkFitness(long now) {
+    if (judge.look(now, leader.isKnown())) {
+      fitnessListeners.forEach(Runnable::run);
     }
   }
 
@@ -324,7 +360,7 @@ public final class Group<R> {
   }
 
   /// Transfers leadership for a reason that is logged.
-  void handOver(ReplicaId to, ElectionEvent.HandedOver why) {
+  void handOver(ReplicaId to, ElectionEvent why) {
     electionListener.accept(why);
     transferTo(to);
   }
@@ -352,8 +388,17 @@ public final class Group<R> {
     leadersStayUntil = Math.max(leadersStayUntil, clock.getAsLong() + nanos);
   }
 
-  Map<Long, Long> ledGroups() {
-    return ledGroups;
+  /// The requests that this replica has got as the leader since the last call: a batch of writes
+  /// counts one more for each [#LOAD_BYTES], and reads that share a barrier count once.
+  long takeLeaderLoad() {
+    long taken = leaderLoad;
+    leaderLoad = 0;
+    return taken;
+  }
+
+  private void order(Payload.Batch batch) {
+    leaderLoad += 1 + batch.size() / LOAD_BYTES;
+    replica.propose(batch);
   }
 
   /// Until then, a node has asked to keep the leaders of all groups.
@@ -409,7 +454,7 @@ public final class Group<R> {
     @Override
     public void send(ReplicaId to, Payload.Batch batch) {
       if (to.equals(self)) {
-        replica.propose(batch);
+        order(batch);
       } else {
         sender.send(to, new GroupMessage.Forward(batch));
       }
@@ -441,6 +486,7 @@ public final class Group<R> {
   }
 
   private void openBarrier(RequestId request) {
+    leaderLoad++;
     var id = new ReadId(incarnation, nextRead++);
     openBarriers.put(id.number(), request);
     replica.barrier(id);
@@ -457,11 +503,11 @@ public final class Group<R> {
   // Messages from other nodes
 
   /// @throws MalformedException if the bytes are not a message; then nothing was done
-  void onMessage(ReplicaId from, WireReader in) throws MalformedException {
+  void onMessage(ReplicaId from, WireReader in, NodeListener owner) throws MalformedException {
     switch (GroupMessage.CODEC.read(in)) {
       case GroupMessage.Forward(var batch) -> {
         if (batch.id().origin().equals(from)) {
-          replica.propose(batch);
+          order(batch);
         }
       }
       case GroupMessage.ForwardRefused(var id, var why) ->
@@ -480,8 +526,9 @@ public final class Group<R> {
       case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
       case GroupMessage.Ping _ -> replica.wake();
-      case GroupMessage.Leading(long groups) -> ledGroups.put(from.node(), groups);
-      case GroupMessage.Existing(var groups) -> sender.onExisting(groups);
+      case GroupMessage.Leading report -> owner.onLeading(from.node(), report);
+      case GroupMessage.Existing(var groups) -> owner.onExisting(groups);
+      case GroupMessage.DiskState state -> owner.onDiskState(from.node(), state);
       case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
@@ -577,6 +624,9 @@ public final class Group<R> {
     @Override
     public void onLeadership(Leadership leadership) {
       long now = clock.getAsLong();
+      if (leader.isKnown()) {
+        judge.onLed(now);
+      }
       leader.onLeadership(now, leadership);
       proposals.onLeaderChange(now);
       barriers.onLeaderChange(now);

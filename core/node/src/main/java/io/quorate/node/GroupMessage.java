@@ -85,11 +85,22 @@ sealed interface GroupMessage {
   /// @param report in a format of the services
   record Activity(long number, Bytes report) implements GroupMessage {}
 
-  /// The number of groups that the sender leads. Sent in the group `default`.
-  record Leading(long groups) implements GroupMessage {}
+  /// What the sender leads. Sent in the group `default`.
+  ///
+  /// @param load the requests per second that it handles as a leader; -1 from a version before
+  ///   0.5.0
+  record Leading(long groups, long load) implements GroupMessage {}
 
   /// Tells a node that was down which groups are deleted. Sent in the group `default`.
   record Existing(KnownGroups groups) implements GroupMessage {}
+
+  /// The state of the sender's disk. Sent in the group `default`.
+  ///
+  /// @param isFull whether only its reserve is left
+  /// @param delayNanos how long it has recently taken to answer; 0 unless that was long
+  record DiskState(boolean isFull, long delayNanos) implements GroupMessage {
+    static final DiskState SOUND = new DiskState(false, 0);
+  }
 
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
@@ -115,6 +126,7 @@ sealed interface GroupMessage {
       case Activity _ -> 21;
       case Leading _ -> 23;
       case Existing _ -> 24;
+      case DiskState _ -> 25;
     };
   }
 
@@ -161,14 +173,19 @@ sealed interface GroupMessage {
             case AskReport(long number) -> out.varint(number);
             case Report(long number, var report) -> {
               out.varint(number);
-              out.varint(report.currentGroups());
-              out.varint(report.receivedBytes());
-              out.varint(report.storedBytes());
+              NodeReport.CODEC.write(report, out);
             }
             case AskTransfer(long node) -> out.u64(node);
             case AskActivity(long number) -> out.varint(number);
-            case Leading(long groups) -> out.varint(groups);
+            case Leading(long groups, long load) -> {
+              out.varint(groups);
+              out.varint(load);
+            }
             case Existing(var groups) -> KnownGroups.CODEC.write(groups, out);
+            case DiskState(boolean isFull, long delayNanos) -> {
+              out.bool(isFull);
+              out.varint(delayNanos);
+            }
             case Activity(long number, var report) -> {
               out.varint(number);
               out.bytes(report);
@@ -202,7 +219,7 @@ sealed interface GroupMessage {
             case 11 -> new KeepLeaders(in.count());
             case 12 -> new Ping();
             case 13 -> new AskReport(in.count());
-            case 14 -> new Report(in.count(), new NodeReport(in.count(), in.count(), in.count()));
+            case 14 -> new Report(in.count(), NodeReport.CODEC.read(in));
             case 15 ->
                 new AskLessor(in.count(), in.bool(), in.u64(), in.raw(Math.max(1, in.remaining())));
             case 16 ->
@@ -212,8 +229,9 @@ sealed interface GroupMessage {
             case 19 -> new Positions(in.count(), positions(in));
             case 20 -> new AskActivity(in.count());
             case 21 -> new Activity(in.count(), in.bytes());
-            case 23 -> new Leading(in.count());
+            case 23 -> new Leading(in.count(), in.remaining() == 0 ? -1 : in.varint());
             case 24 -> new Existing(KnownGroups.CODEC.read(in));
+            case 25 -> new DiskState(in.bool(), in.count());
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

@@ -10,6 +10,7 @@ import io.quorate.consensus.Self;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
 import io.quorate.node.peers.KnownGroups;
+import io.quorate.replica.DiskSpace;
 import io.quorate.replica.ImageLimits;
 import io.quorate.replica.JournalHistory;
 import io.quorate.replica.Liveness;
@@ -20,9 +21,9 @@ import io.quorate.replica.SharedBudget;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -95,16 +96,19 @@ public final class GroupTable<R> {
   private @Nullable Group<R> ofDefault;
   private boolean isWithheld;
   private KnownGroups known = KnownGroups.NONE;
-  private IntConsumer fenceListener = _ -> {};
 
   GroupTable(
-      Owner node, Node.Settings settings, Node.Ports ports, Node.StateMachines<R> stateMachines) {
+      Owner node,
+      Node.Settings settings,
+      Node.Ports ports,
+      Node.StateMachines<R> stateMachines,
+      DiskSpace space) {
     this.node = node;
     this.settings = settings;
     this.ports = ports;
     this.stateMachines = stateMachines;
     this.undecided = new SharedBudget(FULL_GROUPS * settings.limits().undecidedBytes());
-    this.images = new ImageLimits(settings.catchUpBytesPerSecond());
+    this.images = new ImageLimits(settings.catchUpBytesPerSecond(), space);
   }
 
   // The start of the node
@@ -174,7 +178,7 @@ public final class GroupTable<R> {
     if (closed != null) {
       onChange();
       closed.replica().withhold(true); // its listeners learn that it has no leader any more
-      closed.stop();
+      closed.leave();
       retired.put(number, closed);
     }
   }
@@ -236,15 +240,9 @@ public final class GroupTable<R> {
     for (var group : groups) {
       if (known.isDeleted(group.number())) {
         group.replica().withhold(true);
-        group.stop();
-        fenceListener.accept(group.number());
+        group.leave();
       }
     }
-  }
-
-  /// Sets the listener for fenced replicas. It may be called several times for the same group.
-  public void onFenced(IntConsumer listener) {
-    fenceListener = listener;
   }
 
   /// Tells some nodes which groups are deleted. A node that connects anew hears it in the hello.
@@ -283,7 +281,7 @@ public final class GroupTable<R> {
       node.onOtherGroup();
     }
     if (known.isDeleted(number)) {
-      made.stop(); // a lagging directory has just reached its creation
+      made.leave(); // a lagging directory has just reached its creation
     }
     return made;
   }
@@ -341,11 +339,6 @@ public final class GroupTable<R> {
     @Override
     public long roundTripNanos(ReplicaId to) {
       return ports.network().roundTripNanos(to.node());
-    }
-
-    @Override
-    public void onExisting(KnownGroups existing) {
-      learn(existing);
     }
 
     @Override
@@ -410,5 +403,10 @@ public final class GroupTable<R> {
   void close() {
     groups.forEach(each -> each.replica().close());
     retired.values().forEach(each -> each.replica().close());
+  }
+
+  /// See [ImageLimits#shortages].
+  public SortedMap<Integer, Long> shortages() {
+    return images.shortages(ports.clock().getAsLong());
   }
 }

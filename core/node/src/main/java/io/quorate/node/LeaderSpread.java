@@ -5,8 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Input.Suspicion;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Spreads the leaders of groups over the nodes. After a restart, one node could otherwise lead
@@ -17,14 +20,17 @@ import org.jspecify.annotations.Nullable;
 /// the numbers differ by one, and never back and forth. The group `default` counts, but stays where
 /// it is, because operators place it.
 ///
-/// With placement, no node sees all leaders. So each tells the others its own number.
+/// With placement, no node sees all leaders. So each tells the others its own number, and their
+/// load. If the busiest node has stayed much busier than another voter, it hands over a group whose
+/// load is about half of the difference. A busy group moves for the sake of the numbers only if
+/// that also evens out the load.
 ///
 /// Groups that sleep are handed over, too. That wakes each of them once, for a few seconds. If they
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
 /// their clients wait.
 ///
-/// A new leader gives each lease its full TTL again. So a group stays while one of its leases is
-/// running out.
+/// A new leader gives each short lease its full TTL again. So a group stays while one of its leases
+/// is running out.
 final class LeaderSpread<R> {
   /// Election timeouts that links have to last before leaders move. A node that has just returned
   /// may fail again, or be stopped for the next step of a rolling restart.
@@ -37,7 +43,20 @@ final class LeaderSpread<R> {
   /// Decided entries that a voter may lack. It gets them while the old leader refuses proposals.
   private static final long MAX_LAG = 100;
 
+  /// A smaller load is not worth a hand-over, and does not prevent one.
+  private static final long MIN_LOAD = 100;
+
+  /// For this many turns, the node must have been the busiest. That is about half a minute.
+  private static final int BUSY_TURNS = 20;
+
   private final Node<R> node;
+  private final LeaderLoads loads = new LeaderLoads();
+
+  /// What each other node has last said about its leaders.
+  private final Map<Long, GroupMessage.Leading> reports = new TreeMap<>();
+
+  private int busyTurns;
+  private long loadHandOvers;
 
   /// Nodes whose link is broken.
   private final Set<Long> broken = new TreeSet<>();
@@ -83,7 +102,9 @@ final class LeaderSpread<R> {
     waitForNext();
     long now = node.now();
     if (node.usesPlacement()) {
-      node.group().sendToOthers(new GroupMessage.Leading(led(node.id(), false)));
+      loads.measure(now, node.groups());
+      busyTurns = isBusiest() ? busyTurns + 1 : 0;
+      node.group().sendToOthers(new GroupMessage.Leading(led(node.id(), false), loads.total()));
     }
     if (node.groups().stream().anyMatch(each -> each.replica().isImpaired())) {
       node.keepLeaders(TROUBLE_NANOS);
@@ -95,8 +116,72 @@ final class LeaderSpread<R> {
     if (now >= staysUntil
         && now >= node.group().leadersStayUntil()
         && now - changedAt >= QUIET_TIMEOUTS * node.timing().electionNanos()) {
-      handOverOne();
+      if (busyTurns < BUSY_TURNS || !relieve()) {
+        handOverOne();
+      }
     }
+  }
+
+  void onReport(long other, GroupMessage.Leading report) {
+    reports.put(other, report);
+  }
+
+  long loadHandOvers() {
+    return loadHandOvers;
+  }
+
+  /// The load of the groups that a node leads; negative if it is unknown.
+  private long loadOf(long other) {
+    var report = reports.get(other);
+    return report == null || !node.isReachable(other) ? -1 : report.load();
+  }
+
+  /// Nodes within a quarter of the highest load count too, because the busiest one may have no
+  /// group that can move.
+  private boolean isBusiest() {
+    long here = loads.total();
+    var others =
+        reports.keySet().stream()
+            .mapToLong(this::loadOf)
+            .filter(load -> load >= 0)
+            .summaryStatistics();
+    return others.getCount() > 0
+        && 4 * here >= 3 * others.getMax()
+        && isMuchBusier(here, others.getMin());
+  }
+
+  private static boolean isMuchBusier(long here, long there) {
+    return there >= 0 && here - there >= Math.max(2 * MIN_LOAD, here / 3);
+  }
+
+  /// @return whether it has handed a group over
+  private boolean relieve() {
+    long here = loads.total();
+    for (long other :
+        reports.keySet().stream().sorted(Comparator.comparingLong(this::loadOf)).toList()) {
+      long there = loadOf(other);
+      var chosen =
+          movable(other)
+              .filter(each -> isMuchBusier(here, there) && loads.of(each) >= MIN_LOAD)
+              .filter(each -> 3 * loads.of(each) <= 2 * (here - there))
+              .max(Comparator.comparingLong(loads::of));
+      if (chosen.isPresent()) {
+        var to = requireNonNull(chosen.get().replica().era().memberOn(other));
+        handedOver = chosen.get();
+        handedOver.handOver(to, new ElectionEvent.Relieved(to, there, here));
+        loadHandOvers++;
+        busyTurns = 0;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The groups that this node may hand over to another one.
+  private Stream<Group<R>> movable(long to) {
+    return node.groups().stream()
+        .filter(each -> each.number() != Node.DEFAULT_GROUP && each.isLeader())
+        .filter(each -> canLead(each, to) && !each.hasLeaseRunningOut());
   }
 
   private void handOverOne() {
@@ -121,8 +206,9 @@ final class LeaderSpread<R> {
   /// A report may be a few seconds old. The groups on this node show more recent hand-overs.
   private long ledByOther(long other) {
     long seen = led(other, false);
+    var report = reports.get(other);
     return node.usesPlacement()
-        ? Math.max(seen, node.group().ledGroups().getOrDefault(other, Long.MAX_VALUE))
+        ? Math.max(seen, report == null ? Long.MAX_VALUE : report.groups())
         : seen;
   }
 
@@ -141,11 +227,8 @@ final class LeaderSpread<R> {
   private @Nullable Group<R> choose(long to) {
     boolean prefersAsleep = led(node.id(), true) <= led(to, true);
     Group<R> found = null;
-    for (var each : node.groups()) {
-      if (each.number() != Node.DEFAULT_GROUP
-          && each.isLeader()
-          && canLead(each, to)
-          && !each.hasLeaseRunningOut()) {
+    for (var each : movable(to).toList()) {
+      if (loads.of(each) < Math.max(MIN_LOAD, loads.total() - loadOf(to))) {
         if (each.replica().isAsleep() == prefersAsleep) {
           return each;
         }

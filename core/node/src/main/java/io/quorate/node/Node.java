@@ -30,6 +30,7 @@ import io.quorate.node.peers.PeerDisks;
 import io.quorate.node.peers.PeerTransport;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Roster;
+import io.quorate.replica.DiskSpace;
 import io.quorate.replica.Outbox;
 import io.quorate.replica.Replica;
 import io.quorate.replica.StateMachine;
@@ -167,6 +168,7 @@ public final class Node<R> implements Scheduler {
   private final PeerTransport transport;
   private final GroupTable<R> groups;
   private final Startup startup;
+  private final DiskStates diskStates;
   private Join.Handler joinHandler = join -> new Join.NotYet("");
   private @Nullable Journal journal;
   private @Nullable Service reportedService;
@@ -191,7 +193,9 @@ public final class Node<R> implements Scheduler {
     this.transport =
         new PeerTransport(
             peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
-    this.groups = new GroupTable<>(new ForGroups(), settings, ports, stateMachines);
+    var space = new DiskSpace(ports.disk(), ports.reader(), settings.journal().segmentBytes());
+    this.diskStates = new DiskStates(this, space, message -> group().sendToOthers(message));
+    this.groups = new GroupTable<>(new ForGroups(), settings, ports, stateMachines, space);
     this.startup =
         new Startup(
             settings,
@@ -296,6 +300,10 @@ public final class Node<R> implements Scheduler {
     if (!groups.isWithheld()) {
       group().sendToOthers(new GroupMessage.Ping());
     }
+    // On a narrow link, the heartbeat of a node may wait behind one long frame.
+    members().nodes().keySet().stream()
+        .filter(ports.network()::isReceivingFrom)
+        .forEach(detector::onHeard);
     detector.tick();
   }
 
@@ -419,6 +427,21 @@ public final class Node<R> implements Scheduler {
     public boolean hasAnswered(long node) {
       return startup.hasAnswered(node);
     }
+
+    @Override
+    public boolean hasSlowDisks() {
+      return diskStates.hasSlowDisks();
+    }
+
+    @Override
+    public long diskDelayNanos(long node) {
+      return diskStates.delayNanosOf(node);
+    }
+
+    @Override
+    public boolean isReceivingFrom(long node) {
+      return ports.network().isReceivingFrom(node);
+    }
   }
 
   private final class ForCalls implements PeerCalls.Links {
@@ -442,7 +465,7 @@ public final class Node<R> implements Scheduler {
     }
   }
 
-  private final class FromPeers implements PeerTransport.Owner {
+  private final class FromPeers implements PeerTransport.Owner, Group.NodeListener {
     @Override
     public void onMessage(int number, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException {
@@ -457,9 +480,29 @@ public final class Node<R> implements Scheduler {
       }
       switch (layer) {
         case PeerTransport.REPLICA_LAYER -> receiver.replica().onMessage(from, content);
-        case PeerTransport.GROUP_LAYER -> receiver.onMessage(from, content);
+        case PeerTransport.GROUP_LAYER -> receiver.onMessage(from, content, this);
         default -> throw new MalformedException("unknown message layer: " + layer);
       }
+    }
+
+    @Override
+    public void onExisting(KnownGroups existing) {
+      groups.learn(existing);
+    }
+
+    @Override
+    public void onLeading(long node, GroupMessage.Leading report) {
+      leaderSpread.onReport(node, report);
+    }
+
+    @Override
+    public void onDiskState(long node, GroupMessage.DiskState state) {
+      diskStates.onState(node, state);
+    }
+
+    @Override
+    public void onLinkFrom(long node) {
+      detector.onLinkFrom(node);
     }
 
     @Override
@@ -505,6 +548,11 @@ public final class Node<R> implements Scheduler {
     return groups;
   }
 
+  /// Which disks are full or slow.
+  public DiskStates diskStates() {
+    return diskStates;
+  }
+
   /// Calls to and from other nodes.
   public PeerCalls calls() {
     return calls;
@@ -541,6 +589,17 @@ public final class Node<R> implements Scheduler {
     return node == id() || (detector.isReachable(node) && !peers.isGone(node));
   }
 
+  /// For how long this node has not heard another one that is down; 0 if it is not down. Only a
+  /// cluster with several groups or with placement measures that.
+  public long downNanos(long node) {
+    return detector.downNanos(node);
+  }
+
+  /// How often this node has handed a group over because of its load.
+  public long loadHandOvers() {
+    return leaderSpread.loadHandOvers();
+  }
+
   /// Whether a node supports a feature level, as its last hello said.
   public boolean supports(long node, long level) {
     return handshake.supports(node, level);
@@ -554,11 +613,17 @@ public final class Node<R> implements Scheduler {
 
   /// Why the node cannot serve clients, and what to do; null if it can.
   public @Nullable String outOfService() {
-    return startup.outOfService();
+    var why = startup.outOfService();
+    return why == null && hasHungDisk() ? "its disk does not answer: use another node" : why;
+  }
+
+  /// All groups share the journal, and `default` never sleeps.
+  private boolean hasHungDisk() {
+    return group().fitness() == Fitness.DISK_HANGS;
   }
 
   public Service service() {
-    return startup.service();
+    return hasHungDisk() ? Service.OUT : startup.service();
   }
 
   /// Calls a listener in the first turn, and in each turn that changes [#service].
@@ -688,6 +753,7 @@ public final class Node<R> implements Scheduler {
     journal().flush(now, mayFlushInTurn());
     releaseDurable();
     applyEntries();
+    checkHealth(now);
     reportService();
     transport.flush();
     for (var each : groups.awake()) {
@@ -696,6 +762,15 @@ public final class Node<R> implements Scheduler {
       }
     }
     return false;
+  }
+
+  private void checkHealth(long now) {
+    long diskDelay = 0;
+    for (var each : groups.awake()) {
+      each.checkFitness(now);
+      diskDelay = Math.max(diskDelay, each.replica().diskDelayNanos(now));
+    }
+    diskStates.turn(now, diskDelay, journal().durable());
   }
 
   /// Applies entries of all groups for one slice of time. If it is over too early, the next round
@@ -739,6 +814,7 @@ public final class Node<R> implements Scheduler {
   public long nextDeadline() {
     long deadline = Math.min(journal().nextDeadline(), timers.nextDeadline());
     deadline = Math.min(deadline, startup.nextDeadline(lastRound));
+    deadline = Math.min(deadline, diskStates.nextDeadline(lastRound, journal().isFlushing()));
     for (var each : groups.awake()) {
       deadline = Math.min(deadline, each.nextDeadline());
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
-import io.quorate.node.peers.KnownGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +99,4 @@ class QuestionsTest implements Scheduler, Group.Sender {
 
   @Override
   public void onSleepChange() {}
-
-  @Override
-  public void onExisting(KnownGroups groups) {}
 }

@@ -17,6 +17,12 @@ final class CatchUp implements ImageLimits.Receiver {
     /// The index up to which this replica has all decided entries.
     long decided();
 
+    /// The number of its group.
+    int group();
+
+    /// See [Liveness#isReceivingFrom].
+    boolean isReceivingFrom(ReplicaId other);
+
     /// Whether the replica has no state yet, so that only an image helps.
     boolean isEmpty();
 
@@ -42,7 +48,11 @@ final class CatchUp implements ImageLimits.Receiver {
   /// started, so the links to and from the source may not be open yet.
   private static final int FIRST_ATTEMPTS = 10;
 
+  /// An image that does not fit is asked for again after this many timeouts.
+  private static final int TIMEOUTS_FOR_ROOM = 5;
+
   private final Target replica;
+  private final AnswerSize answerSize;
   private final Worker storage;
   private final ImageLimits limits;
   private final LongSupplier clock;
@@ -78,6 +88,20 @@ final class CatchUp implements ImageLimits.Receiver {
   private StateMachine.@Nullable Installation installation;
   private long image;
   private long nextPiece;
+
+  /// The size of the image by its offer, and that of its pieces so far.
+  private long imageBytes;
+
+  private long storedBytes;
+
+  /// Whether [#deadline] is the time to try again after an image that did not fit.
+  private boolean lacksRoom;
+
+  /// The replica has lacked the entries up to [#oldTarget] since this time.
+  private long behindSince;
+
+  private long oldTarget;
+
   private boolean isStoring;
 
   /// The next piece, if it has arrived before its turn.
@@ -106,6 +130,7 @@ final class CatchUp implements ImageLimits.Receiver {
     this.others = new ArrayList<>(others);
     this.clock = clock;
     this.timeoutNanos = timeoutNanos;
+    this.answerSize = new AnswerSize(timeoutNanos);
   }
 
   @Override
@@ -126,6 +151,16 @@ final class CatchUp implements ImageLimits.Receiver {
   /// The highest index that another replica has reported as decided.
   long target() {
     return target;
+  }
+
+  /// For how long the replica has lacked entries that it knows to be decided. One that keeps up
+  /// with its group by catching up is not far behind.
+  long behindNanos(long now) {
+    if (replica.decided() >= oldTarget) {
+      oldTarget = target;
+      behindSince = now;
+    }
+    return now - behindSince;
   }
 
   void refuseImagesBefore(long index) {
@@ -188,6 +223,10 @@ final class CatchUp implements ImageLimits.Receiver {
     }
     if (isPaced) {
       awaitPiece();
+    } else if (lacksRoom) {
+      askElsewhere();
+    } else if (replica.isReceivingFrom(source())) {
+      deadline = now + timeoutNanos / 4; // the answer may be in this frame, or behind it
     } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
       retries++;
       repeat();
@@ -223,6 +262,8 @@ final class CatchUp implements ImageLimits.Receiver {
   private void pull() {
     request++;
     retries = 0;
+    lacksRoom = false;
+    answerSize.onRequest(clock.getAsLong());
     askEntries();
   }
 
@@ -231,9 +272,9 @@ final class CatchUp implements ImageLimits.Receiver {
       deadline = Long.MAX_VALUE;
       endReceiving();
     } else if (!replica.isEmpty()) {
-      ask(new ReplicaMessage.Pull(request, replica.decided() + 1));
+      ask(new ReplicaMessage.Pull(request, replica.decided() + 1, answerSize.bytes()));
     } else if (mayReceive()) {
-      ask(new ReplicaMessage.Pull(request, 0));
+      ask(new ReplicaMessage.Pull(request, 0, answerSize.bytes()));
       deadline = clock.getAsLong() + timeoutNanos / FIRST_ATTEMPTS;
     }
   }
@@ -312,6 +353,7 @@ final class CatchUp implements ImageLimits.Receiver {
     }
     emptyAnswers = 0;
     hasAnswered = true;
+    answerSize.onAnswer(clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
     endReceiving();
     replica.onFetched(entries);
     pull();
@@ -328,7 +370,13 @@ final class CatchUp implements ImageLimits.Receiver {
         || !mayReceive()) {
       return;
     }
+    imageBytes = offer.bytes();
+    storedBytes = 0;
+    if (!hasRoom()) {
+      return;
+    }
     installation = replica.begin(offer);
+    answerSize.onRequest(clock.getAsLong());
     hasAnswered = true;
     image = offer.image();
     nextPiece = 0;
@@ -336,8 +384,22 @@ final class CatchUp implements ImageLimits.Receiver {
     askPiece();
   }
 
+  /// Gives up the image if the rest of it does not fit on the disk.
+  private boolean hasRoom() {
+    long now = clock.getAsLong();
+    lacksRoom = !limits.fits(this, replica.group(), imageBytes, storedBytes, now);
+    if (lacksRoom) {
+      dropInstallation();
+      endReceiving();
+      request++; // a repeated offer is ignored
+      hasAnswered = false;
+      deadline = now + TIMEOUTS_FOR_ROOM * timeoutNanos;
+    }
+    return !lacksRoom;
+  }
+
   private void askPiece() {
-    ask(new ReplicaMessage.PullPiece(image, nextPiece));
+    ask(new ReplicaMessage.PullPiece(image, nextPiece, answerSize.bytes()));
   }
 
   void onImageGone(ReplicaId from, ReplicaMessage.ImageGone gone) {
@@ -354,7 +416,9 @@ final class CatchUp implements ImageLimits.Receiver {
         || piece.image() != image
         || piece.number() != nextPiece) {
       return;
-    } else if (isStoring || isPaced) {
+    }
+    answerSize.onAnswer(clock.getAsLong(), piece.content().length());
+    if (isStoring || isPaced) {
       early = piece;
     } else {
       store(filling, piece);
@@ -372,14 +436,20 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   private void store(StateMachine.Installation filling, ReplicaMessage.Piece piece) {
+    if (!piece.last() && !hasRoom()) {
+      return;
+    }
     early = null;
+    storedBytes += piece.content().length();
     deadline = Long.MAX_VALUE;
     isStoring = true;
     nextPiece++;
     retries = 0;
     long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
     if (!piece.last()) {
-      replica.send(source(), new ReplicaMessage.PullPiece(image, nextPiece));
+      replica.send(
+          source(),
+          new ReplicaMessage.PullPiece(image, nextPiece, answerSize.onRequest(clock.getAsLong())));
     }
     var stored = new StoredPiece(filling, piece);
     storage.run(stored, () -> onStored(filling, stored, nextAt));

@@ -25,6 +25,13 @@ final class CatchUpReaders {
 
     long maxBytes;
     long lastRequest;
+
+    /// See [AnswerSize#extraNanos].
+    long extraNanos;
+
+    long expiresAt() {
+      return lastRequest + TIMEOUT_NANOS + extraNanos;
+    }
   }
 
   private final EntryIndex index;
@@ -73,6 +80,14 @@ final class CatchUpReaders {
     }
   }
 
+  /// An answer to a replica has left. See [AnswerSize#extraNanos].
+  void onAnswer(ReplicaId replica, long extraNanos) {
+    var reader = readers.get(replica);
+    if (reader != null) {
+      reader.extraNanos = extraNanos;
+    }
+  }
+
   /// A replica has caught up.
   void remove(ReplicaId replica) {
     readers.remove(replica);
@@ -99,7 +114,7 @@ final class CatchUpReaders {
   ///
   /// @return whether the journal has kept segments that no replica reads any more
   boolean tick(long now) {
-    readers.values().removeIf(reader -> now - reader.lastRequest > TIMEOUT_NANOS);
+    readers.values().removeIf(reader -> now > reader.expiresAt());
     boolean releases = isKeeping && readers.isEmpty();
     isKeeping &= !releases;
     return releases;
@@ -119,7 +134,7 @@ final class CatchUpReaders {
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;
     for (var reader : readers.values()) {
-      deadline = Math.min(deadline, reader.lastRequest + TIMEOUT_NANOS + 1);
+      deadline = Math.min(deadline, reader.expiresAt() + 1);
     }
     return deadline;
   }

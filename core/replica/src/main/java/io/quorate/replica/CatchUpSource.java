@@ -3,6 +3,7 @@ package io.quorate.replica;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import java.util.List;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers replicas that catch up: with entries from the journal, or with an image of the state.
 final class CatchUpSource implements ImageLimits.Sender {
-  /// Bytes of an image in one answer.
-  private static final int PIECE_BYTES = 1 << 20;
 
   /// An image is closed this long after the last request for a piece of it.
   private static final long IMAGE_TIMEOUT_NANOS = 10_000_000_000L;
@@ -28,6 +27,10 @@ final class CatchUpSource implements ImageLimits.Sender {
     final ReplicaMessage.Offer offer;
     final StateMachine.Image image;
     long lastRequest;
+
+    /// See [AnswerSize#extraNanos].
+    long extraNanos;
+
     long number = -1;
     boolean isLast;
     Bytes piece = Bytes.EMPTY;
@@ -42,7 +45,7 @@ final class CatchUpSource implements ImageLimits.Sender {
     }
 
     long expiresAt() {
-      return lastRequest + (isLast ? 2 * CROWDED_TIMEOUT_NANOS : IMAGE_TIMEOUT_NANOS);
+      return lastRequest + extraNanos + (isLast ? 2 * CROWDED_TIMEOUT_NANOS : IMAGE_TIMEOUT_NANOS);
     }
 
     boolean isReading() {
@@ -121,10 +124,13 @@ final class CatchUpSource implements ImageLimits.Sender {
       entries.read(
           pull.from(),
           Math.min(decided, index.last()),
+          pull.maxBytes(),
           read -> {
             if (!read.isEmpty() && read.getLast().index() == decided) {
               readers.remove(from);
             }
+            long bytes = read.stream().mapToLong(Entry::size).sum();
+            readers.onAnswer(from, AnswerSize.extraNanos(bytes, pull.maxBytes()));
             answers.send(from, new ReplicaMessage.Pulled(pull.request(), decided, read));
           });
     } else {
@@ -167,7 +173,8 @@ final class CatchUpSource implements ImageLimits.Sender {
   @Override
   public void closeIdleImages() {
     long now = clock.getAsLong();
-    closeIf(open -> !open.isReading() && now - open.lastRequest > CROWDED_TIMEOUT_NANOS);
+    closeIf(open ->
+        !open.isReading() && now - open.lastRequest > CROWDED_TIMEOUT_NANOS + open.extraNanos);
   }
 
   /// Offers a new image, unless too many are open. Requests that are repeated while the image is
@@ -184,7 +191,9 @@ final class CatchUpSource implements ImageLimits.Sender {
       }
       long request = requireNonNull(pendingOffers.remove(to));
       long id = nextImage++;
-      var offer = new ReplicaMessage.Offer(request, id, era, image.at().applied());
+      var offer =
+          new ReplicaMessage.Offer(
+              request, id, era, image.at().applied(), stateMachine.sizeBytes());
       images.put(id, new OpenImage(to, offer, image, clock.getAsLong()));
       readers.onImage(to, offer.at().index());
       answers.send(to, offer);
@@ -204,20 +213,24 @@ final class CatchUpSource implements ImageLimits.Sender {
     if (pull.number() == open.number) {
       answer(from, pull.image(), open, answers);
     } else if (pull.number() == open.number + 1 && !open.isLast) {
-      readPiece(from, pull.image(), open, answers);
+      readPiece(from, pull, open, answers);
     } else {
       answers.send(from, new ReplicaMessage.ImageGone(pull.image()));
     }
   }
 
-  private void readPiece(ReplicaId from, long id, OpenImage open, ReplicaMessage.Sender answers) {
+  private void readPiece(
+      ReplicaId from,
+      ReplicaMessage.PullPiece pull,
+      OpenImage open,
+      ReplicaMessage.Sender answers) {
     open.beginReading();
     var next =
         new Object() {
           @Nullable Bytes piece;
         };
     worker.run(
-        () -> next.piece = open.image.next(PIECE_BYTES),
+        () -> next.piece = open.image.next(pull.maxBytes()),
         () -> {
           open.endReading();
           open.number++;
@@ -226,8 +239,10 @@ final class CatchUpSource implements ImageLimits.Sender {
             open.close(); // only the last answer may be needed again
           }
           open.piece = next.piece == null ? Bytes.EMPTY : next.piece;
+          open.extraNanos = AnswerSize.extraNanos(open.piece.length(), pull.maxBytes());
           readers.onPiece(from, open.piece.length());
-          answer(from, id, open, answers);
+          readers.onAnswer(from, open.extraNanos);
+          answer(from, pull.image(), open, answers);
         });
   }
 

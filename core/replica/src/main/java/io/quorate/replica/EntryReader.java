@@ -19,8 +19,8 @@ import java.util.function.Function;
 
 /// Reads a group's entries back from the journal.
 final class EntryReader {
-  /// Bytes of entries that one read returns. A larger entry is returned alone.
-  private static final int MAX_BYTES = 1 << 20;
+  /// Bytes of entries that one read usually returns.
+  private static final int USUAL_BYTES = 1 << 20;
 
   /// Journal frames that one read touches.
   private static final int MAX_FRAMES = 256;
@@ -64,6 +64,11 @@ final class EntryReader {
   /// Reads durable entries from `from` to at most `to`, and passes them on in the loop: in order,
   /// without a gap, as many as fit into one read.
   void read(long from, long to, Consumer<List<Entry>> then) {
+    read(from, to, USUAL_BYTES, then);
+  }
+
+  /// @param maxBytes the read ends with the entry that reaches this size
+  void read(long from, long to, int maxBytes, Consumer<List<Entry>> then) {
     var places = new TreeMap<Long, Journal.Place>();
     long last = from - 1;
     long durable = journal.durable();
@@ -81,7 +86,7 @@ final class EntryReader {
     for (int i = 0; i < frames.length; i++) {
       frames[i] = index.frameOf(from + i);
     }
-    var read = new Read(eras.all(), from, frames, places);
+    var read = new Read(eras.all(), from, frames, places, maxBytes);
     worker.run(
         read,
         () -> {
@@ -126,9 +131,11 @@ final class EntryReader {
     private final long from;
     private final long[] frames;
     private final Map<Long, Journal.Place> places;
+    private final int maxBytes;
     private final List<Entry> entries = new ArrayList<>();
 
-    Read(List<Era> known, long from, long[] frames, Map<Long, Journal.Place> places) {
+    Read(List<Era> known, long from, long[] frames, Map<Long, Journal.Place> places, int maxBytes) {
+      this.maxBytes = maxBytes;
       this.known = known;
       this.from = from;
       this.frames = frames;
@@ -141,7 +148,7 @@ final class EntryReader {
         long bytes = 0;
         long loaded = -1;
         Map<Long, Entry> inFrame = new TreeMap<>();
-        for (int i = 0; i < frames.length && (bytes < MAX_BYTES || i == 0); i++) {
+        for (int i = 0; i < frames.length && bytes < maxBytes; i++) {
           if (frames[i] != loaded) {
             loaded = frames[i];
             inFrame = entries(known, requireNonNull(places.get(loaded)));

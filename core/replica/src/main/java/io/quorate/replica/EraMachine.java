@@ -198,7 +198,7 @@ final class EraMachine {
     return isTime ? deadline + sleptNanos : deadline;
   }
 
-  /// The replica has slept, so no timer of the machine has advanced.
+  /// The replica has slept, or has waited for slow disks. So no timer of the machine has advanced.
   void onSlept(long nanos) {
     sleptNanos += nanos;
   }

@@ -10,6 +10,12 @@ record HangDetector(
   /// Timeouts that the preparation of a command over many keys may take.
   private static final int PREPARATION_TIMEOUTS = 10;
 
+  /// For how long the work that is under way has not answered; 0 if there is none.
+  long delayNanos(long now) {
+    long deadline = deadline();
+    return deadline == Long.MAX_VALUE ? 0 : Math.max(0, now - (deadline - timeoutNanos));
+  }
+
   /// When the work that is under way counts as hanging; `Long.MAX_VALUE` if there is none.
   long deadline() {
     long flushing = journal.flushingSince();

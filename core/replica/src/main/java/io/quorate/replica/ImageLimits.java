@@ -1,11 +1,18 @@
 package io.quorate.replica;
 
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The limits of a node for the images that its replicas send and receive. Without them, a new
 /// member of 1,000 groups would take memory, network and storage from the clients.
 public final class ImageLimits {
+  /// For this time, the node reports that an image has not fitted. Its group may have shrunk since.
+  private static final long SHORTAGE_NANOS = 300_000_000_000L;
+
   /// Images that a node sends at a time, and images that it receives. An open image keeps old data
   /// in the storage.
   private static final int MAX_IMAGES = 2;
@@ -25,7 +32,17 @@ public final class ImageLimits {
     void onTurn();
   }
 
+  private record Shortage(long neededBytes, long at) {}
+
   private final long bytesPerSecond;
+  private final DiskSpace space;
+
+  /// The bytes that the receivers still expect.
+  private final Map<Receiver, Long> expected = new LinkedHashMap<>();
+
+  /// The images that have not fitted, by group.
+  private final Map<Integer, Shortage> shortages = new TreeMap<>();
+
   private final Set<Sender> senders = new LinkedHashSet<>();
   private final Set<Receiver> receivers = new LinkedHashSet<>();
   private final LinkedHashSet<Receiver> waiting = new LinkedHashSet<>();
@@ -34,7 +51,8 @@ public final class ImageLimits {
   private long nextPieceAt = Long.MIN_VALUE;
 
   /// @param bytesPerSecond the limit for all images that the node receives
-  public ImageLimits(long bytesPerSecond) {
+  public ImageLimits(long bytesPerSecond, DiskSpace space) {
+    this.space = space;
     this.bytesPerSecond = bytesPerSecond;
   }
 
@@ -71,6 +89,7 @@ public final class ImageLimits {
   /// A replica no longer receives an image, nor waits for its turn.
   void endReceiving(Receiver receiver) {
     waiting.remove(receiver);
+    expected.remove(receiver);
     if (!receivers.remove(receiver) || isGivingTurns) {
       return;
     }
@@ -81,6 +100,31 @@ public final class ImageLimits {
       next.onTurn();
     }
     isGivingTurns = false;
+  }
+
+  /// Whether the disk has room for the rest of an image, beside the other images that arrive.
+  ///
+  /// @param bytes the size of the whole image; 0 if it is unknown
+  /// @param storedBytes how much of it has arrived
+  boolean fits(Receiver receiver, int group, long bytes, long storedBytes, long now) {
+    // An image may be larger than its sender says, so it always needs some room.
+    expected.put(receiver, Math.max(1, bytes - storedBytes));
+    boolean fits = expected.values().stream().mapToLong(Long::longValue).sum() <= space.roomBytes();
+    if (fits) {
+      shortages.remove(group);
+    } else if (expected.size() == 1) {
+      shortages.put(group, new Shortage(Math.max(bytes, 2 * storedBytes), now));
+    }
+    return fits;
+  }
+
+  /// The groups whose image has not fitted, and still would not, with the bytes that each needs.
+  public SortedMap<Integer, Long> shortages(long now) {
+    shortages.values().removeIf(each -> now - each.at > SHORTAGE_NANOS);
+    var needed = new TreeMap<Integer, Long>();
+    shortages.forEach((group, each) -> needed.put(group, each.neededBytes));
+    needed.values().removeIf(bytes -> bytes < space.roomBytes());
+    return needed;
   }
 
   /// Counts a piece that has arrived.

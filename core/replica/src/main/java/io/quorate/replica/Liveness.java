@@ -16,4 +16,14 @@ public interface Liveness {
   /// Whether a node has answered a hello since this node's start, or refuses connections. Until
   /// then it may know that this node's data directory is an older copy.
   boolean hasAnswered(long node);
+
+  /// False if [#diskDelayNanos] is 0 for all nodes.
+  boolean hasSlowDisks();
+
+  /// How long the disk of this or another node has recently taken to answer; 0 unless that was
+  /// long.
+  long diskDelayNanos(long node);
+
+  /// Whether a frame of a node has begun to arrive, and is not complete yet.
+  boolean isReceivingFrom(long node);
 }

@@ -99,6 +99,7 @@ public final class Replica<R> {
   private final CatchUp catchUp;
   private final CatchUpSource catchUpSource;
   private final HangDetector hangs;
+  private final SlowDisks slowDisks;
   private final Sleeper sleeper;
   private final EraAnnouncer announcer;
   private final Participation participation;
@@ -166,6 +167,7 @@ public final class Replica<R> {
             settings.snapshotBytes(),
             applier.decided().index());
     this.hangs = new HangDetector(journal, applier, stateMachine, electionNanos);
+    this.slowDisks = new SlowDisks(self.id(), ports.liveness(), electionNanos);
     this.gate = new DurabilityGate(journal, this::deliver);
     this.catchUp =
         new CatchUp(
@@ -419,7 +421,34 @@ public final class Replica<R> {
   }
 
   private long hangDeadline() {
-    return era().voters().size() == 1 ? Long.MAX_VALUE : hangs.deadline();
+    return hangDeadline(1);
+  }
+
+  /// When journal or storage will have been silent for this many election timeouts, and for much
+  /// longer than those of a quorum.
+  private long hangDeadline(int timeouts) {
+    long usual = hangs.deadline();
+    if (usual == Long.MAX_VALUE || era().voters().size() == 1) {
+      return Long.MAX_VALUE;
+    }
+    long timeout = hangs.timeoutNanos();
+    return usual - timeout + Math.max(timeouts * timeout, slowDisks.usualNanos(era().voters()));
+  }
+
+  /// Whether journal or storage have not answered for this many election timeouts, although those
+  /// of a quorum do.
+  public boolean hasHungFor(long now, int timeouts) {
+    return now >= hangDeadline(timeouts);
+  }
+
+  /// For how long journal or storage have not answered; 0 if nothing waits for them.
+  public long diskDelayNanos(long now) {
+    return hangs.delayNanos(now);
+  }
+
+  /// For how long the replica has lacked entries that it knows to be decided.
+  public long behindNanos(long now) {
+    return catchUp.behindNanos(now);
   }
 
   /// Whether another replica should lead, because journal or storage do not answer here.
@@ -595,6 +624,16 @@ public final class Replica<R> {
     }
 
     @Override
+    public int group() {
+      return settings.group();
+    }
+
+    @Override
+    public boolean isReceivingFrom(ReplicaId other) {
+      return ports.liveness().isReceivingFrom(other.node());
+    }
+
+    @Override
     public boolean isEmpty() {
       return !hasBegun();
     }
@@ -652,6 +691,8 @@ public final class Replica<R> {
 
   /// Does what is due, except for the consensus machine's step.
   public void tick(long now) {
+    machine()
+        .onSlept(slowDisks.pausedNanos(now, voters(), participation.leadership().leader() != null));
     catchUpSource.tick(now);
     if (readers.tick(now)) {
       log.trim();

@@ -18,7 +18,8 @@ sealed interface ReplicaMessage {
   /// Asks for decided entries from this index on. Index 0 asks for an image.
   ///
   /// @param request a number that the answer repeats
-  record Pull(long request, long from) implements ReplicaMessage {}
+  /// @param maxBytes the size that the answer should have at most
+  record Pull(long request, long from, int maxBytes) implements ReplicaMessage {}
 
   /// Answers [Pull] with decided entries: in order, without a gap, as many as fit.
   ///
@@ -30,13 +31,16 @@ sealed interface ReplicaMessage {
   ///
   /// @param image the image's number, valid until the sender closes it
   /// @param era the number of the sender's era
-  record Offer(long request, long image, long era, Point at) implements ReplicaMessage {}
+  /// @param bytes about how much of a disk the state takes; 0 if the sender does not tell
+  record Offer(long request, long image, long era, Point at, long bytes)
+      implements ReplicaMessage {}
 
   /// Asks for a piece of an image.
   ///
   /// @param number counts from 0; only the piece that was sent last and the one after it can be
   ///   asked for
-  record PullPiece(long image, long number) implements ReplicaMessage {}
+  /// @param maxBytes the size that a new piece should have at most
+  record PullPiece(long image, long number, int maxBytes) implements ReplicaMessage {}
 
   /// A piece of an image.
   ///
@@ -64,6 +68,14 @@ sealed interface ReplicaMessage {
 
   int OF_MACHINE = 1;
 
+  /// The size of an answer to a [Pull] or [PullPiece] of a version that names none.
+  int MAX_ANSWER_BYTES = 1 << 20;
+
+  /// Reads a field that versions before 0.5.0 neither send nor look for.
+  private static int maxBytes(WireReader in) throws MalformedException {
+    return in.remaining() == 0 ? MAX_ANSWER_BYTES : Math.clamp(in.count(), 1, MAX_ANSWER_BYTES);
+  }
+
   Codec<ReplicaMessage> CODEC =
       new Codec<>() {
         @Override
@@ -74,10 +86,11 @@ sealed interface ReplicaMessage {
               out.varint(era);
               out.raw(bytes);
             }
-            case Pull(long request, long from) -> {
+            case Pull(long request, long from, int maxBytes) -> {
               out.u8(2);
               out.varint(request);
               out.varint(from);
+              out.varint(maxBytes);
             }
             case Pulled(long request, long decided, List<Entry> entries) -> {
               out.u8(3);
@@ -85,17 +98,19 @@ sealed interface ReplicaMessage {
               out.varint(decided);
               Entry.LIST_CODEC.write(entries, out);
             }
-            case Offer(long request, long image, long era, Point at) -> {
+            case Offer(long request, long image, long era, Point at, long bytes) -> {
               out.u8(4);
               out.varint(request);
               out.varint(image);
               out.varint(era);
               Point.CODEC.write(at, out);
+              out.varint(bytes);
             }
-            case PullPiece(long image, long number) -> {
+            case PullPiece(long image, long number, int maxBytes) -> {
               out.u8(5);
               out.varint(image);
               out.varint(number);
+              out.varint(maxBytes);
             }
             case Piece(long image, long number, boolean last, Bytes content) -> {
               out.u8(6);
@@ -127,10 +142,16 @@ sealed interface ReplicaMessage {
           int kind = in.u8();
           return switch (kind) {
             case OF_MACHINE -> new OfMachine(in.count(), in.raw(in.remaining()));
-            case 2 -> new Pull(in.count(), in.count());
+            case 2 -> new Pull(in.count(), in.count(), maxBytes(in));
             case 3 -> new Pulled(in.count(), in.count(), Entry.LIST_CODEC.read(in));
-            case 4 -> new Offer(in.count(), in.count(), in.count(), Point.CODEC.read(in));
-            case 5 -> new PullPiece(in.count(), in.count());
+            case 4 ->
+                new Offer(
+                    in.count(),
+                    in.count(),
+                    in.count(),
+                    Point.CODEC.read(in),
+                    in.remaining() == 0 ? 0 : in.count());
+            case 5 -> new PullPiece(in.count(), in.count(), maxBytes(in));
             case 6 -> new Piece(in.count(), in.count(), in.bool(), in.bytes());
             case 7 -> new ImageGone(in.count());
             case 8 -> new Sleep(in.count(), in.count(), in.count());

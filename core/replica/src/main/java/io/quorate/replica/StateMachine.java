@@ -42,6 +42,9 @@ public interface StateMachine<R> extends AutoCloseable {
   /// its commands.
   long featureLevel();
 
+  /// About how many bytes of a disk a copy of the state takes.
+  long sizeBytes();
+
   /// A hint that a batch may be decided soon, so that the data it needs can be prefetched. The
   /// batch may also arrive without this call, or never.
   void expect(Iterable<Bytes> commands);

@@ -85,6 +85,11 @@ class ApplierTest {
   }
 
   private static final class SlowMachine implements StateMachine<String> {
+    @Override
+    public long sizeBytes() {
+      return 0;
+    }
+
     final List<Runnable> asked = new ArrayList<>();
 
     @Override

@@ -42,7 +42,7 @@ class CatchUpSourceTest implements Journal.Owner {
             worker,
             () -> 0,
             new CatchUpReaders(index, journal, () -> 0),
-            new ImageLimits(Long.MAX_VALUE),
+            Limits.ofRate(Long.MAX_VALUE),
             1);
   }
 
@@ -52,7 +52,7 @@ class CatchUpSourceTest implements Journal.Owner {
   @Override
   public void onDurable() {}
 
-  /// A source calls only [StateMachine#image].
+  /// A source calls only [StateMachine#image] and [StateMachine#sizeBytes].
   @SuppressWarnings("unchecked")
   private StateMachine<?> machineWithImages() {
     return (StateMachine<?>)
@@ -60,6 +60,9 @@ class CatchUpSourceTest implements Journal.Owner {
             getClass().getClassLoader(),
             new Class<?>[] {StateMachine.class},
             (_, _, arguments) -> {
+              if (arguments == null) {
+                return 0L;
+              }
               openImages++;
               ((Consumer<StateMachine.Image>) arguments[0]).accept(new EmptyImage());
               return null;
@@ -86,7 +89,11 @@ class CatchUpSourceTest implements Journal.Owner {
   /// Asks for entries that the journal no longer holds.
   private void pull(ReplicaId reader, long request) {
     source.onPull(
-        ERA, reader, new ReplicaMessage.Pull(request, 1), 10, (to, _) -> offeredTo.add(to));
+        ERA,
+        reader,
+        new ReplicaMessage.Pull(request, 1, 1 << 20),
+        10,
+        (to, _) -> offeredTo.add(to));
   }
 
   @Test

@@ -27,7 +27,7 @@ class CatchUpTest {
             task.run();
             then.run();
           },
-          new ImageLimits(Long.MAX_VALUE),
+          Limits.ofRate(Long.MAX_VALUE),
           List.of(FIRST, SECOND),
           () -> this.now,
           TIMEOUT);
@@ -38,12 +38,22 @@ class CatchUpTest {
 
   private final class Target implements CatchUp.Target {
     @Override
+    public int group() {
+      return 1;
+    }
+
+    @Override
+    public boolean isReceivingFrom(ReplicaId other) {
+      return false;
+    }
+
+    @Override
     public void send(ReplicaId to, ReplicaMessage message) {
       asked.add(
           switch (message) {
-            case ReplicaMessage.Pull(long request, long from) ->
+            case ReplicaMessage.Pull(long request, long from, _) ->
                 "%d: entries from %d, request %d".formatted(to.node(), from, request);
-            case ReplicaMessage.PullPiece(long image, long number) ->
+            case ReplicaMessage.PullPiece(long image, long number, _) ->
                 "%d: piece %d of image %d".formatted(to.node(), number, image);
             default -> throw new AssertionError(message);
           });
@@ -118,7 +128,7 @@ class CatchUpTest {
 
   private void offered() {
     catchUp.onBehind(FIRST, 9);
-    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(1, 7, 1, new Point(9, 1)));
+    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(1, 7, 1, new Point(9, 1), 0));
     asked();
   }
 
@@ -196,8 +206,8 @@ class CatchUpTest {
   void answersOfAFormerSourceAreIgnored() {
     offered();
     catchUp.onUnreachable(FIRST);
-    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(2, 7, 1, new Point(5, 1)));
-    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(2, 7, 1, new Point(9, 1)));
+    catchUp.onOffer(FIRST, new ReplicaMessage.Offer(2, 7, 1, new Point(5, 1), 0));
+    catchUp.onOffer(SECOND, new ReplicaMessage.Offer(2, 7, 1, new Point(9, 1), 0));
     assertThat(done).containsExactly("begins", "abandons", "begins");
 
     // Both members have numbered their images alike.
@@ -260,7 +270,7 @@ class CatchUpTest {
         new CatchUp(
             new Target(),
             (task, then) -> {},
-            new ImageLimits(Long.MAX_VALUE),
+            Limits.ofRate(Long.MAX_VALUE),
             List.of(FIRST, SECOND, THIRD),
             () -> this.now,
             TIMEOUT);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ImageLimitsTest {
   private static final long SECOND = 1_000_000_000;
 
-  private final ImageLimits limits = new ImageLimits(1_000);
+  private final ImageLimits limits = Limits.ofRate(1_000);
   private final List<String> turns = new ArrayList<>();
 
   private ImageLimits.Receiver receiver(String name) {

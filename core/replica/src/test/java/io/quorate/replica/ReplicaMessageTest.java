@@ -17,15 +17,15 @@ class ReplicaMessageTest {
   private static final List<ReplicaMessage> MESSAGES =
       List.of(
           new ReplicaMessage.OfMachine(1, Bytes.utf8("in the protocol's own form")),
-          new ReplicaMessage.Pull(1, Long.MAX_VALUE),
+          new ReplicaMessage.Pull(1, Long.MAX_VALUE, 8_192),
           new ReplicaMessage.Pulled(
               1,
               9,
               List.of(new Entry(8, 2, new Payload.NoOp()), new Entry(9, 3, new Payload.NoOp()))),
           new ReplicaMessage.Pulled(1, 9, List.of()),
-          new ReplicaMessage.Offer(1, 300, 1, new Point(9, 3)),
+          new ReplicaMessage.Offer(1, 300, 1, new Point(9, 3), 5_000),
           new ReplicaMessage.InEra(3, 900),
-          new ReplicaMessage.PullPiece(300, 0),
+          new ReplicaMessage.PullPiece(300, 0, 1 << 20),
           new ReplicaMessage.Piece(300, 1, true, Bytes.utf8("a piece")),
           new ReplicaMessage.ImageGone(300),
           new ReplicaMessage.Sleep(1, 7, 300));

@@ -13,8 +13,11 @@ import io.quorate.store.mvcc.Layout;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.PurgeProgress;
 import io.quorate.store.mvcc.Version;
+import io.quorate.store.space.SpaceAccount;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /// Deletes versions from the engine that a compaction has discarded, in the background.
@@ -39,6 +42,7 @@ final class CompactionPurger {
   private final SharedEngine engine;
   private final Worker storage;
   private final MemtableFlusher flusher;
+  private final SpaceAccount account;
   private final LongSupplier compacted;
   private final List<Waiter> waiters = new ArrayList<>();
 
@@ -48,10 +52,15 @@ final class CompactionPurger {
   private boolean stopped;
 
   CompactionPurger(
-      SharedEngine engine, Worker storage, MemtableFlusher flusher, LongSupplier compacted) {
+      SharedEngine engine,
+      Worker storage,
+      MemtableFlusher flusher,
+      SpaceAccount account,
+      LongSupplier compacted) {
     this.engine = engine;
     this.storage = storage;
     this.flusher = flusher;
+    this.account = account;
     this.compacted = compacted;
     this.progress = Meta.purgeProgress(engine.engine());
   }
@@ -132,30 +141,33 @@ final class CompactionPurger {
 
   /// Deletes the versions that the next changes superseded, and deletions older than the compaction
   /// (etcd-93).
-  private static Step step(Engine engine, PurgeProgress from) {
-    var batch = new Batch();
+  private Step step(Engine in, PurgeProgress from) {
+    var discarded = new TreeMap<Bytes, Version>();
     var now = PurgeProgress.upTo(from.target());
     try (var changes =
-            engine.cursor(
+            in.cursor(
                 Family.REV,
                 Layout.revision(from.mod(), from.sub()),
                 Layout.revision(from.target() + 1, 0));
-        var index = engine.cursor(Family.IDX, Bytes.EMPTY, null)) {
+        var index = in.cursor(Family.IDX, Bytes.EMPTY, null)) {
       int looked = 0;
       long bytes = 0;
       for (; changes.isValid() && looked < STEP && bytes < STEP_BYTES; changes.next(), looked++) {
-        bytes += removeSuperseded(changes, index, from.target(), batch);
+        bytes += findDiscarded(changes, index, from.target(), discarded);
       }
       if (changes.isValid()) {
         var next = changes.key();
         now = new PurgeProgress(from.done(), from.target(), Layout.mod(next), Layout.sub(next));
       }
     }
-    // A version has two entries, in `IDX` and in `REV`.
-    int versions = batch.changes().size() / 2;
+    var batch = new Batch();
+    discarded.forEach((entry, version) -> {
+      batch.remove(Family.IDX, entry);
+      batch.remove(Family.REV, Layout.revision(version.mod(), version.sub()));
+    });
     Meta.putPurgeProgress(batch, now);
-    engine.write(batch);
-    return new Step(now, versions);
+    account.write(batch, -discarded.values().stream().mapToLong(Version::countedBytes).sum());
+    return new Step(now, discarded.size());
   }
 
   /// The start of the walk for a compaction. It includes the revision of the previous compaction,
@@ -164,11 +176,15 @@ final class CompactionPurger {
     return new PurgeProgress(before.done(), target, Math.max(before.done(), 0), 0);
   }
 
-  /// Deletes what a change superseded, and the change itself if it is an old deletion.
+  /// Finds what a change superseded, and the change itself if it is an old deletion.
   ///
+  /// @param discarded takes these versions, by their entries in `IDX`
   /// @return the length of the key
-  private static int removeSuperseded(
-      EngineView.Cursor changes, EngineView.Cursor index, long target, Batch batch) {
+  private static int findDiscarded(
+      EngineView.Cursor changes,
+      EngineView.Cursor index,
+      long target,
+      Map<Bytes, Version> discarded) {
     long mod = Layout.mod(changes.key());
     int sub = Layout.sub(changes.key());
     var keyValue = changes.value();
@@ -180,17 +196,12 @@ final class CompactionPurger {
     var escaped = Layout.escaped(KeyValues.key(keyValue));
     index.seek(Layout.historyBefore(escaped, mod, sub));
     if (index.isValid() && Layout.escapedKeyOf(index.key()).equals(escaped)) {
-      var superseded = Version.ofStored(index.value());
-      remove(index.key(), superseded.mod(), superseded.sub(), batch);
+      discarded.put(index.key(), Version.ofStored(index.value()));
     }
     if (mod < target && version.isDelete()) {
-      remove(Layout.history(escaped, mod, sub), mod, sub, batch);
+      discarded.put(
+          Layout.history(escaped, mod, sub), Version.deleted(mod, sub).ofSize(keyValue.length()));
     }
     return escaped.length();
-  }
-
-  private static void remove(Bytes entry, long mod, int sub, Batch batch) {
-    batch.remove(Family.IDX, entry);
-    batch.remove(Family.REV, Layout.revision(mod, sub));
   }
 }

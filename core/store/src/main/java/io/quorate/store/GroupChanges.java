@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.base.FeatureLevel;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
@@ -63,10 +64,10 @@ final class GroupChanges {
     return failure;
   }
 
-  @Nullable Failure restore(RestoreStep step) {
+  @Nullable Failure restore(RestoreStep step, long featureLevel) {
     return switch (step) {
       case RestoreStep.Begin asked -> beginRestore(asked);
-      case RestoreStep.Finish(int group) -> finishRestore(group);
+      case RestoreStep.Finish(int group) -> finishRestore(group, featureLevel);
       case RestoreStep.Cancel(int group) -> cancelRestore(group);
     };
   }
@@ -80,7 +81,7 @@ final class GroupChanges {
   }
 
   /// Checks name and owner again, because both may have been taken during the upload.
-  private @Nullable Failure finishRestore(int group) {
+  private @Nullable Failure finishRestore(int group, long featureLevel) {
     var restores = cluster.groups().restores();
     var begun = restores.pending().get(group);
     if (begun == null) {
@@ -104,12 +105,21 @@ final class GroupChanges {
       policy.movePermissions(begun.recovered(), group);
       cluster.copyTarget(begun.recovered(), group);
     }
+    boolean continuesTerms = FeatureLevel.CONTINUED_TERMS.isReachedAt(featureLevel);
+    int erasBefore = replaced != null && continuesTerms ? erasUpTo(replaced) : 0;
     if (replaced != null) {
       cluster.delete(replaced);
     }
-    cluster.finishRestore(begun.group());
+    cluster.finishRestore(begun.group(), erasBefore);
     policy.keepGroups(cluster.groups()::exists);
     return setUp(name, setup);
+  }
+
+  /// A group is at most one era ahead of the one that it has confirmed.
+  private int erasUpTo(GroupEntry group) {
+    long own = cluster.plan().confirmed(group).number() + 1;
+    return Math.clamp(
+        cluster.groups().restores().erasBefore(group.number()) + own, 0, Integer.MAX_VALUE / 2);
   }
 
   /// Completes a setup with the owner and the limits of a group.

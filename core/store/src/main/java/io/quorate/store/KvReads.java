@@ -219,14 +219,14 @@ final class KvReads {
     }
   }
 
-  void hash(long revision, Consumer<HashOutcome> then) {
+  void hash(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
     begin(
         then,
         new HashOutcome.Failed(Failure.TOO_MANY_REQUESTS),
-        last -> hashJobs.hash(revision, last));
+        last -> hashJobs.hash(revision, isAbandoned, last));
   }
 
-  void hashAll(Consumer<Outcome> then) {
+  void hashAll(BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     begin(
         then,
         last ->
@@ -234,6 +234,8 @@ final class KvReads {
                 state ->
                     new Outcome.Done(
                         state.revisions().newest(), Responses.hash(StoreHash.ofAll(state))),
+                isAbandoned,
+                REFUSED,
                 last));
   }
 

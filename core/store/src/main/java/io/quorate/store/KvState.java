@@ -45,10 +45,12 @@ import io.quorate.store.mvcc.MachineHead;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.PendingDelete;
+import io.quorate.store.mvcc.Version;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.Validation;
@@ -57,6 +59,9 @@ import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.StoreImage;
 import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.space.Recount;
+import io.quorate.store.space.SpaceAccount;
+import io.quorate.store.space.StoreSpace;
 import io.quorate.store.spans.Spans;
 import io.quorate.store.spans.Surveyor;
 import io.quorate.store.txn.DeleteRules;
@@ -88,6 +93,8 @@ final class KvState {
   private final VersionCacheLoader cacheLoader;
   private final Surveyor surveyor;
   private final Tidier tidier;
+  private final Recount recount;
+  private final StoreSpace space;
   private final Directory cluster;
   private final Leases leases;
   private final Sessions sessions;
@@ -107,6 +114,7 @@ final class KvState {
   private long featureLevel;
 
   private Durable durable;
+  private boolean isRetired;
 
   /// Size of the responses to the commands of the current entry. All of them stay on the heap until
   /// the whole entry is applied.
@@ -144,6 +152,7 @@ final class KvState {
     this.groupChanges = new GroupChanges(cluster, policy);
     this.loader = new GroupLoader(stored, memtables, keys, leases);
     var spans = new Spans(revisions.newest());
+    var account = new SpaceAccount(stored, limits.flushBytes());
     this.flusher =
         new MemtableFlusher(
             engine,
@@ -151,6 +160,7 @@ final class KvState {
             memtables,
             cache,
             spans,
+            account,
             Meta.applied(stored),
             () -> revisions,
             sessions::flush,
@@ -192,10 +202,20 @@ final class KvState {
                 () -> revisions.newest(),
                 flusher::commandPosition));
     this.purger =
-        new CompactionPurger(engine, ports.storage(), flusher, () -> revisions.compacted());
+        new CompactionPurger(
+            engine, ports.storage(), flusher, account, () -> revisions.compacted());
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
     this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
     this.tidier = new Tidier(engine, ports.storage());
+    this.recount = new Recount(engine, ports.storage(), account);
+    this.space =
+        new StoreSpace(
+            engine,
+            ports.storage(),
+            account,
+            flusher::unflushedBytes,
+            () -> QuotaCost.LEASE_GRANT * leases.ttls().size());
+    recount.countIfNeeded();
     purger.purgeIfNeeded();
     cacheLoader.loadIfNeeded();
     surveyor.surveyIfNeeded();
@@ -287,18 +307,20 @@ final class KvState {
     return purger;
   }
 
-  Engine engine() {
-    return engine.engine();
+  StoreSpace space() {
+    return space;
   }
 
   /// Stops the use of this state. Pending reads are still answered from it.
   ///
   /// @param delete whether to delete its data as well
   void retire(boolean delete) {
+    isRetired = true;
     purger.stop();
     cacheLoader.stop();
     surveyor.stop();
     tidier.stop();
+    recount.stop();
     hashJobs.stop();
     if (delete) {
       var ended = List.copyOf(defragmenting);
@@ -363,6 +385,10 @@ final class KvState {
       case Action.Grant(var request) -> grant(request);
       case Action.Revoke(var request) -> revoke(request);
       case Action.BecomeLessor(var next) -> becomeLessor(next);
+      case Action.KeepLeaseTime(var request) -> {
+        leases.apply(request, memtables.active());
+        yield done();
+      }
       case Action.ChangeAlarm(var request) -> change(request);
       case LeaseExpiry expiry -> expire(expiry);
       case Action.OpenSession(long lease) -> openSession(lease, command.authority());
@@ -565,7 +591,7 @@ final class KvState {
 
   /// The response is the number of the newest group (8 bytes).
   private Outcome restore(RestoreStep step) {
-    var failure = groupChanges.restore(step);
+    var failure = groupChanges.restore(step, featureLevel);
     return failure == null
         ? Outcome.Done.ofPosition(revisions.newest(), cluster.groups().lastNumber())
         : new Outcome.Failed(failure);
@@ -663,26 +689,47 @@ final class KvState {
   }
 
   /// Reclaims disk space, including that of everything compacted so far.
+  ///
+  /// @param maxBytes see [Engine#convert]; 0 converts nothing
   void defragment(long maxBytes, Consumer<Optional<String>> done) {
     defragmenting.add(done);
-    Consumer<Optional<String>> once =
-        failure -> {
-          if (defragmenting.remove(done)) {
-            done.accept(failure);
-          }
-        };
     purger.whenPurged(
         revisions.compacted(),
-        () ->
-            engine.run(
-                ports.storage(),
-                to -> {
+        () -> {
+          space.onReclaim();
+          engine.run(
+              ports.storage(),
+              to -> {
+                if (maxBytes > 0) {
                   to.convert(maxBytes);
-                  to.defragment(
-                      failure -> ports.storage().run(() -> {}, () -> once.accept(failure)));
-                  return to;
-                },
-                begun -> {}));
+                }
+                to.defragment(
+                    failure -> ports.storage().run(() -> {}, () -> onDefragmented(done, failure)));
+                return to;
+              },
+              begun -> {});
+        });
+  }
+
+  private void onDefragmented(Consumer<Optional<String>> done, Optional<String> failure) {
+    if (!isRetired) {
+      space.measure(() -> {
+        if (defragmenting.remove(done)) {
+          done.accept(failure);
+        }
+      });
+    }
+  }
+
+  /// Counts all versions in the engine and the memtables anew.
+  long recountedBytes() {
+    long bytes = flusher.unflushedBytes();
+    try (var changes = engine.engine().cursor(Engine.Family.REV, Bytes.EMPTY, null)) {
+      for (; changes.isValid(); changes.next()) {
+        bytes += changes.value().length() + Version.OVERHEAD;
+      }
+    }
+    return bytes;
   }
 
   long digest() {

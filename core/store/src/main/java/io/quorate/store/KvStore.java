@@ -21,6 +21,7 @@ import io.quorate.store.engine.Readers;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.lease.LeaseObserver;
+import io.quorate.store.lease.Leases;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
@@ -31,6 +32,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.StoreInstallation;
 import io.quorate.store.snapshot.StoreSnapshot;
+import io.quorate.store.space.StoreSpace;
 import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import io.quorate.store.watch.History;
@@ -437,6 +439,11 @@ public final class KvStore implements StateMachine<Outcome> {
     return state.leases().ttls();
   }
 
+  /// The leases with the time that they have used. Only commands may change them.
+  public Leases leaseTimes() {
+    return state.leases();
+  }
+
   /// The transactions across groups in which this group takes part.
   public Transactions transactions() {
     return state.transactions();
@@ -478,12 +485,17 @@ public final class KvStore implements StateMachine<Outcome> {
   ///
   /// @param revision 0 or less: the newest
   /// @param then is called on the loop
-  public void hash(long revision, Consumer<HashOutcome> then) {
+  public void hash(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
     if (isDeleted) {
       then.accept(new HashOutcome.Failed(whyDeleted));
     } else {
-      state.reads().hash(revision, then);
+      state.reads().hash(revision, isAbandoned, then);
     }
+  }
+
+  /// The same for a caller who waits to the end.
+  public void hash(long revision, Consumer<HashOutcome> then) {
+    hash(revision, () -> false, then);
   }
 
   /// The revision of the latest compaction with a stored hash, see [#hash]; -1 if there is none.
@@ -494,9 +506,9 @@ public final class KvStore implements StateMachine<Outcome> {
   /// Computes the body of a `HashResponse`: a hash of the store's whole content.
   ///
   /// @param then is called on the loop
-  public void hashAll(Consumer<Outcome> then) {
+  public void hashAll(BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (isReadable(then)) {
-      state.reads().hashAll(then);
+      state.reads().hashAll(isAbandoned, then);
     }
   }
 
@@ -576,6 +588,11 @@ public final class KvStore implements StateMachine<Outcome> {
   }
 
   @Override
+  public long sizeBytes() {
+    return bytesInUse();
+  }
+
+  @Override
   public long origin() {
     return state.origin();
   }
@@ -615,14 +632,29 @@ public final class KvStore implements StateMachine<Outcome> {
     return state.alarms().refusal(request);
   }
 
-  /// Disk space that the engine uses, in bytes.
+  /// Disk space that the store takes, in bytes: an estimate.
   public long bytesOnDisk() {
-    return isDeleted ? 0 : state.engine().bytesOnDisk();
+    return isDeleted ? 0 : state.space().bytesOnDisk();
   }
 
-  /// How much of it is live data: an estimate.
+  /// The size to which the quota applies: see [io.quorate.store.space].
   public long bytesInUse() {
-    return isDeleted ? 0 : state.engine().bytesInUse();
+    return isDeleted ? 0 : state.space().bytesInUse();
+  }
+
+  /// The dead space that is never worth a rewrite: as much as a growing value file may have.
+  public long slackBytes() {
+    return limits.valueFiles().fileBytes() / 8;
+  }
+
+  /// The sizes of the present state. The store must not be deleted.
+  public StoreSpace space() {
+    return state.space();
+  }
+
+  /// What [StoreSpace#countedBytes] should be. Reads everything: for simulations and tests.
+  public long recountedBytes() {
+    return state.recountedBytes();
   }
 
   /// Two checksums in one number over the store's whole content, to compare replicas at the same
@@ -660,7 +692,7 @@ public final class KvStore implements StateMachine<Outcome> {
 
   /// Reclaims disk space of deleted data, and converts data of earlier formats, in the background.
   ///
-  /// @param maxBytes the conversion ends early if the storage reaches this size
+  /// @param maxBytes the conversion ends early if the storage reaches this size; 0 converts nothing
   /// @param done is called on the loop at the end, with the error if there was one
   public void defragment(long maxBytes, Consumer<Optional<String>> done) {
     if (isDeleted) {

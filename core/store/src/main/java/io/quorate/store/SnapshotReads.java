@@ -76,6 +76,13 @@ final class SnapshotReads {
         .whenFlushed(() -> background.add(new Read<>(work, then, () -> false, () -> {})));
   }
 
+  /// The same for a read that stops when its caller has gone.
+  <T> void submitInBackground(
+      Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
+    var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+    layers.flusher().whenFlushed(() -> background.add(read));
+  }
+
   /// Reads that wait for the same workers.
   private final class Lane {
     private final ArrayDeque<Worker> idle;

@@ -10,6 +10,7 @@
 /// | `memtable`, `cache` | applied writes that are not in the engine yet; live versions and values on the heap |
 /// | `mvcc`, `engine` | the multi-version key index, and the storage port below it |
 /// | `values` | files for large values, beside the engine |
+/// | `space` | the counted size, and the size on disk |
 /// | `spans` | counts of live keys, by which reads skip most of a range |
 /// | `query`, `watch`, `lease` | range queries, the changes that watchers receive, and leases |
 /// | `session` | the numbered writes of clients, and their stored answers |

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.GroupChange;
 import io.quorate.api.quorate.NodeState;
 import java.util.List;
 import java.util.Optional;
@@ -66,10 +67,12 @@ public record Changes(List<Node> nodes, List<Group> groups, int groupCount) {
   static Changes of(ChangesResponse response) {
     return new Changes(
         response.getNodesList().stream().map(Changes::nodeOf).toList(),
-        response.getGroupsList().stream()
-            .map(each -> new Group(each.getGroup(), each.getEra(), each.getDescription()))
-            .toList(),
+        response.getGroupsList().stream().map(Changes::groupOf).toList(),
         response.getGroupCount());
+  }
+
+  static Group groupOf(GroupChange change) {
+    return new Group(change.getGroup(), change.getEra(), change.getDescription());
   }
 
   private static Node nodeOf(NodeState state) {

@@ -128,6 +128,15 @@ public final class Membership {
     return Placement.of(calls.read(MembersGrpc.getChangesMethod(), request));
   }
 
+  /// Returns the groups that need a move which cannot begin. The description of each gives the
+  /// reason. It needs no quorum.
+  public List<Changes.Group> waitingGroups() {
+    var request = ChangesRequest.getDefaultInstance();
+    return calls.read(MembersGrpc.getChangesMethod(), request).getWaitingList().stream()
+        .map(Changes::groupOf)
+        .toList();
+  }
+
   /// Returns the state of each node and the changes under way, as one node knows them. It needs no
   /// quorum, and may miss recent changes.
   public Changes changes() {

@@ -394,6 +394,13 @@ public final class QuorateClient implements KeyValues, AutoCloseable {
     return List.copyOf(calls.read(InspectGrpc.getStatusMethod(), request).getWarningsList());
   }
 
+  /// Returns what keeps one node from serving, such as a disk that hangs or is full. Nodes before
+  /// version 0.5.0 report nothing.
+  public List<String> problems() {
+    var request = InspectStatusRequest.getDefaultInstance();
+    return List.copyOf(calls.read(InspectGrpc.getStatusMethod(), request).getProblemsList());
+  }
+
   /// Returns the first client URL of each member that has ever started, as one node knows them.
   public List<String> memberAddresses() {
     return maintenance().members().stream()

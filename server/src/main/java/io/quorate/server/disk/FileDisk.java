@@ -172,12 +172,11 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  public long freeSpace() {
-    try {
-      return Files.getFileStore(root).getUsableSpace();
-    } catch (IOException e) {
-      throw failure("cannot determine the free space of " + root, e);
-    }
+  public Space space() {
+    var directory = root.toFile();
+    long free = directory.getUsableSpace();
+    long total = directory.getTotalSpace();
+    return total == 0 ? Space.UNLIMITED : new Space(total, free);
   }
 
   /// Lets [#findLostFile] also check a file that is closed, if it exists now.

@@ -30,6 +30,11 @@ public final class GroupMetrics {
             LABELS,
             values -> add(values, group -> (double) group.store().bytesOnDisk()))
         .gauges(
+            "quorate_group_size_in_use_bytes",
+            "Size of a group to which its quota applies, in bytes.",
+            LABELS,
+            values -> add(values, group -> (double) group.store().bytesInUse()))
+        .gauges(
             "quorate_group_quota_bytes",
             "Storage size in bytes from which a group refuses writes.",
             LABELS,

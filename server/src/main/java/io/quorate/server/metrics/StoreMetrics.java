@@ -3,11 +3,14 @@ package io.quorate.server.metrics;
 import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.ServedGroups;
 import io.quorate.services.lease.LeaseCounters;
+import io.quorate.services.placement.PlacerTask;
+import io.quorate.services.placement.Reason;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Alarm;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongBiFunction;
 
 /// The metrics of store, watches, leases and locks (etcd-P2 to P5). Those of etcd show the group
 /// `default`, unless they count calls.
@@ -231,10 +234,60 @@ final class StoreMetrics {
             "quorate_groups_without_leader",
             "Number of groups of which this node knows no leader.",
             () -> ofGroups(GroupKeeper::withoutLeader))
+        .gauge(
+            "quorate_groups_without_quorum",
+            "Number of groups, also on other nodes, of which this node reaches no quorum.",
+            () -> ofServed(served -> (double) served.members().groupsWithoutQuorum()))
+        .gauge(
+            "quorate_groups_lacking_voter",
+            "Number of groups, also on other nodes, with a voter that this node does not reach.",
+            () -> ofServed(served -> (double) served.members().groupsLackingVoter()))
+        .gauge(
+            "quorate_replicas_unfit",
+            "Number of replicas on this node that refuse calls.",
+            () -> ofGroups(groups -> groups.unfit().size()))
+        .counters(
+            "quorate_placement_moves_total",
+            "Number of moves that this node has planned, by reason. The reason load moves a"
+                + " leader.",
+            List.of("reason"),
+            values -> {
+              addByReason(values, true, PlacerTask::moves);
+              values.add((double) sources.node().loadHandOvers(), "load");
+            })
+        .gauges(
+            "quorate_placement_waiting_groups",
+            "Number of groups whose move cannot begin, by reason. Only the leader of default counts"
+                + " them.",
+            List.of("reason"),
+            values -> addByReason(values, false, PlacerTask::waiting))
+        .gauge(
+            "quorate_disk_free_bytes",
+            "Free space on the disk of the data directory in bytes.",
+            () -> (double) sources.node().diskStates().space().freeBytes())
+        .gauge(
+            "quorate_disk_reserve_bytes",
+            "Free space in bytes below which the groups on this node refuse puts.",
+            () -> (double) sources.node().diskStates().space().reserveBytes())
+        .gauge(
+            "quorate_unread_response_bytes",
+            "Size of the responses that clients have not read, in bytes.",
+            () -> ofServed(served -> (double) served.unread().bytes()))
         .counter(
             "quorate_forwarded_calls_total",
             "Number of calls and streams that this node has passed to a node with a replica.",
             () -> ofServed(served -> (double) served.forwarder().forwarded()));
+  }
+
+  private void addByReason(
+      NodeMetrics.Values values, boolean moves, ToLongBiFunction<PlacerTask, Reason.Kind> count) {
+    for (var kind : Reason.Kind.values()) {
+      if (kind.moves() == moves) {
+        values.add(
+            ofServed(served -> (double) count.applyAsLong(served.members().placer(), kind)),
+            kind.label());
+      }
+    }
   }
 
   private double ofServed(ToDoubleFunction<ServedGroups> value) {

@@ -94,6 +94,10 @@ final class Accepted extends ChannelInboundHandlerAdapter implements Network.Gre
     return context;
   }
 
+  boolean isReceiving() {
+    return frames.isReceiving();
+  }
+
   void close() {
     context().close();
   }

@@ -6,7 +6,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FutureListener;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.base.Bytes;
@@ -15,8 +17,10 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Maintains the link to another node: connects, sends the hello, and reconnects with increasing
-/// delay when the link breaks. Tries the node's addresses in turn.
+/// delay when the link breaks. Tries the node's URLs in turn, and all addresses of each.
 final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long FIRST_DELAY_MILLIS = 5;
@@ -49,6 +53,18 @@ final class Dialer {
   private int at;
   private int refusals;
 
+  /// Which address of the present URL is tried, and how many it has.
+  private int addressAt;
+
+  private int addressCount = 1;
+
+  /// Whether an address of the present URL has refused. Others may have no route, which tells
+  /// nothing.
+  private boolean isRefused;
+
+  /// The addresses at which the last connection has timed out.
+  private final Set<String> silent = new TreeSet<>();
+
   /// The shortest TCP handshake. The remote kernel answers it, so a busy node does not distort it.
   private long roundTrip;
 
@@ -70,11 +86,13 @@ final class Dialer {
     network
         .lookUp(address)
         .addListener(
-            (FutureListener<InetSocketAddress>)
+            (FutureListener<List<InetSocketAddress>>)
                 found -> {
                   if (found.isSuccess()) {
                     unknown.remove(address);
-                    connect(address, found.getNow());
+                    addressCount = found.getNow().size();
+                    addressAt %= addressCount;
+                    connect(address, found.getNow().get(addressAt));
                   } else {
                     unknown(address, found.cause());
                   }
@@ -89,6 +107,8 @@ final class Dialer {
           why.getMessage());
     }
     refusals = 0;
+    isRefused = false;
+    addressCount = 1;
     dialNext();
   }
 
@@ -109,10 +129,11 @@ final class Dialer {
               }
             })
         .connect(address)
-        .addListener((ChannelFutureListener) dialing -> onDialed(dialing, start));
+        .addListener((ChannelFutureListener) dialing -> onDialed(dialing, address, start));
   }
 
-  private void onDialed(ChannelFuture dialing, long start) {
+  private void onDialed(ChannelFuture dialing, InetSocketAddress address, long start) {
+    noteTimeout(address, dialing.cause() instanceof ConnectTimeoutException);
     if (dialing.isSuccess()) {
       long took = System.nanoTime() - start;
       roundTrip = roundTrip == 0 ? took : Math.min(roundTrip, took);
@@ -123,15 +144,47 @@ final class Dialer {
       }
       return;
     }
-    refusals = dialing.cause() instanceof ConnectException ? refusals + 1 : 0;
-    if (refusals == addresses.size()) {
+    isRefused |= dialing.cause() instanceof ConnectException;
+    if (addressAt + 1 >= addressCount) {
+      refusals = isRefused ? refusals + 1 : 0;
+    }
+    if (refusals >= addresses.size()) {
       refusals = 0;
       network.owner().onLinkRefused(node);
     }
     dialNext();
   }
 
+  private void noteTimeout(InetSocketAddress address, boolean hasTimedOut) {
+    var text =
+        NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort());
+    if (!hasTimedOut) {
+      silent.remove(text);
+    } else if (silent.add(text)) {
+      LOG.warn(describeTimeouts(text));
+    }
+  }
+
+  private String describeTimeouts(String where) {
+    return "connections to node %x at %s time out: check that its host is up, and that no firewall drops them"
+        .formatted(node, where);
+  }
+
+  /// Empty if there is a link, or no connection has timed out.
+  Optional<String> timeouts() {
+    return ready != null || silent.isEmpty()
+        ? Optional.empty()
+        : Optional.of(describeTimeouts(String.join(" and ", silent)));
+  }
+
   private void dialNext() {
+    addressAt++;
+    if (addressAt < addressCount) {
+      dial();
+      return;
+    }
+    addressAt = 0;
+    isRefused = false;
     at = (at + 1) % addresses.size();
     dialAgain();
   }
@@ -158,7 +211,9 @@ final class Dialer {
     if (!now.equals(addresses)) {
       addresses = now;
       at = 0;
+      addressAt = 0;
       refusals = 0;
+      silent.clear();
       dialNow();
     }
   }
@@ -196,6 +251,7 @@ final class Dialer {
       answered = true;
       if (network.owner().onAnswer(node, (Bytes) message)) {
         ready = context.channel();
+        silent.clear();
         delay = FIRST_DELAY_MILLIS;
         ping(context);
       } else {

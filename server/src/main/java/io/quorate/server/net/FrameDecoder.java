@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class FrameDecoder extends ByteToMessageDecoder {
   private static final int HELLO_BYTES = 16 << 10;
 
+  /// A frame no longer counts as arriving after this time without a byte of it.
+  private static final long STALL_NANOS = 2_000_000_000;
+
   private int limit = HELLO_BYTES;
 
   /// The frame that is arriving. It takes its bytes at once, so that they are not collected in a
@@ -22,10 +25,16 @@ final class FrameDecoder extends ByteToMessageDecoder {
   private byte @Nullable [] frame;
 
   private int filled;
+  private long lastReadAt;
 
   /// Allows large frames after the hello was accepted.
   void onGreeted() {
     limit = Network.MAX_FRAME_BYTES;
+  }
+
+  /// Whether a frame has begun to arrive, and is not complete yet.
+  boolean isReceiving() {
+    return frame != null && System.nanoTime() - lastReadAt < STALL_NANOS;
   }
 
   @Override
@@ -37,6 +46,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     int count = Math.min(bytes.length - filled, in.readableBytes());
     in.readBytes(bytes, filled, count);
     filled += count;
+    lastReadAt = filled < bytes.length ? System.nanoTime() : 0;
     frame = bytes;
     if (filled == bytes.length) {
       frame = null;

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -26,7 +27,7 @@ final class Lookups extends DefaultNameResolver {
   private final long patienceMillis;
 
   /// Running lookups by name. Used on the loop.
-  private final Map<String, Promise<InetAddress>> underWay = new HashMap<>();
+  private final Map<String, Promise<List<InetAddress>>> underWay = new HashMap<>();
 
   /// @param loop the loop of the callers
   Lookups(EventExecutor loop, long patienceMillis) {
@@ -35,7 +36,7 @@ final class Lookups extends DefaultNameResolver {
   }
 
   @Override
-  protected void doResolve(String name, Promise<InetAddress> answer) {
+  protected void doResolveAll(String name, Promise<List<InetAddress>> answer) {
     var lookup = underWay.get(name);
     if (lookup == null) {
       lookup = begin(name);
@@ -57,14 +58,14 @@ final class Lookups extends DefaultNameResolver {
     answer.addListener(done -> end.cancel(false));
   }
 
-  private Promise<InetAddress> begin(String name) {
-    Promise<InetAddress> lookup = executor().newPromise();
+  private Promise<List<InetAddress>> begin(String name) {
+    Promise<List<InetAddress>> lookup = executor().newPromise();
     Thread.ofPlatform()
         .daemon()
         .name("quorate-lookup-" + name)
         .start(() -> {
           try {
-            super.doResolve(name, lookup);
+            super.doResolveAll(name, lookup);
           } catch (Exception e) {
             lookup.setFailure(e);
           }

@@ -175,9 +175,9 @@ public final class NettyNetwork implements Network {
     return Collections.unmodifiableMap(counts);
   }
 
-  /// Resolves an address and reports the result on the loop.
-  Future<InetSocketAddress> lookUp(Endpoint url) {
-    return lookups.resolve(url.dialAddress());
+  /// Finds all addresses of a URL, and reports them on the loop.
+  Future<List<InetSocketAddress>> lookUp(Endpoint url) {
+    return lookups.resolveAll(url.dialAddress());
   }
 
   Bootstrap bootstrap() {
@@ -255,6 +255,12 @@ public final class NettyNetwork implements Network {
   }
 
   @Override
+  public boolean isReceivingFrom(long node) {
+    var link = accepted.get(node);
+    return link != null && link.isReceiving();
+  }
+
+  @Override
   public void drop(long node) {
     var link = accepted.remove(node);
     if (link != null) {
@@ -267,6 +273,12 @@ public final class NettyNetwork implements Network {
   public boolean isConnected(long node) {
     var dialer = dialers.get(node);
     return dialer != null && dialer.isReady();
+  }
+
+  /// For each node to which all connections time out, a sentence with its addresses.
+  public List<String> timeouts() {
+    return new TreeMap<>(dialers)
+        .values().stream().flatMap(dialer -> dialer.timeouts().stream()).toList();
   }
 
   /// Closes all links and listeners. Called on the loop.

@@ -8,6 +8,7 @@ import io.netty.util.concurrent.FutureListener;
 import io.quorate.base.Bytes;
 import io.quorate.server.config.Endpoint;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ final class Question extends ChannelInboundHandlerAdapter {
     network
         .lookUp(url)
         .addListener(
-            (FutureListener<InetSocketAddress>)
+            (FutureListener<List<InetSocketAddress>>)
                 found -> {
                   if (found.isSuccess()) {
                     connect(url, found.getNow());
@@ -40,7 +41,8 @@ final class Question extends ChannelInboundHandlerAdapter {
                 });
   }
 
-  private void connect(Endpoint url, InetSocketAddress address) {
+  /// Tries the addresses in turn, until one accepts the connection.
+  private void connect(Endpoint url, List<InetSocketAddress> addresses) {
     network
         .bootstrap()
         .handler(
@@ -49,10 +51,17 @@ final class Question extends ChannelInboundHandlerAdapter {
               protected void initChannel(SocketChannel channel) {
                 network.prepare(channel);
                 network.guard().onDial(channel, url);
-                channel.pipeline().addLast(new FrameDecoder(), Question.this);
+                channel
+                    .pipeline()
+                    .addLast(new FrameDecoder(), new Question(network, request, then));
               }
             })
-        .connect(address);
+        .connect(addresses.getFirst())
+        .addListener(dialing -> {
+          if (!dialing.isSuccess() && addresses.size() > 1) {
+            connect(url, addresses.subList(1, addresses.size()));
+          }
+        });
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -40,7 +41,9 @@ import org.slf4j.LoggerFactory;
 final class RocksEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
   private static final String SIZE_OF_FILES = "rocksdb.total-sst-files-size";
-  private static final String SIZE_OF_LIVE_DATA = "rocksdb.estimate-live-data-size";
+
+  private static final String SNAPSHOTS = "rocksdb.num-snapshots";
+  private static final String OLDEST_SNAPSHOT = "rocksdb.oldest-snapshot-sequence";
   private static final String SIZE_OF_MEMTABLES = "rocksdb.cur-size-all-mem-tables";
 
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
@@ -84,9 +87,15 @@ final class RocksEngine implements Engine {
   /// The keys whose files are rewritten. Null stands for an open end.
   private record Span(@Nullable Bytes from, @Nullable Bytes to) {}
 
-  /// The spans that wait for their defragmentation, each with its callbacks.
-  private final LinkedHashMap<Span, List<Consumer<Optional<String>>>> waiting =
-      new LinkedHashMap<>();
+  /// @param sequence that of the last write before the request
+  private record Request(long sequence, Consumer<Optional<String>> done) {}
+
+  /// The spans that wait for their defragmentation.
+  private final LinkedHashMap<Span, List<Request>> waiting = new LinkedHashMap<>();
+
+  /// The spans that were rewritten while an older snapshot kept their dead data, each with the
+  /// sequence number of its request.
+  private final Map<Span, Long> held = new ConcurrentHashMap<>();
 
   RocksEngine(Path path, RocksSettings settings, StorageTimes times) throws RocksDBException {
     this.path = path;
@@ -219,14 +228,16 @@ final class RocksEngine implements Engine {
 
   /// RocksDB first flushes the removal, in all families at once.
   @Override
-  public void reclaim(Bytes from, Bytes to) {
-    rewriteSoon(new Span(from, to), failure -> {});
+  public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    rewriteSoon(new Span(from, to), done);
   }
 
   private void rewriteSoon(Span span, Consumer<Optional<String>> done) {
     synchronized (waiting) {
-      waiting.computeIfAbsent(span, _ -> new ArrayList<>()).add(done);
-      if (defragmenting == null) {
+      waiting
+          .computeIfAbsent(span, _ -> new ArrayList<>())
+          .add(new Request(database.getLatestSequenceNumber(), done));
+      if (defragmenting == null && !isClosed()) {
         times.onDefragmentStart();
         defragmenting =
             Thread.ofPlatform().name("quorate-defragment").daemon().start(this::rewrite);
@@ -239,15 +250,42 @@ final class RocksEngine implements Engine {
   private void rewrite() {
     long start = System.nanoTime();
     for (var round = nextRound(); round != null; round = nextRound()) {
-      var failure = compact(round.getKey());
+      var span = round.getKey();
+      long askedAt = round.getValue().getLast().sequence;
+      boolean isHeld = hasSnapshotBefore(askedAt);
+      var failure = compact(span);
+      if (isHeld) {
+        held.put(span, askedAt);
+        onSnapshotClosed();
+      }
       if (!compaction.canceled()) {
-        round.getValue().forEach(done -> done.accept(failure));
+        round.getValue().forEach(request -> request.done.accept(failure));
       }
     }
     times.onDefragmentEnd(System.nanoTime() - start);
   }
 
-  private Map.@Nullable Entry<Span, List<Consumer<Optional<String>>>> nextRound() {
+  private boolean hasSnapshotBefore(long sequence) {
+    try {
+      return database.getLongProperty(SNAPSHOTS) > 0
+          && database.getLongProperty(OLDEST_SNAPSHOT) < sequence;
+    } catch (RocksDBException e) {
+      throw RocksErrors.ofRead(e);
+    }
+  }
+
+  /// Rewrites the spans again that no snapshot holds any longer. RocksDB would wait a day for that.
+  void onSnapshotClosed() {
+    if (!held.isEmpty() && !isClosed()) {
+      held.forEach((span, sequence) -> {
+        if (!hasSnapshotBefore(sequence) && held.remove(span, sequence)) {
+          rewriteSoon(span, _ -> {});
+        }
+      });
+    }
+  }
+
+  private Map.@Nullable Entry<Span, List<Request>> nextRound() {
     synchronized (waiting) {
       var round = compaction.canceled() ? null : waiting.pollFirstEntry();
       if (round == null) {
@@ -314,11 +352,6 @@ final class RocksEngine implements Engine {
   @Override
   public long bytesOnDisk() {
     return OWN_FILES + property(SIZE_OF_FILES) + bytesUnflushed();
-  }
-
-  @Override
-  public long bytesInUse() {
-    return OWN_FILES + property(SIZE_OF_LIVE_DATA) + bytesUnflushed();
   }
 
   /// Memtables are allocated in large blocks. A nearly empty one would make a node seem 400 times

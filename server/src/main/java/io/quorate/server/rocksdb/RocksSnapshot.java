@@ -34,6 +34,7 @@ final class RocksSnapshot extends RocksView implements Engine.Snapshot {
     engine.database().releaseSnapshot(snapshot);
     snapshot.close();
     engine.times().onSnapshotClose();
+    engine.onSnapshotClosed();
     engine.leave();
   }
 }

@@ -45,7 +45,7 @@ public final class ClientLoops {
   }
 
   /// Runs a task on the node loop, after the current one.
-  Executor node() {
+  public Executor node() {
     return node;
   }
 

@@ -12,6 +12,7 @@ import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,21 +51,21 @@ public final class RpcServices {
       new HashMap<>();
 
   /// @param node runs the handlers; a stopped node runs none and never answers
-  /// @param waitingBytes limit for unread responses, and also for incomplete requests
+  /// @param unread its limit also applies to incomplete requests, apart from the responses
   /// @param certificatesNameUsers whether the node gets the CN of a verified certificate
   public RpcServices(
       RpcMethods rpcs,
       RpcCounters counters,
       Executor node,
       ClientLoops loops,
-      long waitingBytes,
+      Unread unread,
       boolean certificatesNameUsers) {
     this.certificatesNameUsers = certificatesNameUsers;
     this.node = node;
     this.loops = loops;
     this.counters = counters;
-    this.unread = new Unread(waitingBytes, loops.node());
-    this.unfinished = new UnfinishedRequests(waitingBytes);
+    this.unread = unread;
+    this.unfinished = new UnfinishedRequests(unread.limit());
     EtcdServices.SERVICES.forEach(service -> define(service, rpcs));
   }
 

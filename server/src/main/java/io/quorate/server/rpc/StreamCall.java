@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import io.quorate.store.auth.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Unread;
 import io.quorate.store.auth.User;
 import java.io.InputStream;
 import java.util.concurrent.Executor;
@@ -14,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A unary call.
 final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Reply {
-  private static final String TOO_MUCH_UNREAD =
-      "quorate: too many large responses are unread; if this request wrote something, the write"
-          + " took effect";
-
   private final ServerCall<InputStream, Response> call;
   private final RpcCounters.Method counter;
   private final Executor node;
@@ -161,7 +158,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
     var response = new Response(head, body);
     if (!unread.add(home, response.length())) {
       trailers = null; // they belong to the response
-      close(Status.RESOURCE_EXHAUSTED.withDescription(TOO_MUCH_UNREAD));
+      fail(Unread.TOO_MUCH.code(), Unread.TOO_MUCH.text());
       return;
     }
     unreadBytes = response.length();

@@ -23,6 +23,7 @@ import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import io.quorate.store.request.DrawnRequests;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -128,7 +129,13 @@ class GatewayConnectionTest {
             Map.of("etcdserverpb.KV/Range", range, "etcdserverpb.KV/Put", put),
             Map.of("etcdserverpb.Watch/Watch", watch));
     var services =
-        new RpcServices(rpcs, counters, Runnable::run, loops.clients(), 8 * MEBIBYTE, true);
+        new RpcServices(
+            rpcs,
+            counters,
+            Runnable::run,
+            loops.clients(),
+            new Unread(8 * MEBIBYTE, loops.clients().node()),
+            true);
     gateway = new Gateway(services, MAX_REQUEST);
     var pages = new HttpPages(Map.of()).with(gateway);
     var port =

@@ -18,7 +18,8 @@ public final class NamesToTest extends InetAddressResolverProvider {
   /// A name.
   ///
   /// @param questions one element per lookup
-  /// @param answers one address per lookup; anything else means that the name does not exist
+  /// @param answers the addresses for each lookup, between spaces; anything else means that the
+  ///   name does not exist
   record Name(String text, BlockingQueue<String> questions, BlockingQueue<String> answers) {
     static Name of(String text) {
       var name = new Name(text, new LinkedBlockingQueue<>(), new LinkedBlockingQueue<>());
@@ -40,7 +41,10 @@ public final class NamesToTest extends InetAddressResolverProvider {
         }
         name.questions.add(host);
         try {
-          return Stream.of(InetAddress.ofLiteral(name.answers.take()));
+          return Stream.of(name.answers.take().split(" "))
+              .map(InetAddress::ofLiteral)
+              .toList()
+              .stream();
         } catch (IllegalArgumentException | InterruptedException e) {
           throw new UnknownHostException(host);
         }

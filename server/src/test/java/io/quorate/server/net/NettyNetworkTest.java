@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -203,6 +204,22 @@ class NettyNetworkTest {
       other.accept().close();
       other.accept().close();
       assertThat(late.answers()).isEmpty();
+      loop.submit(network::close).get();
+    }
+  }
+
+  @Test
+  void allAddressesOfANameAreTried() throws Exception {
+    var name = NamesToTest.Name.of("several.test");
+    name.answers().addAll(Collections.nCopies(20, "127.0.0.2 127.0.0.3 127.0.0.1"));
+    try (var other = listening()) {
+      var network = network(10_000);
+      start(
+          network, List.of(InetSocketAddress.createUnresolved(name.text(), other.getLocalPort())));
+      other.setSoTimeout(10_000);
+      try (var link = other.accept()) {
+        assertThat(link.getLocalAddress().getHostAddress()).isEqualTo("127.0.0.1");
+      }
       loop.submit(network::close).get();
     }
   }

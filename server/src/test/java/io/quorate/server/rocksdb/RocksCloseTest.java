@@ -42,7 +42,7 @@ class RocksCloseTest {
   void readsAfterCloseAreRefused() {
     engine.close();
     refused(engine::bytesOnDisk);
-    refused(engine::bytesInUse);
+    refused(engine::diskUse);
     refused(engine::snapshot);
     refused(() -> engine.get(Family.META, KEY));
     refused(() -> engine.getAll(Family.META, List.of(KEY)));

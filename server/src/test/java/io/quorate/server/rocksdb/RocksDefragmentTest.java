@@ -72,7 +72,7 @@ class RocksDefragmentTest {
     }
     engine.write(batch);
     long before = engine.bytesOnDisk();
-    assertThat(engine.bytesInUse()).isBetween(1L, before);
+    assertThat(engine.diskUse().live()).isBetween(1L, before);
     engine.sync();
     assertThat(engine.bytesOnDisk()).isBetween(before / 2, 2 * before);
   }
@@ -118,12 +118,39 @@ class RocksDefragmentTest {
       } else {
         groups.of(256).delete("1");
       }
-      for (int i = 0; i < 3_000 && engines.times().defragmenting() > 0; i++) {
-        Thread.sleep(10);
-      }
+      awaitRewrites(engines);
     }
     try (var engines = new RocksEngines(root)) {
       assertThat(engines.open("1").bytesOnDisk()).isLessThan(1_000_000);
+    }
+  }
+
+  @Test
+  void deletedGroupFreesItsSpaceAfterAnotherGroupsReader(@TempDir Path root) throws Exception {
+    try (var engines = new RocksEngines(root)) {
+      var groups = new GroupEngines(engines);
+      var deleted = groups.of(2).open("1");
+      var value = new byte[5_000_000];
+      new Random(1).nextBytes(value);
+      var batch = new Batch();
+      batch.put(Family.REV, KEY, Bytes.of(value));
+      deleted.write(batch);
+      deleted.sync();
+
+      try (var _ = groups.of(3).open("1").snapshot()) {
+        groups.of(2).delete("1");
+        awaitRewrites(engines);
+        assertThat(deleted.bytesOnDisk()).isGreaterThan(4_000_000);
+      }
+
+      awaitRewrites(engines);
+      assertThat(deleted.bytesOnDisk()).isLessThan(1_000_000);
+    }
+  }
+
+  private static void awaitRewrites(RocksEngines engines) throws InterruptedException {
+    for (int i = 0; i < 3_000 && engines.times().defragmenting() > 0; i++) {
+      Thread.sleep(10);
     }
   }
 }

@@ -20,6 +20,7 @@ import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -67,7 +68,7 @@ class ClientLoopsTest {
             new RpcCounters(),
             this::onNode,
             loops.clients(),
-            2 * MEBIBYTE,
+            new Unread(2 * MEBIBYTE, loops.clients().node()),
             false);
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     var keepalive =

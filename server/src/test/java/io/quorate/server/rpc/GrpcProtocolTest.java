@@ -22,6 +22,7 @@ import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -155,7 +156,12 @@ class GrpcProtocolTest {
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     services =
         new RpcServices(
-            methods(), new RpcCounters(), Runnable::run, loops.clients(), 3 * MEBIBYTE, true);
+            methods(),
+            new RpcCounters(),
+            Runnable::run,
+            loops.clients(),
+            new Unread(3 * MEBIBYTE, loops.clients().node()),
+            true);
     port =
         new ClientPort(
             List.of(at),

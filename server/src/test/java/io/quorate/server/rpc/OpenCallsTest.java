@@ -19,6 +19,7 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -78,7 +79,7 @@ class OpenCallsTest {
                     counters,
                     Runnable::run,
                     loops.clients(),
-                    1 << 20,
+                    new Unread(1 << 20, Runnable::run),
                     false),
                 List::of));
     port.start();

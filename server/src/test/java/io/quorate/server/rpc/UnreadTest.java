@@ -20,6 +20,7 @@ import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -72,7 +73,12 @@ class UnreadTest {
                 loops.clients().group(),
                 NioServerSocketChannel::new,
                 new RpcServices(
-                    rpcs, new RpcCounters(), Runnable::run, loops.clients(), LIMIT, false),
+                    rpcs,
+                    new RpcCounters(),
+                    Runnable::run,
+                    loops.clients(),
+                    new Unread(LIMIT, loops.clients().node()),
+                    false),
                 List::of));
     port.start();
     // A small window, so that unread responses wait at the server.

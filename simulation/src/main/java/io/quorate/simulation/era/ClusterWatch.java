@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -46,6 +47,9 @@ public final class ClusterWatch implements Watch {
 
   /// The latest plan of each node, with placement.
   private final Map<Long, ClusterPlan> plans = new TreeMap<>();
+
+  /// Whether a node may count as dead by now.
+  private BooleanSupplier mayAnyBeDead = () -> true;
 
   /// Groups from this number on may be deleted.
   private int firstDeletable = Integer.MAX_VALUE;
@@ -83,6 +87,10 @@ public final class ClusterWatch implements Watch {
   /// A command to delete a group with this number or a higher one may take effect from now on.
   public void allowDeletions(int from) {
     firstDeletable = from;
+  }
+
+  public void expectDeadNodesOnlyIf(BooleanSupplier isPossible) {
+    mayAnyBeDead = isPossible;
   }
 
   /// A command to remove a node may take effect from now on.
@@ -186,6 +194,7 @@ public final class ClusterWatch implements Watch {
       return;
     }
     checkSuccession(group, before, era);
+    checkRedundancy(group, before, era);
     if (group.number() == Node.DEFAULT_GROUP) {
       before.members().stream()
           .filter(id -> !era.isMember(id))
@@ -225,6 +234,23 @@ public final class ClusterWatch implements Watch {
           group,
           voter);
     }
+  }
+
+  /// F3: a voter goes before its successor votes only if it is dead or removed.
+  private void checkRedundancy(GroupWatch watched, Era before, Era era) {
+    int needed = Math.min(before.voters().size(), watched.fewestPlannedVoters(before));
+    long excused =
+        before.voters().stream()
+            .filter(voter -> !era.voters().contains(voter) && released.contains(voter.node()))
+            .count();
+    check(
+        mayAnyBeDead.getAsBoolean() || era.voters().size() + excused >= needed,
+        "F3",
+        "era %d of group %d has the voters %s after %s",
+        era.number(),
+        watched.number(),
+        era.voters(),
+        before.voters());
   }
 
   /// N4: each voter of a group receives the directory.

@@ -86,6 +86,8 @@ final class GroupWatch implements Watch {
   /// The voters that a plan has wanted to go, by the number of their era.
   private final Map<Long, Set<ReplicaId>> displaced = new TreeMap<>();
 
+  private final Map<Long, Integer> fewestPlanned = new TreeMap<>();
+
   GroupWatch(int number, ClusterWatch cluster, Coverage coverage) {
     this.number = number;
     this.cluster = cluster;
@@ -164,6 +166,12 @@ final class GroupWatch implements Watch {
     // A first era is confirmed before any replica has begun it.
     var ofEra = displaced.computeIfAbsent(confirmed.number(), _ -> new TreeSet<>());
     confirmed.voters().stream().filter(id -> !voters.contains(id.node())).forEach(ofEra::add);
+    fewestPlanned.merge(confirmed.number(), voters.size(), Math::min);
+  }
+
+  /// The fewest voters that any plan has wanted after an era; 0 without placement.
+  int fewestPlannedVoters(Era era) {
+    return fewestPlanned.getOrDefault(era.number(), 0);
   }
 
   /// Whether a plan has wanted a voter of an era to go.

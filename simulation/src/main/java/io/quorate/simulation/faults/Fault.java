@@ -73,6 +73,9 @@ public sealed interface Fault {
 
   record SlowLink(int from, int to, long by, long length) implements Fault {}
 
+  /// The link carries only this many bytes per second.
+  record NarrowLink(int from, int to, long bytesPerSecond, long length) implements Fault {}
+
   /// All frames are affected for a while.
   record Weather(SimulatedNetwork.Conditions conditions, long length) implements Fault {}
 
@@ -90,7 +93,11 @@ public sealed interface Fault {
   /// Reads and writes of the storage hang until the fault ends.
   record HangingStorage(Who who, long length) implements Fault {}
 
+  /// Each write fails, so the process must end.
   record FullDisk(Who who, long length) implements Fault {}
+
+  /// Other files leave only this many bytes of the disk. The process must not end.
+  record CrowdedDisk(Who who, long freeBytes, long length) implements Fault {}
 
   /// A write or fsync fails once. The process must end, and restarts later.
   record FailingDisk(Who who, int operations, long away) implements Fault {}

@@ -35,6 +35,11 @@ record FaultWords(Function<Who, String> names) {
       case Fault.SlowLink(int from, int to, long by, long length) ->
           "Messages from %s to %s take %s longer for %s."
               .formatted(name(from), name(to), time(by), time(length));
+      case Fault.NarrowLink(int from, int to, _, long length) ->
+          "The link from %s to %s carries little for %s."
+              .formatted(name(from), name(to), time(length));
+      case Fault.CrowdedDisk(var who, _, long length) ->
+          lasting("The disk of %s is nearly full", who, length);
       case Fault.Weather weather ->
           "The network may delay, lose, repeat or damage messages for %s."
               .formatted(time(weather.length()));

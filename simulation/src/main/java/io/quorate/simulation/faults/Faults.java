@@ -74,6 +74,12 @@ public final class Faults {
       case Fault.Partial(var topology, int centre, long length) ->
           partial(topology, centre, length);
       case Fault.SlowLink(int from, int to, long by, long length) -> slow(from, to, by, length);
+      case Fault.NarrowLink(int from, int to, long bytesPerSecond, long length) ->
+          in(
+              length,
+              world.network().narrow(world.host(from).id(), world.host(to).id(), bytesPerSecond));
+      case Fault.CrowdedDisk(var who, long freeBytes, long length) ->
+          in(length, host(who).disk().crowd(freeBytes));
       case Fault.Weather(var conditions, long length) ->
           in(length, world.network().begin(conditions));
       case Fault.ClockJump(var who, long by) -> host(who).clock().jump(by);

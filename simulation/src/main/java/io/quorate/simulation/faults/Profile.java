@@ -133,6 +133,12 @@ public enum Profile {
       often(0.3, 700, () -> new Fault.FailingRead(who(), (int) draw.magnitude(1, 5_000), away()));
       often(0.3, 1_000, () -> new Fault.HangingDisk(who(), length(2_000)));
       often(0.3, 1_000, () -> new Fault.HangingStorage(who(), length(2_000)));
+      often(0.2, 3_000, () -> new Fault.HangingDisk(who(), length(6_000)));
+      often(0.2, 1_000, this::narrowLink);
+      often(
+          0.2,
+          2_000,
+          () -> new Fault.CrowdedDisk(who(), draw.between(1 << 20, 4 << 20), length(3_000)));
       faults.sort(Comparator.comparingLong(Planned::time));
       return List.copyOf(faults);
     }
@@ -270,6 +276,12 @@ public enum Profile {
 
     private Fault slowLink() {
       return new Fault.SlowLink(draw.below(nodes), draw.below(nodes), length(50), length(1_000));
+    }
+
+    private Fault narrowLink() {
+      long bytesPerSecond = (long) draw.magnitude(2_000, 200_000);
+      return new Fault.NarrowLink(
+          draw.below(nodes), draw.below(nodes), bytesPerSecond, length(3_000));
     }
 
     private Conditions weather() {

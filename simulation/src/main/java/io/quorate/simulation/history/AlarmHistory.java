@@ -76,6 +76,7 @@ public final class AlarmHistory {
   }
 
   private final boolean hasQuota;
+  private boolean mayDiskBeFull;
   private final List<Change> raised = new ArrayList<>();
   private final List<Change> disarmed = new ArrayList<>();
   private final List<Seen> seen = new ArrayList<>();
@@ -83,6 +84,11 @@ public final class AlarmHistory {
   /// @param hasQuota whether nodes raise alarms by themselves when their storage is full
   public AlarmHistory(boolean hasQuota) {
     this.hasQuota = hasQuota;
+  }
+
+  /// A node with a full disk refuses puts without an alarm.
+  public void expectFullDisks() {
+    mayDiskBeFull = true;
   }
 
   /// A client raises an alarm.
@@ -176,7 +182,7 @@ public final class AlarmHistory {
 
   /// Whether an alarm of this kind may have been active during a call.
   private boolean mayBeRaised(Kind kind, Call during) {
-    return (hasQuota && kind == Kind.NO_SPACE)
+    return ((hasQuota || mayDiskBeFull) && kind == Kind.NO_SPACE)
         || raised.stream()
             .anyMatch(change ->
                 change.alarm.kind == kind

@@ -15,6 +15,14 @@ import java.util.TreeMap;
 record Placing(boolean isRedundant, long deadAfter, Map<String, Integer> replicas) {
   private static final long MILLISECOND = 1_000_000;
 
+  /// Longer than a run.
+  private static final long NEVER_DEAD = 3_600_000 * MILLISECOND;
+
+  /// For this time, a cluster at rest must not move a replica.
+  long restNanos() {
+    return (deadAfter == NEVER_DEAD ? 0 : deadAfter) + 2_000 * MILLISECOND;
+  }
+
   static Placing draw(Draw draw, List<String> groups) {
     boolean isRedundant = draw.chance(0.6);
     var replicas = new TreeMap<String, Integer>();
@@ -23,7 +31,8 @@ record Placing(boolean isRedundant, long deadAfter, Map<String, Integer> replica
         replicas.put(group, someReplicas(draw, isRedundant));
       }
     }
-    return new Placing(isRedundant, (long) (draw.magnitude(200, 3_000) * MILLISECOND), replicas);
+    long deadAfter = (long) (draw.magnitude(200, 3_000) * MILLISECOND);
+    return new Placing(isRedundant, draw.chance(0.3) ? NEVER_DEAD : deadAfter, replicas);
   }
 
   /// Mostly 3; sometimes 0, which ends the placement of a group.

@@ -12,6 +12,9 @@ import io.quorate.simulation.machines.Digest;
 import io.quorate.simulation.machines.MachineHistory;
 import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.runs.Report.Violation;
+import io.quorate.simulation.trials.Accounts;
+import io.quorate.simulation.trials.OutageTrial;
+import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.workloads.KeyWorkload;
@@ -59,6 +62,7 @@ public final class Simulation {
 
   private final Plan plan;
   private final Mix mix;
+  private final boolean hasOwnTrials;
   private final SimulatedCluster cluster;
   private final World world;
   private final List<Planned> faults;
@@ -73,6 +77,7 @@ public final class Simulation {
   private Simulation(
       Plan plan, Trace trace, Checks checks, @Nullable MachineHistory<?, ?, ?> machine) {
     this.plan = plan;
+    this.hasOwnTrials = checks == Checks.ALL && machine == null && plan.profile() != Profile.CALM;
     var draw = new Draw(plan.seed());
     mix = new Mix(plan, draw.split(), checks == Checks.ALL, machine != null);
     cluster =
@@ -119,9 +124,20 @@ public final class Simulation {
       long gap = (long) (draw.magnitude(isAlone ? 0.5 : 5, 50) * MILLISECOND);
       boolean hasSoundClocks =
           kept().stream().noneMatch(each -> each.fault() instanceof Fault.ClockJump);
+      boolean hasFullDisks =
+          kept().stream()
+              .map(Planned::fault)
+              .anyMatch(
+                  fault -> fault instanceof Fault.CrowdedDisk || fault instanceof Fault.FullDisk);
       workloads.add(
           new KeyWorkload(
-              cluster, mix.groupOfKeys, draw.split(), gap, plan.faults(), hasSoundClocks));
+              cluster,
+              mix.groupOfKeys,
+              draw.split(),
+              gap,
+              plan.faults(),
+              hasSoundClocks,
+              hasFullDisks));
     }
     if (mix.parts.contains(Part.TRANSACTIONS)) {
       int clients = !isAlone ? 3 : draw.chance(0.25) ? 24 : 8;
@@ -226,9 +242,27 @@ public final class Simulation {
     checkLeaders("at the end");
     cluster.checkEqual();
     if (mix.placing != null) {
-      cluster.checkAtRest(mix.placing.deadAfter() + 2 * SECOND);
+      cluster.checkAtRest(mix.placing.restNanos());
     }
+    Accounts.checkSums(cluster);
     workloads.forEach(Workload::runTrial);
+    if (hasOwnTrials) {
+      runTrials();
+    }
+  }
+
+  /// Each takes as long as the faults, so only some seeds draw one.
+  private void runTrials() {
+    var draw = new Draw(~plan.seed()).split().split().split();
+    if (draw.chance(0.1)) {
+      Accounts.checkDeadSpace(cluster);
+    }
+    if (draw.chance(0.15)) {
+      new OutageTrial(cluster, draw.split()).run();
+    }
+    if (mix.placing != null && draw.chance(0.4)) {
+      new RecoveryTrial(cluster, draw.split()).run();
+    }
   }
 
   private void awaitChanges() {

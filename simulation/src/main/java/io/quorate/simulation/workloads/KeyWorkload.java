@@ -88,7 +88,8 @@ public final class KeyWorkload implements Workload {
       Draw draw,
       long gap,
       long length,
-      boolean hasSoundClocks) {
+      boolean hasSoundClocks,
+      boolean hasFullDisks) {
     this.cluster = cluster;
     this.world = cluster.world;
     this.group = group;
@@ -110,6 +111,9 @@ public final class KeyWorkload implements Workload {
     boolean hasAlarms = draw.chance(0.3);
     boolean hasQuota = hasAlarms && draw.chance(0.5);
     alarms = new AlarmHistory(hasQuota);
+    if (hasFullDisks) {
+      alarms.expectFullDisks();
+    }
     alarmClients =
         hasAlarms ? new AlarmClients(world, caller, clients, draw.split(), alarms) : null;
     nodesCompact = !hasQuota && draw.chance(0.2);

@@ -25,6 +25,8 @@ import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.DrainMemberRequest;
 import io.quorate.api.quorate.DrainMemberResponse;
+import io.quorate.api.quorate.RecoverGroupRequest;
+import io.quorate.api.quorate.RecoverGroupResponse;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.api.quorate.SwitchGroupRequest;
@@ -131,6 +133,16 @@ public final class AdminCalls {
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(value));
     return call(at, group, "etcdserverpb.KV/Put", request, PutResponse.parser());
+  }
+
+  public AdminCall<RecoverGroupResponse> recover(Site at, String name) {
+    var request = RecoverGroupRequest.newBuilder().setName(name);
+    return call(at, "quorate.v1.Groups/Recover", request, RecoverGroupResponse.parser());
+  }
+
+  public AdminCall<RangeResponse> get(Site at, String group, String key) {
+    var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
+    return call(at, group, "etcdserverpb.KV/Range", request, RangeResponse.parser());
   }
 
   public AdminCall<RangeResponse> readAll(Site at, String group) {

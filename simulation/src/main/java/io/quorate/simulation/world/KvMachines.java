@@ -12,6 +12,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.services.groups.ServedGroups;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Unread;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Retention;
 import io.quorate.store.engine.Engines;
@@ -23,15 +24,20 @@ import io.quorate.store.values.ValueLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The real key-value stores and services of each host. The storage survives restarts.
 public final class KvMachines {
   private static final KvStore.Limits SMALL =
       new KvStore.Limits(
           4 << 10, 2 << 10, 8 << 10, 4, 1 << 10, 1 << 20, 2, new ValueLog.Sizes(24, 64, 512));
+
+  /// The limit of a node for unread responses.
+  public static final long UNREAD_BYTES = 4 << 20;
 
   private static final int MAX_LEARNERS = 2;
 
@@ -53,6 +59,8 @@ public final class KvMachines {
 
   /// The services of each running node.
   private final Map<Long, RpcMethods> services = new TreeMap<>();
+
+  private final Map<Long, Unread> unread = new TreeMap<>();
 
   private Retention retention = Retention.EVERYTHING;
   private boolean servesOnDemand;
@@ -109,6 +117,8 @@ public final class KvMachines {
   /// Opens the stores with their durable state, at each start of a node.
   Node.StateMachines<Outcome> onHost(SimulatedHost host) {
     services.remove(host.id());
+    unread.put(
+        host.id(), new Unread(UNREAD_BYTES, action -> host.afterEvent(() -> host.onLoop(action))));
     var opened = new TreeMap<Integer, KvStore>();
     stores.put(host.id(), opened);
     var ports =
@@ -156,6 +166,13 @@ public final class KvMachines {
       }
 
       @Override
+      public void onGrowth(long bytes) {
+        if (bytes > 0) {
+          host.disk().requireRoom("the storage", bytes);
+        }
+      }
+
+      @Override
       public void onRead() {
         host.onRead();
       }
@@ -174,6 +191,19 @@ public final class KvMachines {
   /// The stores of a host by the number of their group.
   public Map<Integer, KvStore> all(SimulatedHost host) {
     return Collections.unmodifiableMap(stores.getOrDefault(host.id(), Collections.emptyMap()));
+  }
+
+  /// The size of all engines of a host, with their dead space.
+  long storedBytes(SimulatedHost host) {
+    return Stream.of(engines.get(host.id()), groupEngines.get(host.id()))
+        .filter(Objects::nonNull)
+        .mapToLong(HeapEngines::bytes)
+        .sum();
+  }
+
+  /// The account of a running node for its unread responses.
+  public Unread unread(SimulatedHost host) {
+    return requireNonNull(unread.get(host.id()));
   }
 
   /// Deletes the durable state.
@@ -224,6 +254,7 @@ public final class KvMachines {
       return new ServedGroups(
               node,
               requireNonNull(openers.get(host.id())),
+              unread(host),
               settings,
               reports,
               SimulatedAuth.on(host))

@@ -80,6 +80,7 @@ public final class SimulatedCluster {
   /// @param deadAfter nanoseconds after which the replicas of a node that is down are replaced
   public void useZones(long deadAfter) {
     isPlacing = true;
+    watch.expectDeadNodesOnlyIf(() -> world.timeline().now() > deadAfter / 2);
     machines.placeWith(host -> new PlacerTask.Settings(zoneOf(host), deadAfter));
   }
 

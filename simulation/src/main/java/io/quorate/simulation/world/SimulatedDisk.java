@@ -1,5 +1,7 @@
 package io.quorate.simulation.world;
 
+import static io.quorate.simulation.watch.ViolationException.check;
+
 import io.quorate.base.Bytes;
 import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
@@ -18,6 +20,9 @@ import java.util.TreeMap;
 public final class SimulatedDisk implements Disk {
   /// The size that a device writes atomically.
   static final int SECTOR = 512;
+
+  /// The size of a crowded disk. A node keeps about 1.7 MiB of it as its reserve.
+  public static final long CROWDED_BYTES = 16 << 20;
 
   /// What a crash loses of the unforced writes.
   public enum Loss {
@@ -40,6 +45,11 @@ public final class SimulatedDisk implements Disk {
 
     /// Called before each read; may throw [DiskException].
     default void onRead() {}
+
+    /// The size of the storage engines, which share the disk.
+    default long storedBytes() {
+      return 0;
+    }
 
     /// Whether the next flush blocks the caller, if it may.
     boolean flushesWithinCall();
@@ -125,6 +135,10 @@ public final class SimulatedDisk implements Disk {
   private boolean underWay;
   private long capacity = Long.MAX_VALUE;
 
+  /// The size of the files of other programs on a disk of [#CROWDED_BYTES]; negative if the disk is
+  /// not crowded.
+  private final Overridable<Long> foreignBytes = new Overridable<>(-1L);
+
   public SimulatedDisk(Draw draw, Environment surroundings) {
     this.draw = draw;
     this.environment = surroundings;
@@ -136,6 +150,19 @@ public final class SimulatedDisk implements Disk {
 
   public void capacity(long bytes) {
     capacity = bytes;
+  }
+
+  /// Makes the disk small, and fills it with other files up to this much free space. The node must
+  /// keep within that space by itself.
+  ///
+  /// @return ends that
+  public Runnable crowd(long freeBytes) {
+    return foreignBytes.begin(Math.max(0, CROWDED_BYTES - used() - freeBytes));
+  }
+
+  void heal() {
+    capacity = Long.MAX_VALUE;
+    foreignBytes.endAll();
   }
 
   // The port
@@ -205,12 +232,30 @@ public final class SimulatedDisk implements Disk {
   }
 
   @Override
-  public long freeSpace() {
-    return capacity - used();
+  public Space space() {
+    if (capacity != Long.MAX_VALUE) {
+      return new Space(capacity, Math.max(0, capacity - used()));
+    }
+    return foreignBytes.now() < 0
+        ? Space.UNLIMITED
+        : new Space(CROWDED_BYTES, CROWDED_BYTES - foreignBytes.now() - used());
   }
 
-  private long used() {
-    long used = 0;
+  /// Fails if the disk has no room for further bytes.
+  void requireRoom(String what, long bytes) {
+    if (capacity != Long.MAX_VALUE && used() + bytes > capacity) {
+      throw new DiskException("cannot write %s: no space left on device".formatted(what));
+    }
+    check(
+        foreignBytes.now() < 0 || capacity != Long.MAX_VALUE || bytes <= space().free(),
+        "F2",
+        "a node fills its disk with %s",
+        what);
+  }
+
+  /// The size of the files and of the storage.
+  public long used() {
+    long used = environment.storedBytes();
     for (var inode : names.values()) {
       used += inode.written.length;
     }
@@ -252,9 +297,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     private void requireSpace(long end) {
-      if (used() + Math.max(0, end - inode.written.length) > capacity) {
-        throw new DiskException("cannot write %s: no space left on device".formatted(name));
-      }
+      requireRoom(name, Math.max(0, end - inode.written.length));
     }
 
     @Override

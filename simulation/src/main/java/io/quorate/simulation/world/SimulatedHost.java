@@ -64,6 +64,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private long busyUntil;
   private long stallUntil;
   private long diskHangsUntil;
+  private long fixedFlushNanos;
   private int effectsLeft = NEVER;
   private SimulatedDisk.Loss loss = SimulatedDisk.Loss.EVERYTHING;
   private final Overridable<Speed> speed = new Overridable<>(Speed.USUAL);
@@ -225,7 +226,8 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     speed.endAll();
     stallUntil = 0;
     diskHangsUntil = 0;
-    disk.capacity(Long.MAX_VALUE);
+    fixedFlushNanos = 0;
+    disk.heal();
   }
 
   /// The failure that last ended the node by itself, if any.
@@ -352,6 +354,11 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   /// Background flushes that begin from now on do not end before this time.
   public void hangDisk(long nanos) {
     diskHangsUntil = world.timeline().now() + nanos;
+  }
+
+  /// Each flush of the journal takes exactly this long from now on.
+  public void slowFlushes(long nanos) {
+    fixedFlushNanos = nanos;
   }
 
   /// Tasks of storage and readers do not end before this time.
@@ -530,12 +537,17 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   }
 
   @Override
+  public long storedBytes() {
+    return world.storedBytes(this);
+  }
+
+  @Override
   public boolean flushesWithinCall() {
     if (trueTime() < stallUntil) {
       busyUntil = stallUntil;
       return true;
     }
-    if (trueTime() < diskHangsUntil || !draw.chance(speed.now().within)) {
+    if (fixedFlushNanos > 0 || trueTime() < diskHangsUntil || !draw.chance(speed.now().within)) {
       return false;
     }
     busyUntil = trueTime() + draw.delay(speed.now().flush);
@@ -544,7 +556,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   @Override
   public void later(Runnable action) {
-    long usual = trueTime() + draw.delay(speed.now().flush);
+    long usual = trueTime() + Math.max(fixedFlushNanos, draw.delay(speed.now().flush));
     plan(Math.max(usual, diskHangsUntil), () -> onLoop(action));
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.simulation.world;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
 import io.quorate.simulation.watch.Onlooker;
@@ -80,6 +82,30 @@ public final class SimulatedNetwork {
 
     /// Additional delay in nanoseconds.
     final Overridable<Long> slow = new Overridable<>(0L);
+
+    /// Bytes per second; 0: no limit.
+    final Overridable<Long> bandwidth = new Overridable<>(0L);
+
+    /// When the link will have carried all frames that wait for its bandwidth.
+    long busyUntil;
+
+    long carriedBytes;
+
+    boolean isBusy(long now) {
+      return bandwidth.now() > 0 && busyUntil > now;
+    }
+
+    /// Lets a frame wait for those before it.
+    ///
+    /// @return the time from `now` until its last byte has left
+    long queue(long now, int bytes) {
+      carriedBytes += bytes;
+      if (bandwidth.now() == 0) {
+        return 0;
+      }
+      busyUntil = Math.max(busyUntil, now) + bytes * 1_000 * MILLISECOND / bandwidth.now();
+      return busyUntil - now;
+    }
   }
 
   private final Timeline timeline;
@@ -235,6 +261,14 @@ public final class SimulatedNetwork {
     };
   }
 
+  /// Breaks the connection from one node to another, and tells both. The reverse one stays open.
+  public void reset(long from, long to) {
+    var sender = requireNonNull(hosts.get(from));
+    var receiver = requireNonNull(hosts.get(to));
+    breakLinks(sender, receiver);
+    receiver.deliver(0, owner -> owner.onLinkBroken(sender.nodeId()));
+  }
+
   /// Ends all cuts of the link from one node to another.
   public void mend(long from, long to) {
     linkState(from, to).cut.endAll();
@@ -248,8 +282,20 @@ public final class SimulatedNetwork {
     return linkState(from, to).slow.begin(by);
   }
 
-  /// Heals the network. Repeated frames in transit are dropped, because they could arrive later
-  /// than any other frame.
+  /// Limits the bandwidth of the link from one node to another. Its frames wait for each other.
+  ///
+  /// @return ends the limit
+  public Runnable narrow(long from, long to, long bytesPerSecond) {
+    return linkState(from, to).bandwidth.begin(bytesPerSecond);
+  }
+
+  /// The bytes that the link from one node to another has carried since the last healing.
+  public long carriedBytes(long from, long to) {
+    return linkState(from, to).carriedBytes;
+  }
+
+  /// Heals the network. Repeated and queued frames in transit are dropped, because they could
+  /// arrive later than any other frame.
   public void heal() {
     healings++;
     linkStates.forEach((from, all) -> all.keySet().forEach(to -> onlooker.onLink(from, to, false)));
@@ -439,6 +485,14 @@ public final class SimulatedNetwork {
     }
 
     @Override
+    public boolean isReceivingFrom(long node) {
+      var from = hosts.values().stream().filter(each -> each.nodeId() == node).findFirst();
+      return from.isPresent()
+          && !isCut(from.get().id(), host.id())
+          && linkState(from.get().id(), host.id()).isBusy(timeline.now());
+    }
+
+    @Override
     public void drop(long node) {
       for (var from : hosts.values()) {
         if (from.nodeId() == node) {
@@ -457,7 +511,10 @@ public final class SimulatedNetwork {
       return;
     }
     long leaves = Math.max(0, from.trueTime() - timeline.now());
-    carry(link, frame, leaves, () -> false);
+    long queued = linkState(from.id(), link.to.id()).queue(timeline.now() + leaves, frame.length());
+    int healed = healings;
+    leaves += queued;
+    carry(link, frame, leaves, () -> queued > 0 && healings > healed);
     var now = conditions.now();
     if (draw.chance(now.duplication)) {
       counts.repeated++;

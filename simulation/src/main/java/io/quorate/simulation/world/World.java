@@ -380,6 +380,10 @@ public final class World {
     }
   }
 
+  long storedBytes(SimulatedHost host) {
+    return machines.storedBytes(host);
+  }
+
   public boolean hasPendingDeletes(SimulatedHost host) {
     return machines.hasPendingDeletes(host);
   }

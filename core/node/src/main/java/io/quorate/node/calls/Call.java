@@ -1,6 +1,7 @@
 package io.quorate.node.calls;
 
 import io.quorate.base.Bytes;
+import java.util.List;
 
 /// One end of a call between two nodes. Its messages arrive in order and at most once. None is
 /// missing before the last one that arrives.
@@ -20,6 +21,15 @@ public interface Call {
 
   /// Queues a message of any size. It is dropped if the call is closed.
   void send(Bytes message);
+
+  /// Queues one message that consists of several parts, and does not copy large ones.
+  ///
+  /// @param sent runs when the message no longer waits, also if it is dropped. It must not use the
+  ///   call
+  void send(List<Bytes> parts, Runnable sent);
+
+  /// The node at the other end.
+  long peer();
 
   /// Ends the call after the queued messages. The receiver gets no further event.
   void close();

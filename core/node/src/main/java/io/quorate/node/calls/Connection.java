@@ -8,6 +8,7 @@ import io.quorate.node.calls.Segment.ConnectionId;
 import io.quorate.node.calls.Segment.Ending;
 import io.quorate.node.calls.Segment.Piece;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,13 @@ final class Connection {
   /// An acknowledgement may wait for one tick of the other end.
   private static final int TICKS_TO_REPEAT = 2;
 
+  /// A part of a message that waits.
+  ///
+  /// @param sent runs after its last piece
+  private record Part(Bytes bytes, boolean endsMessage, Runnable sent) {}
+
   private final ConnectionId id;
+  private final long peer;
   private final Consumer<Segment> out;
 
   /// Takes the calls of the other end; null if this end is the caller.
@@ -61,8 +68,12 @@ final class Connection {
   private boolean isClosed;
 
   Connection(
-      ConnectionId id, Consumer<Segment> out, @Nullable Function<Call, Call.Receiver> acceptor) {
+      ConnectionId id,
+      long peer,
+      Consumer<Segment> out,
+      @Nullable Function<Call, Call.Receiver> acceptor) {
     this.id = id;
+    this.peer = peer;
     this.out = out;
     this.acceptor = acceptor;
   }
@@ -97,7 +108,7 @@ final class Connection {
     if (!isClosed) {
       isClosed = true;
       var open = List.copyOf(calls.values());
-      sending.clear();
+      List.copyOf(sending).forEach(End::dropQueued);
       unacknowledged.clear();
       early.clear();
       open.forEach(call -> call.end(Call.Receiver::onBroken));
@@ -129,6 +140,19 @@ final class Connection {
 
   private static int sizeOf(Bytes bytes) {
     return OVERHEAD_BYTES + bytes.length();
+  }
+
+  private static int lengthOf(List<Bytes> parts) {
+    return parts.stream().mapToInt(Bytes::length).sum();
+  }
+
+  private static Bytes joined(List<Bytes> parts) {
+    if (parts.size() == 1) {
+      return parts.getFirst();
+    }
+    var out = new WireWriter(lengthOf(parts));
+    parts.forEach(out::raw);
+    return Bytes.of(out.array(), 0, out.length());
   }
 
   private void send(Segment.Content content) {
@@ -195,11 +219,11 @@ final class Connection {
 
   private final class End implements Call {
     private final long number;
-    private final ArrayDeque<Bytes> queued = new ArrayDeque<>(2);
+    private final ArrayDeque<Part> queued = new ArrayDeque<>(2);
     private Call.@Nullable Receiver receiver;
 
-    /// The pieces of the message that is arriving; null between two messages.
-    private @Nullable WireWriter incomplete;
+    /// The pieces of the message that is arriving.
+    private final List<Bytes> incomplete = new ArrayList<>();
 
     private boolean isUnannounced;
     private boolean isEndQueued;
@@ -211,12 +235,28 @@ final class Connection {
 
     @Override
     public void send(Bytes message) {
-      if (!isClosed && calls.containsKey(number)) {
-        queued.add(message);
-        backlogBytes += sizeOf(message);
-        sending.add(this);
-        fillWindow();
+      send(List.of(message), () -> {});
+    }
+
+    @Override
+    public void send(List<Bytes> parts, Runnable sent) {
+      if (isClosed || !calls.containsKey(number)) {
+        sent.run();
+        return;
       }
+      var cut = lengthOf(parts) <= PIECE_BYTES ? List.of(joined(parts)) : parts;
+      for (int i = 0; i < cut.size(); i++) {
+        boolean isLast = i == cut.size() - 1;
+        queued.add(new Part(cut.get(i), isLast, isLast ? sent : () -> {}));
+        backlogBytes += sizeOf(cut.get(i));
+      }
+      sending.add(this);
+      fillWindow();
+    }
+
+    @Override
+    public long peer() {
+      return peer;
     }
 
     @Override
@@ -234,8 +274,10 @@ final class Connection {
     }
 
     private void dropQueued() {
-      queued.forEach(message -> backlogBytes -= sizeOf(message));
-      queued.clear();
+      for (var part = queued.poll(); part != null; part = queued.poll()) {
+        backlogBytes -= sizeOf(part.bytes);
+        part.sent.run();
+      }
       sending.remove(this);
     }
 
@@ -246,39 +288,33 @@ final class Connection {
     Piece nextPiece() {
       boolean opensCall = isUnannounced;
       isUnannounced = false;
-      var message = queued.poll();
-      if (message == null) {
+      var part = queued.poll();
+      if (part == null) {
         isEndQueued = false;
         return new Piece(sent++, number, false, Ending.CALL, Bytes.EMPTY);
-      } else if (message.length() <= PIECE_BYTES) {
-        backlogBytes -= sizeOf(message);
-        return new Piece(sent++, number, opensCall, Ending.MESSAGE, message);
+      } else if (part.bytes.length() <= PIECE_BYTES) {
+        backlogBytes -= sizeOf(part.bytes);
+        part.sent.run();
+        var ending = part.endsMessage ? Ending.MESSAGE : Ending.NOTHING;
+        return new Piece(sent++, number, opensCall, ending, part.bytes);
       }
-      queued.addFirst(message.from(PIECE_BYTES));
+      queued.addFirst(new Part(part.bytes.from(PIECE_BYTES), part.endsMessage, part.sent));
       backlogBytes -= PIECE_BYTES;
-      return new Piece(sent++, number, opensCall, Ending.NOTHING, message.slice(0, PIECE_BYTES));
+      return new Piece(sent++, number, opensCall, Ending.NOTHING, part.bytes.slice(0, PIECE_BYTES));
     }
 
     void onPiece(Piece piece) {
+      // Copies, because a service may keep a part of a request, but not a whole frame.
       switch (piece.ending()) {
-        case NOTHING -> append(piece.bytes());
+        case NOTHING -> incomplete.add(piece.bytes().compact());
         case MESSAGE -> {
-          // A copy, because a service may keep a part of a request, but not a whole frame.
-          var message =
-              incomplete == null ? piece.bytes().compact() : append(piece.bytes()).toBytes();
-          incomplete = null;
+          incomplete.add(piece.bytes().compact());
+          var message = joined(incomplete);
+          incomplete.clear();
           requireNonNull(receiver).onMessage(message);
         }
         case CALL -> end(Call.Receiver::onClosed);
       }
-    }
-
-    private WireWriter append(Bytes bytes) {
-      if (incomplete == null) {
-        incomplete = new WireWriter(2 * PIECE_BYTES);
-      }
-      incomplete.raw(bytes);
-      return incomplete;
     }
 
     void end(Consumer<Call.Receiver> event) {

@@ -62,7 +62,7 @@ public final class PeerCalls {
     // The other node may have closed its end of an idle connection unnoticed.
     if (connection == null || connection.isIdle()) {
       var id = new ConnectionId((links.incarnation() << 32) + ++opened, incarnation.getAsLong());
-      connection = new Connection(id, segment -> links.send(to, segment), null);
+      connection = new Connection(id, to, segment -> links.send(to, segment), null);
       outgoing.put(to, connection);
     }
     planTick();
@@ -93,7 +93,7 @@ public final class PeerCalls {
         || (last != null && last.id().number() >= id.number())) {
       return last;
     }
-    var accepted = new Connection(id, answer -> links.send(from, answer), acceptor);
+    var accepted = new Connection(id, from, answer -> links.send(from, answer), acceptor);
     incoming.put(from, accepted);
     if (last != null) {
       last.close();

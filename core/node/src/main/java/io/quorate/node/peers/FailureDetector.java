@@ -70,6 +70,14 @@ public final class FailureDetector {
     }
   }
 
+  /// A node has opened a link. It may have nothing to send for a long time.
+  public void onLinkFrom(long node) {
+    var peer = peers.get(node);
+    if (peer != null) {
+      peer.isLinked = true;
+    }
+  }
+
   public void onSuspicion(long node, Suspicion suspicion) {
     var peer = peers.get(node);
     if (suspicion == Suspicion.WITHDRAWN) {
@@ -83,6 +91,12 @@ public final class FailureDetector {
   public boolean isDown(long node) {
     var peer = peers.get(node);
     return peer != null && peer.isDown;
+  }
+
+  /// For how long a node has been down; 0 if it is not.
+  public long downNanos(long node) {
+    var peer = peers.get(node);
+    return peer != null && peer.isDown ? peer.silentTicks * intervalNanos() : 0;
   }
 
   /// See [io.quorate.replica.Liveness#isReachable].

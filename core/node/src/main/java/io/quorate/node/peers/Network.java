@@ -38,6 +38,9 @@ public interface Network {
   /// The approximate round trip to a node; 0 if unknown.
   long roundTripNanos(long node);
 
+  /// Whether a frame of a node has begun to arrive, and is not complete yet.
+  boolean isReceivingFrom(long node);
+
   /// Closes the link from a node that sent an invalid frame. The node may open another.
   void drop(long node);
 

@@ -44,6 +44,9 @@ public final class PeerTransport implements Network.Owner {
     void onMessage(int group, int layer, ReplicaId from, ReplicaId to, WireReader content)
         throws MalformedException;
 
+    /// Another node has opened a link, and was welcomed.
+    void onLinkFrom(long node);
+
     void onSuspicion(long node, Suspicion suspicion);
   }
 
@@ -204,7 +207,20 @@ public final class PeerTransport implements Network.Owner {
 
   @Override
   public void onHello(Bytes hello, Network.Greeting greeting) {
-    handshake.onHello(hello, greeting);
+    handshake.onHello(
+        hello,
+        new Network.Greeting() {
+          @Override
+          public void accept(long from, Bytes answer) {
+            greeting.accept(from, answer);
+            owner.onLinkFrom(from);
+          }
+
+          @Override
+          public void refuse(Bytes answer) {
+            greeting.refuse(answer);
+          }
+        });
   }
 
   @Override

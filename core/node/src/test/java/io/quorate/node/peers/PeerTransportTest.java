@@ -37,6 +37,11 @@ class PeerTransportTest {
   private final Network network =
       new Network() {
         @Override
+        public boolean isReceivingFrom(long node) {
+          return false;
+        }
+
+        @Override
         public void send(long node, Bytes frame) {
           frames.add(frame.length());
           last = frame.toArray();
@@ -88,6 +93,9 @@ class PeerTransportTest {
                 throws MalformedException {
               received.add(RaftMessage.CODEC.read(content));
             }
+
+            @Override
+            public void onLinkFrom(long node) {}
 
             @Override
             public void onSuspicion(long node, Input.Suspicion suspicion) {}

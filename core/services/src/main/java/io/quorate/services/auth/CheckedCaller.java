@@ -145,9 +145,9 @@ final class CheckedCaller implements Caller {
     return credentials.commonName() == null ? null : floors.policy().user(credentials.commonName());
   }
 
-  /// The name of the user, before any check; empty without a user. Null if the caller has all
-  /// rights.
-  @Nullable String restrictedName() {
+  /// It is known before any check.
+  @Override
+  public @Nullable String restrictedName() {
     if (!floors.policy().isEnabled()) {
       return null;
     }

@@ -9,6 +9,7 @@ import io.quorate.services.commit.Parties;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.auth.Floor;
 import io.quorate.store.auth.Policy;
@@ -169,11 +170,10 @@ public final class Floors {
   }
 
   private void raise(int number, Runnable then, Consumer<RpcError> failed) {
-    var here = groups.numbered(number);
-    if (here == null || groups.lacks(number)) {
-      parties.proposeElsewhere(number, raising(), step(then, failed));
-    } else {
+    if (groups.locate(number) instanceof Whereabouts.Here(var here)) {
       raise(here, then, failed);
+    } else {
+      parties.proposeElsewhere(number, raising(), step(then, failed));
     }
   }
 

@@ -4,9 +4,8 @@ import io.quorate.api.KVGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Shares;
 import io.quorate.store.request.Failure;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,17 +26,12 @@ final class LargeRequests {
   private static final long PART_BYTES = 128;
 
   private final long maxParts;
-  private final long maxBytes;
-
-  /// By the name of the user. Callers without a user share the empty name.
-  private final Map<String, Long> heldBy = new TreeMap<>();
-
-  private long heldBytes;
+  private final Shares memory;
 
   /// @param maxBytes the memory for all large requests
   LargeRequests(int maxTxnOps, long maxBytes) {
     this.maxParts = BASE_PARTS + PARTS_PER_OP * maxTxnOps;
-    this.maxBytes = maxBytes;
+    this.memory = new Shares(maxBytes);
   }
 
   /// The large requests of one call or stream.
@@ -87,11 +81,9 @@ final class LargeRequests {
       return mayParse;
     }
 
-    /// A caller without all rights gets no more than stays free for the others.
     private boolean hold(long more) {
       var name = caller.restrictedName();
-      long own = name == null ? 0 : heldBy.getOrDefault(name, 0L);
-      if (own >= maxBytes - heldBytes) {
+      if (!memory.hasRoom(name)) {
         return false;
       }
       long all = bytes + more;
@@ -109,10 +101,7 @@ final class LargeRequests {
 
     private void change(long by) {
       bytes += by;
-      heldBytes += by;
-      if (holder != null && heldBy.merge(holder, by, Long::sum) == 0) {
-        heldBy.remove(holder);
-      }
+      memory.add(holder, by);
     }
   }
 }

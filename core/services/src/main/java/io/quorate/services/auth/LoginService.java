@@ -74,19 +74,23 @@ final class LoginService {
     if (!matches || present == null || !present.continues(user)) {
       reply.fail(Failure.AUTH_FAILED);
     } else if (signed == null) {
-      logins.issue(user, served.replyTo(reply), token -> answer(token, reply));
+      logins.issue(user, served.replyTo(reply), token -> answer(user, token, reply));
     } else if (signed.canSign()) {
       long revision = policy.revision();
       long now = served.node().wallMillis();
       queue.continueWith(
-          () -> signed.sign(user.name(), revision, now), token -> answer(token, reply));
+          () -> signed.sign(user.name(), revision, now), token -> answer(user, token, reply));
     } else {
       reply.fail(Failure.VERIFY_ONLY_KEY);
     }
   }
 
-  private void answer(String token, Rpc.Reply reply) {
-    var header = served.header(served.store().revision());
+  /// An owner gets no term, because its client compares it with those of its home.
+  private void answer(User user, String token, Rpc.Reply reply) {
+    var header = served.header(served.store().revision()).toBuilder();
+    if (user.home() != User.NO_HOME) {
+      header.clearRaftTerm();
+    }
     reply.complete(AuthenticateResponse.newBuilder().setHeader(header).setToken(token));
   }
 }

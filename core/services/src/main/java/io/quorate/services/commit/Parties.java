@@ -9,6 +9,7 @@ import io.quorate.node.Callback;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.commit.TransactionPart;
@@ -45,18 +46,21 @@ public final class Parties {
   /// A group by its name; null if this node knows none, or is still loading it.
   @Nullable Party named(String name, BooleanSupplier isAbandoned) {
     var number = groups.numberOf(name);
-    if (number.isPresent() && groups.lacks(number.getAsInt())) {
-      return remote(number.getAsInt());
+    if (number.isEmpty()) {
+      return null;
     }
-    var here = groups.named(name);
-    return here == null ? null : new LocalParty(here, isAbandoned);
+    return switch (groups.locate(number.getAsInt())) {
+      case Whereabouts.Here(var here) -> new LocalParty(here, isAbandoned);
+      case Whereabouts.Elsewhere _ -> remote(number.getAsInt());
+      case Whereabouts.Loading _, Whereabouts.Deleted _, Whereabouts.NotYetKnown _ -> null;
+    };
   }
 
   /// Finds a group that exists or existed.
   ///
   /// @param then takes null if the group is deleted
   void find(int number, Runnable failed, Consumer<@Nullable Party> then) {
-    if (groups.lacks(number)) {
+    if (groups.isElsewhere(number)) {
       then.accept(remote(number));
     } else {
       groups.find(

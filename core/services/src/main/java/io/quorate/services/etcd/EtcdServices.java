@@ -26,6 +26,7 @@ import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
@@ -100,6 +101,7 @@ public final class EtcdServices {
   ///
   /// @param name that of the group
   /// @param hub sends the store's changes to watchers
+  /// @param watchMemory that of all watchers of the node
   /// @param times records the latencies of reads
   public static GroupServices of(
       Node<Outcome> node,
@@ -107,13 +109,14 @@ public final class EtcdServices {
       Group<Outcome> group,
       KvStore store,
       WatchHub hub,
+      Shares watchMemory,
       LockWaits locks,
       Lessor lessor,
       ReadLatencies times,
       Settings settings) {
     var served = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
     var reads = new ConsistentReads(served);
-    var quota = new Quota(served, settings.quotaBytes());
+    var quota = new Quota(served, settings.quotaBytes(), settings.maxRequestBytes());
     var leaderless = new LeaderlessStreams(node, group);
 
     served.offer(
@@ -133,6 +136,7 @@ public final class EtcdServices {
         new WatchService(
             served,
             hub,
+            watchMemory,
             leaderless,
             settings.watchProgress(),
             settings.maxRequestBytes() + MESSAGE_OVERHEAD));

@@ -5,12 +5,14 @@ import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.PeerStatus;
 import io.quorate.api.quorate.ReplicaStatus;
 import io.quorate.base.Bytes;
+import io.quorate.node.Fitness;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import java.util.Collections;
 
 /// Quorate's own API in addition to etcd's: the state of this node in the terms of its protocol.
 final class InspectService {
@@ -44,8 +46,25 @@ final class InspectService {
             .addReplicas(replica())
             .addAllRefusals(node.refusedBy().values());
     var why = node.outOfService();
-    if (why != null && node.refusedBy().isEmpty()) {
+    var disks = node.diskStates();
+    if (disks.hangs()) {
+      response.addProblems(disks.describeHang());
+    } else if (why != null && node.refusedBy().isEmpty()) {
       response.addRefusals(why);
+    }
+    if (disks.space().isFull()) {
+      response.addProblems(disks.describeFull());
+    }
+    if (served.group().fitness() == Fitness.BEHIND) {
+      response.addProblems(
+          "its replica of the group %s is catching up, and serves no clients"
+              .formatted(served.groupName()));
+    }
+    var shortages = node.table().shortages();
+    if (!shortages.isEmpty()) {
+      response.addWarnings(
+          "the disk has no room for a copy of %s MiB, so a replica cannot catch up or move here: enlarge the disk"
+              .formatted(Math.ceilDiv(Collections.max(shortages.values()), 1 << 20)));
     }
     if (metadata.caller().permit().rights().isRoot()) {
       served.sessions().room().warning().ifPresent(response::addWarnings);
@@ -66,7 +85,7 @@ final class InspectService {
             .setRole(status.role())
             .setPhase(status.phase())
             .setLeaderNodeId(leader == null ? 0 : leader.node())
-            .setTerm(leadership.term())
+            .setTerm(served.term())
             .setDecided(replica.decided())
             .setApplied(replica.applied())
             .setLast(status.last())

@@ -199,6 +199,9 @@ final class KeyValueService {
 
   private void propose(
       Command.Type type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
-    served.propose(type, metadata, request, bytes, served.replyTo(reply));
+    quota.propose(
+        request,
+        served.replyTo(reply),
+        call -> served.propose(type, metadata, request, bytes, call));
   }
 }

@@ -76,7 +76,7 @@ final class MaintenanceService {
             .setDbSizeQuota(quota.limitBytes())
             .setRaftIndex(replica.decided())
             .setRaftAppliedIndex(replica.applied())
-            .setRaftTerm(leadership.term())
+            .setRaftTerm(served.term())
             .setIsLearner(served.node().isLearner(served.node().id()))
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (leader == null) {
@@ -97,6 +97,7 @@ final class MaintenanceService {
         .store()
         .hash(
             request.getRevision(),
+            reply::isCancelled,
             outcome -> {
               times.onRead(outcome, served.node().now() - start);
               switch (outcome) {
@@ -107,7 +108,7 @@ final class MaintenanceService {
   }
 
   private void hash(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
-    served.store().hashAll(outcome -> served.answer(outcome, reply));
+    served.store().hashAll(reply::isCancelled, outcome -> served.answer(outcome, reply));
   }
 
   /// Answers when the space is free, so that an alarm can be disarmed afterwards. Reads and writes
@@ -120,7 +121,6 @@ final class MaintenanceService {
         .defragment(
             quota.bytesForConversion(),
             failure -> {
-              quota.measure();
               if (failure.isPresent()) {
                 reply.fail(Code.UNKNOWN.number(), failure.get());
                 return;

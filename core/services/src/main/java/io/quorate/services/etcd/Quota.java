@@ -1,43 +1,56 @@
 package io.quorate.services.etcd;
 
+import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
 import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/// Keeps a node's storage below its quota. Above it, this node first raises the alarm `NOSPACE`, so
-/// that all nodes refuse puts, and then refuses the put itself (etcd-23, M6).
+/// Keeps a group below its quota, and out of the reserve of any member's disk.
 ///
-/// The quota applies to the size of the storage on this node's disk, which differs between nodes.
-/// So it is checked only before a request is proposed: entries in the log take effect on all nodes.
-/// The storage may exceed the quota by the requests that are admitted between two measurements,
-/// here and on other nodes.
+/// At the quota, this node first raises the alarm `NOSPACE`, so that all nodes refuse puts, and
+/// then refuses the put itself (etcd-23, M6). A full disk needs no alarm, because its node tells
+/// the others. So the refusals end by themselves when the disk has room again, or its node is down.
+///
+/// Both are checked only before a request is proposed: entries in the log take effect on all nodes.
+/// The writes that are under way at one node may exceed the quota by an eighth, or by 4 MiB.
 public final class Quota {
-  /// Limits for a measurement's age: bytes admitted here since then, and revisions of the store.
-  private static final long MAX_UNMEASURED_BYTES = 1 << 20;
+  private static final int SLACK_PART = 8;
+  private static final long MIN_SLACK_BYTES = 4 << 20;
 
-  private static final long MAX_UNMEASURED_REVISIONS = 1_000;
+  /// Writes that may wait for those under way.
+  private static final int MAX_WAITING = 10_000;
+
+  private record Write(
+      Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
 
   private final ServedGroup served;
+  private final int maxValueBytes;
   private long limitBytes;
-  private final List<Rpc.Reply> refused = new ArrayList<>();
+  private final List<Runnable> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
 
-  private long measuredBytes;
-  private long measuredRevision;
-  private long admittedBytes;
+  /// The most that the writes under way may store.
+  private long reservedBytes;
+
+  private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+  private boolean isStartingWrites;
 
   /// @param bytes the quota; negative: none
-  Quota(ServedGroup served, long bytes) {
+  /// @param maxValueBytes the size that a stored value may have
+  Quota(ServedGroup served, long bytes, int maxValueBytes) {
     this.served = served;
     this.limitBytes = bytes;
-    measure();
+    this.maxValueBytes = maxValueBytes;
   }
 
   /// Negative: no quota.
@@ -51,47 +64,87 @@ public final class Quota {
   }
 
   /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter
-  /// of the quota.
+  /// of the quota, and half of the disk's room.
   long bytesForConversion() {
-    return limitBytes < 0 ? Long.MAX_VALUE : limitBytes / 4 * 3;
+    long byDisk = served.store().bytesInUse() + served.node().diskStates().space().roomBytes() / 2;
+    return limitBytes < 0 ? byDisk : Math.min(byDisk, limitBytes / 4 * 3);
   }
 
-  void measure() {
-    measuredBytes = served.store().bytesOnDisk();
-    measuredRevision = served.store().revision();
-    admittedBytes = 0;
-  }
-
-  /// Whether there is space for a request. Otherwise the call fails after the alarm has been
-  /// raised.
+  /// Whether there is space for a request. Otherwise the call fails, at the quota after the alarm
+  /// has been raised.
   public boolean admits(Request request, Rpc.Reply reply) {
-    long cost = limitBytes < 0 ? 0 : QuotaCost.cost(request);
-    if (cost == 0) {
-      return true;
-    }
-    if (isStale() || measuredBytes + admittedBytes + cost >= limitBytes) {
-      measure();
-    }
-    if (measuredBytes + cost >= limitBytes) {
-      refuse(reply);
+    long cost = QuotaCost.cost(request);
+    return cost == 0 || admits(cost, () -> reply.fail(Failure.NO_SPACE));
+  }
+
+  private boolean admits(long cost, Runnable refuse) {
+    if (served.node().diskStates().fullNodeOf(served.group().replica().era()).isPresent()) {
+      refuse.run();
+      return false;
+    } else if (limitBytes >= 0 && served.store().bytesInUse() + cost >= limitBytes) {
+      refuseWithAlarm(refuse);
       return false;
     }
-    admittedBytes += cost;
     return true;
   }
 
-  private boolean isStale() {
-    return admittedBytes >= MAX_UNMEASURED_BYTES
-        || served.store().revision() - measuredRevision >= MAX_UNMEASURED_REVISIONS;
+  /// Proposes an admitted write. It waits if the writes under way might exceed the quota, because
+  /// only applying shows what a write stores.
+  void propose(Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
+    if (limitBytes < 0 || QuotaCost.cost(request) == 0) {
+      propose.accept(call);
+    } else if (waiting.isEmpty() && hasRoomBesideOthers()) {
+      start(new Write(request, call, propose));
+    } else if (waiting.size() < MAX_WAITING) {
+      waiting.add(new Write(request, call, propose));
+    } else {
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+    }
+  }
+
+  private boolean hasRoomBesideOthers() {
+    long slack = Math.max(limitBytes / SLACK_PART, MIN_SLACK_BYTES);
+    return reservedBytes == 0 || served.store().bytesInUse() + reservedBytes - slack < limitBytes;
+  }
+
+  private void start(Write write) {
+    long bytes = QuotaCost.mostStored(write.request, maxValueBytes);
+    reservedBytes += bytes;
+    write.propose.accept(
+        Callback.of(
+            outcome -> {
+              write.call.onResult(outcome);
+              release(bytes);
+            },
+            why -> {
+              write.call.onFailure(why);
+              release(bytes);
+            }));
+  }
+
+  private void release(long bytes) {
+    reservedBytes -= bytes;
+    if (isStartingWrites) {
+      return;
+    }
+    isStartingWrites = true;
+    while (!waiting.isEmpty() && hasRoomBesideOthers()) {
+      var next = waiting.remove();
+      Runnable refuse = () -> next.call.onResult(new Outcome.Failed(Failure.NO_SPACE));
+      if (admits(QuotaCost.cost(next.request), refuse)) {
+        start(next);
+      }
+    }
+    isStartingWrites = false;
   }
 
   /// Raises the alarm first, so that a client that was refused finds it raised.
-  private void refuse(Rpc.Reply reply) {
+  private void refuseWithAlarm(Runnable refuse) {
     if (served.store().alarms().contains(noSpaceAlarm())) {
-      reply.fail(Failure.NO_SPACE);
+      refuse.run();
       return;
     }
-    refused.add(reply);
+    refused.add(refuse);
     if (!isRaisingAlarm) {
       isRaisingAlarm = true;
       raiseAlarm();
@@ -106,9 +159,9 @@ public final class Quota {
     var option = GroupEntry.option(served.groupName());
     served.log(
         ("storage takes up %s bytes of a quota of %s: the alarm NOSPACE is raised, and writes are"
-                + " refused; delete keys, then run quorate compact REVISION%s, quorate defrag%s and"
+                + " refused; delete keys, then run quorate compact REVISION%s and"
                 + " quorate alarm disarm%s")
-            .formatted(measuredBytes, limitBytes, option, option, option));
+            .formatted(served.store().bytesInUse(), limitBytes, option, option));
     var raise =
         new Request.ChangeAlarm(
             Request.ChangeAlarm.Action.ACTIVATE, served.node().id(), Alarm.NO_SPACE);
@@ -121,8 +174,8 @@ public final class Quota {
 
   private void answer() {
     isRaisingAlarm = false;
-    var waiting = List.copyOf(refused);
+    var due = List.copyOf(refused);
     refused.clear();
-    waiting.forEach(reply -> reply.fail(Failure.NO_SPACE));
+    due.forEach(Runnable::run);
   }
 }

@@ -54,7 +54,7 @@ final class RangeStreamService {
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
-    return leaderless.open(metadata, responses, () -> newStream(metadata, responses));
+    return leaderless.openLocal(metadata, responses, () -> newStream(metadata, responses));
   }
 
   private Stream newStream(Rpc.Metadata metadata, StreamRpc.Responses responses) {

@@ -51,6 +51,7 @@ public final class ServedGroup {
   private final SeniorDisks disks;
   private final LeaderMoves leaderMoves;
   private final RpcMethods rpcs = new RpcMethods();
+  private long termsBefore;
 
   /// @param maxRequestBytes maximum size of a command
   ServedGroup(
@@ -103,6 +104,16 @@ public final class ServedGroup {
     return store;
   }
 
+  /// The group has replaced others, which have had this many eras.
+  public void continueTermsAfter(int eras) {
+    termsBefore = (long) eras << Integer.SIZE;
+  }
+
+  /// The term that clients see. Those that know a group only by its name never see it fall.
+  long term() {
+    return termsBefore + group.leadership().term();
+  }
+
   /// Encodes a response with a current header.
   public Bytes response(long revision, Bytes body) {
     return headerField(revision).concat(body);
@@ -113,7 +124,7 @@ public final class ServedGroup {
     field(header, CLUSTER_ID_TAG, node.members().cluster());
     field(header, MEMBER_ID_TAG, node.id());
     field(header, REVISION_TAG, revision);
-    field(header, TERM_TAG, group().leadership().term());
+    field(header, TERM_TAG, term());
     field(header, DISKS_TAG, disks.encoded());
     field(header, GROUP_TAG, shownNumber());
     var out = new WireWriter(header.length() + 2);
@@ -144,7 +155,7 @@ public final class ServedGroup {
         .setClusterId(node.members().cluster())
         .setMemberId(node.id())
         .setRevision(revision)
-        .setRaftTerm(group().leadership().term())
+        .setRaftTerm(term())
         .setDisks(ByteString.copyFrom(disks.encoded().asByteBuffer()))
         .setGroup(shownNumber())
         .build();
@@ -230,7 +241,9 @@ public final class ServedGroup {
   /// a lock of a transaction across groups, it is proposed again after that transaction.
   public void propose(Caller caller, Command command, Callback<Outcome> call) {
     var replica = group().replica();
-    if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
+    if (!isFit(call)) {
+      return;
+    } else if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
       call.onFailure(CallFailure.TOO_MANY_REQUESTS);
       return;
     }
@@ -269,6 +282,16 @@ public final class ServedGroup {
       return false;
     }
     return true;
+  }
+
+  /// Whether this replica may take a call that needs the leader. Otherwise the call fails without
+  /// effect.
+  public boolean isFit(Callback<?> call) {
+    var refusal = group.fitness().refusal();
+    if (refusal != null) {
+      call.onFailure(refusal);
+    }
+    return refusal == null;
   }
 
   /// Answers a call with the result of its command.
@@ -325,6 +348,9 @@ public final class ServedGroup {
   }
 
   public void afterBarrier(Callback<Outcome> call, Runnable then) {
+    if (!isFit(call)) {
+      return;
+    }
     group()
         .barrier(
             new Callback<>() {

@@ -2,11 +2,23 @@ package io.quorate.services.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.SnapshotResponse;
+import io.quorate.node.Scheduler;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.request.Code;
 import io.quorate.store.snapshot.StoreSnapshot;
 
-/// Reads a snapshot in pieces, as fast as the client of a stream takes them.
+/// Reads a snapshot in pieces, as fast as the client of a stream takes them. A snapshot keeps old
+/// data on the disk, so the stream fails if its client stops reading.
 public final class SnapshotSender {
+  private static final long MAX_STALL_NANOS = 60_000_000_000L;
+
+  private static final RpcError STALLED =
+      new RpcError(
+          Code.DEADLINE_EXCEEDED.number(),
+          "quorate: the snapshot has ended, because none of it was read for a minute: save it"
+              + " again");
+
   public interface Sink {
     void send(SnapshotResponse piece, boolean isLast);
   }
@@ -14,11 +26,25 @@ public final class SnapshotSender {
   private final StoreSnapshot snapshot;
   private final StreamRpc.Responses responses;
   private final Sink sink;
+  private final Scheduler node;
+  private final Runnable onStalled;
+
   private boolean waitsForClient;
+  private long waitsSince;
+  private boolean isTimerSet;
   private boolean isClosed;
 
   /// Begins to send. The snapshot is closed after its last piece.
-  public SnapshotSender(StoreSnapshot snapshot, StreamRpc.Responses responses, Sink sink) {
+  ///
+  /// @param onStalled runs before the stream fails
+  public SnapshotSender(
+      Scheduler node,
+      StoreSnapshot snapshot,
+      StreamRpc.Responses responses,
+      Sink sink,
+      Runnable onStalled) {
+    this.node = node;
+    this.onStalled = onStalled;
     this.snapshot = snapshot;
     this.responses = responses;
     this.sink = sink;
@@ -26,10 +52,33 @@ public final class SnapshotSender {
   }
 
   private void readNext() {
+    waitsSince = waitsForClient ? waitsSince : node.now();
     waitsForClient = !responses.isReady();
-    if (!waitsForClient && !isClosed) {
+    if (waitsForClient) {
+      watchForStall();
+    } else if (!isClosed) {
       snapshot.next(this::send);
     }
+  }
+
+  private void watchForStall() {
+    if (isTimerSet || isClosed || !waitsForClient) {
+      return;
+    }
+    long left = waitsSince + MAX_STALL_NANOS - node.now();
+    if (left <= 0) {
+      close();
+      onStalled.run();
+      responses.fail(STALLED.code(), STALLED.text());
+      return;
+    }
+    isTimerSet = true;
+    node.after(
+        left,
+        () -> {
+          isTimerSet = false;
+          watchForStall();
+        });
   }
 
   private void send(StoreSnapshot.Chunk chunk) {

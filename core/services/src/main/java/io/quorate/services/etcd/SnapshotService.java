@@ -45,7 +45,7 @@ final class SnapshotService {
       responses.fail(why.code().number(), why.text());
       return IgnoredRequests.INSTANCE;
     }
-    return leaderless.open(metadata, responses, () -> open(responses));
+    return leaderless.openLocal(metadata, responses, () -> open(responses));
   }
 
   private Stream open(StreamRpc.Responses responses) {
@@ -80,7 +80,7 @@ final class SnapshotService {
         of.close();
       } else {
         taken = served.node().now();
-        sender = new SnapshotSender(of, responses, this::send);
+        sender = new SnapshotSender(served.node(), of, responses, this::send, this::close);
       }
     }
 

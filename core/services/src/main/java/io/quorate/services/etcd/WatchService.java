@@ -3,21 +3,22 @@ package io.quorate.services.etcd;
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.WatchRequest;
 import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupEntry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// etcd's `Watch` (etcd-102 to 151). It is local to the node, so it continues without a leader.
+/// etcd's `Watch` (etcd-102 to 151). It is local to the node, so it continues through an election.
 final class WatchService {
   static final MethodTable<WatchService> METHODS =
       MethodTable.of(
@@ -31,6 +32,7 @@ final class WatchService {
 
   private final ServedGroup served;
   private final WatchHub hub;
+  private final Shares memory;
   private final LeaderlessStreams leaderless;
   private final int fragmentBytes;
   private final long tick;
@@ -43,11 +45,13 @@ final class WatchService {
   WatchService(
       ServedGroup served,
       WatchHub hub,
+      Shares memory,
       LeaderlessStreams leaderless,
       long progressInterval,
       int fragmentBytes) {
     this.served = served;
     this.hub = hub;
+    this.memory = memory;
     this.leaderless = leaderless;
     this.fragmentBytes = fragmentBytes;
     this.tick = progressInterval / TICKS;
@@ -68,13 +72,13 @@ final class WatchService {
   }
 
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
-    return leaderless.open(
-        metadata, responses, () -> open(metadata.caller().home() != User.NO_HOME, responses));
+    return leaderless.open(metadata, responses, () -> open(metadata.caller(), responses));
   }
 
-  private WatchStream open(boolean isOfOwner, StreamRpc.Responses responses) {
+  private WatchStream open(Caller caller, StreamRpc.Responses responses) {
     var stream =
-        new WatchStream(served, isOfOwner, hub, responses, fragmentBytes, TICKS, this::onClosed);
+        new WatchStream(
+            served, caller, memory, hub, responses, fragmentBytes, TICKS, this::onClosed);
     streams.add(stream);
     responses.requestNext();
     tick();

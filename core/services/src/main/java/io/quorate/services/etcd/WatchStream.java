@@ -5,11 +5,14 @@ import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchCreateRequest.FilterType;
 import io.quorate.api.WatchRequest;
 import io.quorate.base.Bytes;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.EventList;
 import io.quorate.services.watch.EventSink;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.services.watch.Watcher;
+import io.quorate.store.auth.User;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.watch.Event;
@@ -49,6 +52,8 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
 
   private final ServedGroup served;
   private final boolean isOfOwner;
+  private final @Nullable String user;
+  private final Shares memory;
   private final WatchHub hub;
   private final StreamRpc.Responses responses;
   private final int fragmentBytes;
@@ -69,17 +74,21 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   /// Whether the next request is withheld because the client does not read.
   private boolean isPaused;
 
+  /// @param memory that of all watchers of the node
   /// @param ticks ticks per interval of progress notifications
   /// @param closed called when the stream has ended
   WatchStream(
       ServedGroup served,
-      boolean isOfOwner,
+      Caller caller,
+      Shares memory,
       WatchHub hub,
       StreamRpc.Responses responses,
       int fragmentBytes,
       int ticks,
       BiConsumer<WatchStream, StreamRpc.Responses> closed) {
-    this.isOfOwner = isOfOwner;
+    this.isOfOwner = caller.home() != User.NO_HOME;
+    this.user = caller.restrictedName();
+    this.memory = memory;
     this.served = served;
     this.hub = hub;
     this.responses = responses;
@@ -163,11 +172,16 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
   }
 
   private void close() {
-    ids.keySet().forEach(hub::close);
+    ids.keySet().forEach(this::release);
     ids.clear();
     mayLag.clear();
     watchers.clear();
     closed.accept(this, responses);
+  }
+
+  private void release(Watcher watcher) {
+    hub.close(watcher);
+    memory.add(user, -watcher.bytes());
   }
 
   void fail(int code, String text) {
@@ -194,9 +208,9 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
               .formatted(MAX_WATCHERS));
     } else if (isOfOwner && hub.watchers() >= OwnerLimits.MAX_WATCHERS) {
       refuse(OwnerLimits.TOO_MANY_WATCHERS);
-    } else if (hub.isFull()) {
+    } else if (!memory.hasRoom(user)) {
       refuse(
-          "quorate: the watches of this group take up too much memory on this node: cancel some, or"
+          "quorate: watches take up too much memory on this node: cancel some, or"
               + " use another node");
     } else {
       accept(request, keys, asked == 0 ? freeId() : asked);
@@ -224,6 +238,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
             request.getPrevKv());
     send(new WatchResponses(head(hub.revision()), id).created().done());
     var watcher = hub.watch(subject, request.getStartRevision(), this);
+    memory.add(user, watcher.bytes());
     ids.put(watcher, id);
     mayLag.add(watcher);
     watchers.put(id, new OwnWatcher(watcher, request));
@@ -241,7 +256,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     }
     ids.remove(own.watcher);
     mayLag.remove(own.watcher);
-    hub.close(own.watcher);
+    release(own.watcher);
     send(new WatchResponses(head(hub.revision()), id).cancelled(0, reason).done());
   }
 

@@ -9,11 +9,13 @@ import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
 import io.quorate.services.rpc.RpcError;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The way of one call to a serving node. It tries each voter once, until one has the replica.
+/// The way of one call to a serving node. It tries each voter once, until one has a fit replica.
 final class Attempts implements Call.Receiver {
   /// No call is forwarded on a connection on which this much waits.
   private static final long MAX_BACKLOG_BYTES = 32 << 20;
@@ -37,6 +39,10 @@ final class Attempts implements Call.Receiver {
   private final IntFunction<List<Long>> votersOf;
   private final ReplicaHints hints;
   private final Message.Open open;
+
+  /// The node that each group's next call tries first.
+  private final Map<Integer, Long> preferred;
+
   private final List<Long> tried = new ArrayList<>();
 
   /// The serving node, followed by the voters that were not tried.
@@ -45,7 +51,19 @@ final class Attempts implements Call.Receiver {
   private @Nullable Listener listener;
   private @Nullable Call call;
 
-  Attempts(Node<?> node, IntFunction<List<Long>> votersOf, ReplicaHints hints, Message.Open open) {
+  /// Whether the serving node has begun to answer.
+  private boolean isAnswered;
+
+  /// The error if no voter serves the call.
+  private RpcError lastRefusal = UNREACHED;
+
+  Attempts(
+      Node<?> node,
+      IntFunction<List<Long>> votersOf,
+      Map<Integer, Long> preferred,
+      ReplicaHints hints,
+      Message.Open open) {
+    this.preferred = preferred;
     this.node = node;
     this.votersOf = votersOf;
     this.hints = hints;
@@ -58,25 +76,29 @@ final class Attempts implements Call.Receiver {
     tryNext();
   }
 
-  /// A node's calls for a group prefer the same voter, so that successive weak reads rarely go back
-  /// in time. Groups and nodes prefer different voters, which spreads the load.
+  /// A call prefers the leader, which has every write and needs no further hop. Until a node has
+  /// named it, groups and nodes begin with different voters.
   private void tryNext() {
-    var voters = votersOf.apply(open.group());
-    for (int i = 0; i < voters.size(); i++) {
-      long voter = voters.get(Math.floorMod(node.id() + open.group() + i, voters.size()));
-      if (!tried.contains(voter)) {
-        tried.add(voter);
-        call = node.calls().open(voter, this);
-        if (call != null) {
-          candidates.clear();
-          candidates.add(voter);
-          voters.stream().filter(other -> !tried.contains(other)).forEach(candidates::add);
-          start(call);
-          return;
-        }
+    var voters = new ArrayList<>(votersOf.apply(open.group()));
+    Collections.rotate(
+        voters, -Math.floorMod(node.id() + open.group(), Math.max(1, voters.size())));
+    var first = preferred.get(open.group());
+    if (voters.remove(first)) {
+      voters.addFirst(first);
+    }
+    voters.removeAll(tried);
+
+    while (!voters.isEmpty()) {
+      candidates.clear();
+      candidates.addAll(voters);
+      tried.add(voters.getFirst());
+      call = node.calls().open(voters.removeFirst(), this);
+      if (call != null) {
+        start(call);
+        return;
       }
     }
-    fail(UNREACHED);
+    fail(lastRefusal);
   }
 
   private void start(Call opened) {
@@ -129,14 +151,27 @@ final class Attempts implements Call.Receiver {
       onClosed();
       return;
     }
-    if (message instanceof Message.NoReplica) {
-      close();
-      tryNext();
-      return;
-    } else if (message instanceof Message.End) {
-      close();
+    switch (message) {
+      case Message.NoReplica _ -> tryElsewhere();
+      case Message.Leader(long leader) -> preferred.put(open.group(), leader);
+      case Message.End end when !isAnswered && end.status().equals(RpcError.NO_LEADER) -> {
+        lastRefusal = end.status(); // it has had no effect, and other voters may have a quorum
+        tryElsewhere();
+      }
+      default -> {
+        isAnswered = true;
+        if (message instanceof Message.End) {
+          close();
+        }
+        requireNonNull(listener).onMessage(message);
+      }
     }
-    requireNonNull(listener).onMessage(message);
+  }
+
+  private void tryElsewhere() {
+    preferred.remove(open.group(), tried.getLast());
+    close();
+    tryNext();
   }
 
   /// The call may have taken effect, so there is no further attempt.

@@ -1,16 +1,23 @@
 package io.quorate.services.forwarding;
 
-import io.quorate.node.CallFailure;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Unread;
 
 /// A unary call that another node serves. If the client cancels it or its deadline passes, the
 /// other node cancels it too.
 final class ForwardedCall implements Attempts.Listener {
   private final Attempts attempts;
+  private final Unread unread;
+  private final int home;
   private final Rpc.Reply reply;
 
-  ForwardedCall(Attempts attempts, Rpc.Reply reply) {
+  /// The room in the account for the response that is on its way.
+  private int reservedBytes;
+
+  ForwardedCall(Attempts attempts, Unread unread, int home, Rpc.Reply reply) {
+    this.unread = unread;
+    this.home = home;
     this.attempts = attempts;
     this.reply = reply;
   }
@@ -23,13 +30,16 @@ final class ForwardedCall implements Attempts.Listener {
   /// The client reads this answer only if this node stops.
   private void cancel() {
     if (attempts.close()) {
-      reply.fail(CallFailure.STOPPED);
+      onFailure(RpcError.STOPPED);
     }
   }
 
   @Override
   public void onMessage(Message message) {
-    if (message instanceof Message.End(var status, var metadata, var response)) {
+    if (message instanceof Message.Waiting(long bytes)) {
+      reserve((int) Math.min(bytes, Integer.MAX_VALUE));
+    } else if (message instanceof Message.End(var status, var metadata, var response)) {
+      release();
       metadata.forEach(reply::metadata);
       if (status.code() == 0) {
         var hinted = attempts.withHint(response);
@@ -40,8 +50,24 @@ final class ForwardedCall implements Attempts.Listener {
     }
   }
 
+  private void reserve(int bytes) {
+    if (unread.add(home, bytes)) {
+      reservedBytes += bytes;
+      attempts.send(new Message.Taken(bytes));
+    } else {
+      attempts.close();
+      onFailure(Unread.TOO_MUCH);
+    }
+  }
+
+  private void release() {
+    unread.remove(home, reservedBytes);
+    reservedBytes = 0;
+  }
+
   @Override
   public void onFailure(RpcError error) {
+    release();
 
     error.sendTo(reply);
   }

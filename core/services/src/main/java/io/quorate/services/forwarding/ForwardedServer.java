@@ -1,47 +1,49 @@
 package io.quorate.services.forwarding;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one call that another node has forwarded, like that of a client.
-public final class ForwardedServer implements Call.Receiver {
-  /// A stream is not ready while its client has not read this much.
-  static final int WINDOW_BYTES = 256 << 10;
-
-  /// If this much waits on the connection, a large answer is dropped and its call fails.
-  private static final long MAX_BACKLOG_BYTES = 64 << 20;
-
+public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
   private static final RpcError OK = new RpcError(0, "");
 
   private final Node<?> node;
+  private final Unread unread;
   private final Replicas replicas;
   private final RpcMethods rpcs;
   private final Call call;
   private final SortedMap<String, String> metadata = new TreeMap<>();
 
+  /// Null until the call is served.
+  private @Nullable ResponseQueue responses;
+
   /// Null unless a stream is open.
   private StreamRpc.@Nullable Requests requests;
 
   private @Nullable Runnable cancel;
-  private long unreadBytes;
+
   private boolean isOver;
 
   /// The threads that read ask for it.
   private volatile boolean isCancelled;
 
-  private ForwardedServer(Node<?> node, Replicas replicas, RpcMethods rpcs, Call call) {
+  private ForwardedServer(
+      Node<?> node, Unread unread, Replicas replicas, RpcMethods rpcs, Call call) {
     this.node = node;
+    this.unread = unread;
     this.replicas = replicas;
     this.rpcs = rpcs;
     this.call = call;
@@ -50,8 +52,8 @@ public final class ForwardedServer implements Call.Receiver {
   /// Takes the calls of other nodes from now on.
   ///
   /// @param rpcs check the caller's rights, and forward nothing
-  public static void listen(Node<?> node, Replicas replicas, RpcMethods rpcs) {
-    node.calls().acceptWith(call -> new ForwardedServer(node, replicas, rpcs, call));
+  public static void listen(Node<?> node, Unread unread, Replicas replicas, RpcMethods rpcs) {
+    node.calls().acceptWith(call -> new ForwardedServer(node, unread, replicas, rpcs, call));
   }
 
   @Override
@@ -68,6 +70,8 @@ public final class ForwardedServer implements Call.Receiver {
   private void onMessage(Message message) {
     if (message instanceof Message.Open open) {
       replicas.checkOwn(open.group(), hasReplica -> serve(open, hasReplica));
+    } else if (message instanceof Message.Taken(long bytes) && responses != null) {
+      onGrant(bytes, responses);
     } else if (requests != null) {
       onMessage(message, requests);
     }
@@ -78,13 +82,47 @@ public final class ForwardedServer implements Call.Receiver {
     var stream = rpcs.streams().get(open.method());
     if (isOver) {
       return;
-    } else if (hasReplica && unary != null) {
-      unary.call(open.metadata(), open.request(), new Reply());
-    } else if (hasReplica && stream != null) {
-      var opened = stream.open(open.metadata(), new Responses());
+    } else if (!hasReplica || (unary == null && stream == null)) {
+      isOver = true;
+      call.send(new Message.NoReplica().encode());
+      call.close();
+      return;
+    }
+
+    boolean isCurrent = node.supports(call.peer(), FeatureLevel.ACCOUNTS.number());
+    if (isCurrent) {
+      nameLeader(open.group());
+    }
+    var queue = new ResponseQueue(call, unread, isCurrent, unary == null);
+    responses = queue;
+    if (unary != null) {
+      unary.call(open.metadata(), open.request(), new Reply(queue));
+    } else if (stream != null) {
+      var opened = stream.open(open.metadata(), new Responses(queue));
       requests = isOver ? null : opened;
-    } else {
-      end(new Message.NoReplica());
+    }
+  }
+
+  private void nameLeader(int number) {
+    var group = node.table().get(number);
+    var leader = group == null ? null : group.leadership().leader();
+    if (leader != null && leader.node() != node.id()) {
+      call.send(new Message.Leader(leader.node()).encode());
+    }
+  }
+
+  private void onGrant(long bytes, ResponseQueue queue) {
+    boolean wasReady = requests == null || queue.isReady(this);
+    queue.onGrant(bytes);
+    if (!wasReady && queue.isReady(this)) {
+      roomAgain();
+    }
+  }
+
+  @Override
+  public void roomAgain() {
+    if (requests != null) {
+      requests.onReady();
     }
   }
 
@@ -92,13 +130,6 @@ public final class ForwardedServer implements Call.Receiver {
     switch (message) {
       case Message.Request(var bytes) -> service.onRequest(bytes);
       case Message.EndOfRequests _ -> service.onEnd();
-      case Message.Taken(long bytes) -> {
-        boolean wasBehind = unreadBytes >= WINDOW_BYTES;
-        unreadBytes -= bytes;
-        if (wasBehind && unreadBytes < WINDOW_BYTES) {
-          service.onReady();
-        }
-      }
       default -> {}
     }
   }
@@ -118,6 +149,10 @@ public final class ForwardedServer implements Call.Receiver {
     isCancelled = true;
     isOver = true;
     requests = null;
+    unread.forget(this);
+    if (responses != null) {
+      responses.drop();
+    }
     if (service != null) {
       event.accept(service);
     } else if (cancel != null) {
@@ -125,20 +160,38 @@ public final class ForwardedServer implements Call.Receiver {
     }
   }
 
-  private void end(Message last) {
-    if (!isOver) {
+  private void end(ResponseQueue queue, RpcError status, Bytes head, Bytes body) {
+    if (isOver) {
+      return;
+    }
+    int bytes = head.length() + body.length();
+    if (queue.addLast(List.of(Message.End.prefix(status, metadata, bytes), head, body), bytes)) {
       isOver = true;
       requests = null;
-      call.send(last.encode());
-      call.close();
+      cancel = null;
+      unread.forget(this);
+    } else {
+      metadata.clear(); // they belong to the response
+      end(queue, Unread.TOO_MUCH);
     }
   }
 
-  private void end(RpcError status, Bytes response) {
-    end(new Message.End(status, metadata, response));
+  private void end(ResponseQueue queue, RpcError status) {
+    end(queue, status, Bytes.EMPTY, Bytes.EMPTY);
   }
 
   private final class Reply implements Rpc.Reply {
+    private final ResponseQueue queue;
+
+    Reply(ResponseQueue queue) {
+      this.queue = queue;
+    }
+
+    @Override
+    public void chargeTo(int group) {
+      queue.chargeTo(group);
+    }
+
     @Override
     public void metadata(String key, String value) {
       metadata.put(key, value);
@@ -160,20 +213,32 @@ public final class ForwardedServer implements Call.Receiver {
 
     @Override
     public void complete(Bytes response) {
-      if (response.length() > WINDOW_BYTES && call.backlogBytes() >= MAX_BACKLOG_BYTES) {
-        fail(CallFailure.UNKNOWN);
-      } else {
-        end(OK, response);
-      }
+      complete(Bytes.EMPTY, response);
+    }
+
+    @Override
+    public void complete(Bytes head, Bytes body) {
+      end(queue, OK, head, body);
     }
 
     @Override
     public void fail(int code, String text) {
-      end(new RpcError(code, text), Bytes.EMPTY);
+      end(queue, new RpcError(code, text));
     }
   }
 
   private final class Responses implements StreamRpc.Responses {
+    private final ResponseQueue queue;
+
+    Responses(ResponseQueue queue) {
+      this.queue = queue;
+    }
+
+    @Override
+    public void chargeTo(int group) {
+      queue.chargeTo(group);
+    }
+
     @Override
     public void requestNext() {
       call.send(new Message.Next().encode());
@@ -181,13 +246,14 @@ public final class ForwardedServer implements Call.Receiver {
 
     @Override
     public boolean isReady() {
-      return !isOver && unreadBytes < WINDOW_BYTES;
+      return !isOver && queue.isReady(ForwardedServer.this);
     }
 
     @Override
     public void send(Bytes response) {
-      unreadBytes += response.length();
-      call.send(new Message.Response(response).encode());
+      if (!isOver) {
+        queue.add(response);
+      }
     }
 
     @Override
@@ -197,12 +263,12 @@ public final class ForwardedServer implements Call.Receiver {
 
     @Override
     public void complete() {
-      end(OK, Bytes.EMPTY);
+      end(queue, OK);
     }
 
     @Override
     public void fail(int code, String text) {
-      end(new RpcError(code, text), Bytes.EMPTY);
+      end(queue, new RpcError(code, text));
     }
   }
 }

@@ -3,12 +3,15 @@ package io.quorate.services.forwarding;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.util.ArrayDeque;
 
-/// A stream that another node serves. That node asks for each request, and learns how fast the
-/// client reads. So no queue grows here.
-final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
+/// A stream that another node serves. That node asks for each request, and for room for its
+/// responses. So no queue grows here.
+final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, Unread.Waiter {
   private final Attempts attempts;
+  private final Unread unread;
+  private final int home;
   private final StreamRpc.Responses client;
 
   /// Whether a node has taken the stream. Until then, the next attempt may go to another one.
@@ -19,10 +22,18 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
 
   private boolean hasResponded;
 
-  /// The responses that the serving node still counts as unread.
-  private long unreportedBytes;
+  /// The bytes that the serving node has used of its standing credit.
+  private long usedBytes;
 
-  ForwardedStream(Attempts attempts, StreamRpc.Responses client) {
+  /// The size of the responses that wait at the serving node for a grant.
+  private long wantedBytes;
+
+  /// The room in the account for the responses that are granted, and have not arrived.
+  private long reservedBytes;
+
+  ForwardedStream(Attempts attempts, Unread unread, int home, StreamRpc.Responses client) {
+    this.unread = unread;
+    this.home = home;
     this.attempts = attempts;
     this.client = client;
   }
@@ -55,14 +66,46 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
   @Override
   public void onCancel() {
     attempts.close();
+    release();
   }
 
   @Override
   public void onReady() {
-    if (unreportedBytes >= ForwardedServer.WINDOW_BYTES / 2 && client.isReady()) {
-      attempts.send(new Message.Taken(unreportedBytes));
-      unreportedBytes = 0;
+    if ((wantedBytes == 0 && usedBytes < ResponseQueue.STREAM_CREDIT_BYTES / 2)
+        || !client.isReady()) {
+      return;
+    } else if (unread.isFull(home)) {
+      unread.await(home, this);
+      return;
     }
+    // An earlier grant may have crossed the question.
+    long more = Math.max(0, wantedBytes - reservedBytes);
+    unread.addPart(home, more);
+    reservedBytes += more;
+    attempts.send(new Message.Taken(usedBytes + more));
+    usedBytes = 0;
+    wantedBytes = 0;
+  }
+
+  @Override
+  public void roomAgain() {
+    onReady();
+  }
+
+  private void onArrival(int bytes) {
+    long covered = Math.min(bytes, reservedBytes);
+    reservedBytes -= covered;
+    unread.remove(home, covered);
+    usedBytes += bytes - covered;
+    wantedBytes = Math.max(0, wantedBytes - bytes);
+  }
+
+  private void release() {
+    unread.forget(this);
+    unread.remove(home, reservedBytes);
+    reservedBytes = 0;
+    wantedBytes = 0;
+    usedBytes = 0;
   }
 
   // From the serving node
@@ -77,12 +120,17 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
       case Message.Next _ -> client.requestNext();
       case Message.Response(var bytes) -> {
         client.send(hasResponded ? bytes : first(bytes));
-        unreportedBytes += bytes.length();
+        onArrival(bytes.length());
+        onReady();
+      }
+      case Message.Waiting(long bytes) -> {
+        wantedBytes = bytes;
         onReady();
       }
       case Message.End(var status, var metadata, _) -> {
         metadata.forEach(client::metadata);
         if (status.code() == 0) {
+          release();
           client.complete();
         } else {
           onFailure(status);
@@ -100,6 +148,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener {
 
   @Override
   public void onFailure(RpcError error) {
+    release();
     client.fail(error.code(), error.text());
   }
 }

@@ -4,7 +4,10 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /// Passes calls on to a node that has the replica of their group.
@@ -12,21 +15,28 @@ public final class Forwarder {
   private final Node<?> node;
   private final IntFunction<List<Long>> votersOf;
   private final ReplicaHints hints;
+  private final Unread unread;
+
+  /// The leader of each group, as a serving node has last named it.
+  private final Map<Integer, Long> leaders = new TreeMap<>();
+
   private long forwarded;
 
-  public Forwarder(Node<?> node, Replicas replicas, ReplicaHints hints) {
-    this(node, hints, replicas::votersOf);
+  public Forwarder(Node<?> node, Unread unread, Replicas replicas, ReplicaHints hints) {
+    this(node, unread, hints, replicas::votersOf);
   }
 
-  private Forwarder(Node<?> node, ReplicaHints hints, IntFunction<List<Long>> votersOf) {
+  private Forwarder(
+      Node<?> node, Unread unread, ReplicaHints hints, IntFunction<List<Long>> votersOf) {
     this.node = node;
+    this.unread = unread;
     this.hints = hints;
     this.votersOf = votersOf;
   }
 
   /// A forwarder that sends each call to one node, whether it votes or not.
   public Forwarder only(long other) {
-    return new Forwarder(node, hints, _ -> List.of(other));
+    return new Forwarder(node, unread, hints, _ -> List.of(other));
   }
 
   /// The number of calls and streams that this node has begun to forward.
@@ -39,7 +49,7 @@ public final class Forwarder {
   public Rpc unary(String method, int group) {
     return (metadata, request, reply) -> {
       var open = new Message.Open(method, group, metadata, request);
-      new ForwardedCall(attempts(open), reply).begin();
+      new ForwardedCall(attempts(open), unread, metadata.caller().home(), reply).begin();
     };
   }
 
@@ -47,12 +57,13 @@ public final class Forwarder {
   public StreamRpc stream(String method, int group) {
     return (metadata, responses) -> {
       var open = new Message.Open(method, group, metadata, Bytes.EMPTY);
-      return new ForwardedStream(attempts(open), responses).begin();
+      return new ForwardedStream(attempts(open), unread, metadata.caller().home(), responses)
+          .begin();
     };
   }
 
   private Attempts attempts(Message.Open open) {
     forwarded++;
-    return new Attempts(node, votersOf, hints, open);
+    return new Attempts(node, votersOf, leaders, hints, open);
   }
 }

@@ -26,7 +26,7 @@ sealed interface Message {
   /// The client sends no more requests.
   record EndOfRequests() implements Message {}
 
-  /// The client has read responses of this size.
+  /// The serving node may send further responses of this size.
   record Taken(long bytes) implements Message {}
 
   // From the serving node
@@ -38,14 +38,43 @@ sealed interface Message {
   record Next() implements Message {}
 
   /// A response of a stream.
-  record Response(Bytes bytes) implements Message {}
+  record Response(Bytes bytes) implements Message {
+    /// The encoding of a response, without its bytes, which follow.
+    static Bytes prefix(int responseBytes) {
+      var out = new WireWriter();
+      out.u8(7);
+      out.varint(responseBytes);
+      return out.toBytes();
+    }
+  }
+
+  /// Responses of this size wait for a [Taken]. Only from the level `ACCOUNTS` on.
+  record Waiting(long bytes) implements Message {}
+
+  /// Names the node that leads the group, for the next call. Only from the level `ACCOUNTS` on.
+  record Leader(long node) implements Message {}
 
   /// Ends a call.
   ///
   /// @param status with the code 0 for success
   /// @param response that of a unary method; otherwise empty
   record End(RpcError status, SortedMap<String, String> metadata, Bytes response)
-      implements Message {}
+      implements Message {
+    /// The encoding of an end, without the bytes of its response, which follow.
+    static Bytes prefix(RpcError status, SortedMap<String, String> metadata, int responseBytes) {
+      var out = new WireWriter();
+      out.u8(8);
+      out.u8(status.code());
+      out.string(status.text());
+      out.varint(metadata.size());
+      metadata.forEach((key, value) -> {
+        out.string(key);
+        out.string(value);
+      });
+      out.varint(responseBytes);
+      return out.toBytes();
+    }
+  }
 
   Codec<Message> CODEC = Codec.of(Message::write, Message::read);
 
@@ -74,19 +103,20 @@ sealed interface Message {
       case NoReplica _ -> out.u8(5);
       case Next _ -> out.u8(6);
       case Response(var bytes) -> {
-        out.u8(7);
-        out.bytes(bytes);
+        out.raw(Response.prefix(bytes.length()));
+        out.raw(bytes);
       }
       case End(var status, var metadata, var response) -> {
-        out.u8(8);
-        out.u8(status.code());
-        out.string(status.text());
-        out.varint(metadata.size());
-        metadata.forEach((key, value) -> {
-          out.string(key);
-          out.string(value);
-        });
-        out.bytes(response);
+        out.raw(End.prefix(status, metadata, response.length()));
+        out.raw(response);
+      }
+      case Waiting(long bytes) -> {
+        out.u8(9);
+        out.varint(bytes);
+      }
+      case Leader(long node) -> {
+        out.u8(10);
+        out.u64(node);
       }
     }
   }
@@ -102,6 +132,8 @@ sealed interface Message {
       case 6 -> new Next();
       case 7 -> new Response(in.bytes());
       case 8 -> new End(new RpcError(in.u8(), in.string()), readPairs(in), in.bytes());
+      case 9 -> new Waiting(in.count());
+      case 10 -> new Leader(in.u64());
       default -> throw new MalformedException("unknown message of a forwarded call: " + kind);
     };
   }

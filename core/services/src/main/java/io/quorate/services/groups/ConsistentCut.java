@@ -162,12 +162,10 @@ final class ConsistentCut {
     for (var entry : listed.groups()) {
       parts.computeIfAbsent(
           entry.number(),
-          number -> {
-            var here = groups.numbered(number);
-            return here == null || here.group().isStopped()
-                ? new RemoteCutPart(forwarder, number, entry.name())
-                : new LocalCutPart(here);
-          });
+          number ->
+              groups.locate(number) instanceof Whereabouts.Here(var here)
+                  ? new LocalCutPart(here)
+                  : new RemoteCutPart(forwarder, number, entry.name()));
     }
     return parts.size() > before;
   }

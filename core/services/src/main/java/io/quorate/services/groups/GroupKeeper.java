@@ -1,9 +1,11 @@
 package io.quorate.services.groups;
 
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.InvariantException;
 import io.quorate.journal.DamageException;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.node.Fitness;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.KnownGroups;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -49,7 +52,10 @@ public final class GroupKeeper {
   /// The groups that are open here, by number, with `default` as the first one.
   private final Map<Integer, GroupServices> served = new TreeMap<>();
 
-  /// The same by name.
+  /// The numbers of those whose replica is not fit.
+  private final Set<Integer> unfit = new TreeSet<>();
+
+  /// The open groups by name.
   private final Map<String, GroupServices> byName = new TreeMap<>();
 
   /// The replicas of restored groups that are not served yet, by number.
@@ -100,14 +106,6 @@ public final class GroupKeeper {
     }
     node.group().onProgress(this::check);
     node.onService(_ -> endStreamsIfOut());
-    node.table().onFenced(this::endStreamsOfFenced);
-  }
-
-  private void endStreamsOfFenced(int number) {
-    var fenced = served.get(number);
-    if (fenced != null && fenced.leaderless().end() == null) {
-      fenced.leaderless().endAll();
-    }
   }
 
   /// Watches would fall silent, and leases would expire. Their clients continue at another node.
@@ -121,21 +119,15 @@ public final class GroupKeeper {
   private void serve(GroupServices services) {
     served.put(services.number(), services);
     byName.put(services.name(), services);
-    if (services.number() != Node.DEFAULT_GROUP) {
-      services.group().onProgress(() -> endStreamsIfLeft(services));
-    }
+    services.group().onFitness(() -> onFitness(services));
   }
 
-  /// Watches would be silent until the directory confirms that the replica has left.
-  private void endStreamsIfLeft(GroupServices services) {
-    if (services.group().replica().hasLeft()) {
-      node.after(
-          0,
-          () -> {
-            if (services.group().isStopped() && services.leaderless().end() == null) {
-              services.leaderless().endAll();
-            }
-          });
+  private void onFitness(GroupServices services) {
+    if (services.group().fitness() == Fitness.FIT
+        || !services.equals(served.get(services.number()))) {
+      unfit.remove(services.number());
+    } else {
+      unfit.add(services.number());
     }
   }
 
@@ -219,6 +211,7 @@ public final class GroupKeeper {
   private void retire(int number, boolean hasMoved) {
     limitListeners.remove(number);
     loading.remove(number);
+    unfit.remove(number);
     stores.forget(number);
     var gone = served.remove(number);
     if (gone != null) {
@@ -310,11 +303,6 @@ public final class GroupKeeper {
         && replica.isComplete();
   }
 
-  /// The replica of a restored group; null if there is none here, or if it is served.
-  @Nullable LoadingReplica loading(int number) {
-    return loading.get(number);
-  }
-
   /// Whether this node serves all groups of its directory.
   private boolean isComplete() {
     return served.size() > directory.groups().size();
@@ -337,24 +325,55 @@ public final class GroupKeeper {
     return served.containsKey(number) || listed.containsKey(number);
   }
 
-  /// Whether this node has never heard of a group with this number.
-  boolean isUnheardOf(int number) {
-    return number > directory.lastNumber();
-  }
-
-  /// False if [#lacks] is false for all groups that have a name.
+  /// False if no group that has a name is [Whereabouts.Elsewhere].
   boolean mayLackSome() {
     var seat = plan.seats().get(node.id());
-    return !isComplete() || plan.topology().isInUse() || (seat != null && seat.isLeaving());
+    return !isComplete()
+        || !unfit.isEmpty()
+        || plan.topology().isInUse()
+        || (seat != null && seat.isLeaving());
   }
 
-  /// Whether a group exists, but this node has no replica that serves it or is about to.
-  public boolean lacks(int number) {
+  /// The one lookup for a call that needs a group.
+  public Whereabouts locate(int number) {
     var here = served.get(number);
-    return here == null
-        ? (exists(number) || directory.restores().pending().containsKey(number))
-            && !loading.containsKey(number)
-        : number != Node.DEFAULT_GROUP && here.group().isStopped();
+    var restored = loading.get(number);
+    if (here != null) {
+      return isBetterElsewhere(here) ? new Whereabouts.Elsewhere() : new Whereabouts.Here(here);
+    } else if (restored != null) {
+      return new Whereabouts.Loading(restored);
+    } else if (exists(number) || directory.restores().pending().containsKey(number)) {
+      return new Whereabouts.Elsewhere();
+    }
+    return number > directory.lastNumber()
+        ? new Whereabouts.NotYetKnown()
+        : new Whereabouts.Deleted();
+  }
+
+  /// A replica without a quorum stays in use, because its state may be all that is left. Calls for
+  /// `default` are never forwarded, because this node checks their rights with its own replica.
+  private boolean isBetterElsewhere(GroupServices here) {
+    var group = here.group();
+    return here.number() != Node.DEFAULT_GROUP
+        && switch (group.fitness()) {
+          case FIT, NO_QUORUM -> group.isStopped();
+          case GONE -> true;
+          case BEHIND, DISK_HANGS ->
+              node.allSupport(FeatureLevel.PLACEMENT.number())
+                  && group.replica().voters().stream()
+                      .anyMatch(
+                          voter -> voter.node() != node.id() && node.isReachable(voter.node()));
+        };
+  }
+
+  /// Whether the calls for a group go to another node.
+  public boolean isElsewhere(int number) {
+    return locate(number) instanceof Whereabouts.Elsewhere;
+  }
+
+  /// The groups whose replica here is not fit.
+  public List<GroupServices> unfit() {
+    return unfit.stream().map(served::get).toList();
   }
 
   /// The number of the group that a caller means by a name; empty if this node knows none.
@@ -381,7 +400,7 @@ public final class GroupKeeper {
   /// The groups that exist, but that this node does not serve.
   public List<GroupEntry> unserved() {
     return directory.groups().stream()
-        .filter(entry -> !served.containsKey(entry.number()) || lacks(entry.number()))
+        .filter(entry -> !(locate(entry.number()) instanceof Whereabouts.Here))
         .toList();
   }
 
@@ -396,11 +415,6 @@ public final class GroupKeeper {
   /// The number of groups that are open here, with `default`.
   public int count() {
     return served.size();
-  }
-
-  /// The size of the data of all groups on this node, an estimate.
-  long storedBytes() {
-    return served.values().stream().mapToLong(each -> each.store().bytesOnDisk()).sum();
   }
 
   /// The number of groups of which this node knows no leader.
@@ -423,12 +437,13 @@ public final class GroupKeeper {
     return ofDefault;
   }
 
-  /// A group by its name; null if it is not open here.
+  /// This node's replica of a group, fit or not; null if it is not open here. A call that any
+  /// replica can serve uses [#locate].
   public @Nullable GroupServices named(String name) {
     return byName.get(name);
   }
 
-  /// A group by its number; null if it is not open here.
+  /// The same by the number of the group.
   public @Nullable GroupServices numbered(int number) {
     return served.get(number);
   }

@@ -51,13 +51,15 @@ public final class GroupRouting {
 
   private Rpc unary(ApiMethod<?> method, Rpc ofDefault) {
     boolean isRouted = method.scope().isRouted();
+    boolean hasTerm = WithoutTerm.appliesTo(method);
     boolean isDiagnostic = method.scope() == Scope.DIAGNOSTIC;
     return (metadata, request, reply) -> {
       var why = node.outOfService();
       if (why != null && !(isDiagnostic && isDefault(metadata))) {
         RpcError.outOfService(why).sendTo(reply);
       } else if (!isRouted) {
-        ofDefault.call(metadata, request, reply);
+        boolean hidesTerm = hasTerm && metadata.caller().home() != User.NO_HOME;
+        ofDefault.call(metadata, request, hidesTerm ? new WithoutTerm(reply) : reply);
       } else if (isDefault(metadata)) {
         groups.ofDefault().load().onCall(node.now());
         ofDefault.call(metadata, request, reply);

@@ -36,11 +36,12 @@ final class KnownReplicas implements Replicas {
   public void checkOwn(int number, Consumer<Boolean> then) {
     if (node.outOfService() != null) {
       then.accept(false);
-    } else if (groups.numbered(number) != null || groups.loading(number) != null) {
-      then.accept(!groups.lacks(number));
+    } else if (groups.numbered(number) != null
+        || groups.locate(number) instanceof Whereabouts.Loading) {
+      then.accept(!groups.isElsewhere(number));
     } else {
       // The other node's directory may be ahead of this one.
-      Runnable look = () -> then.accept(!groups.lacks(number));
+      Runnable look = () -> then.accept(!groups.isElsewhere(number));
       node.group().barrier(Callback.of(_ -> groups.whenCurrent(look), _ -> then.accept(false)));
     }
   }

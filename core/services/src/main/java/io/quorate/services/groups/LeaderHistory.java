@@ -37,7 +37,7 @@ final class LeaderHistory {
             .setDescription(event.describe(names))
             .setProtocol(era.protocol())
             .setEra(era.number());
-    if (event instanceof ElectionEvent.HandedOver) {
+    if (event instanceof ElectionEvent.HandedOver || event instanceof ElectionEvent.Relieved) {
       shown.setReason("BALANCE");
     } else if (event instanceof ElectionEvent.LeaderChanged(var leadership, var cause)
         && cause.reason() != ElectionEvent.Reason.STARTED) {

@@ -7,7 +7,7 @@ import io.quorate.store.request.Outcome;
 
 /// The replica of a restored group, until the group has its name and this replica has all data. It
 /// has no services. So no call reads it, no lease expires, and nothing compacts it.
-record LoadingReplica(GroupEntry entry, Group<Outcome> group, KvStore store) {
+public record LoadingReplica(GroupEntry entry, Group<Outcome> group, KvStore store) {
   boolean isComplete() {
     return store.loadProgress().isComplete();
   }

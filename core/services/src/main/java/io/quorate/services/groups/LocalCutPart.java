@@ -87,6 +87,7 @@ final class LocalCutPart implements CutPart {
     snapshot = null;
     sender =
         new SnapshotSender(
+            group.served().node(),
             sent,
             to,
             (piece, isLast) -> {
@@ -100,7 +101,8 @@ final class LocalCutPart implements CutPart {
                 sender = null; // it closes the snapshot
                 to.complete();
               }
-            });
+            },
+            () -> sender = null);
   }
 
   @Override

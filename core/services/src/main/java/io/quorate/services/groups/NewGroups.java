@@ -51,11 +51,15 @@ final class NewGroups {
     }
   }
 
-  /// If all nodes that are up are drained, the group begins on the voters of `default`.
+  /// If all nodes that are up are drained or full, the group begins on the voters of `default`.
   private List<ReplicaId> placed(int replicas, Era own, List<ReplicaId> ofDefault) {
     var store = served.store();
     var plan = store.plan().hasBegun() ? store.plan() : ClusterPlan.first(own, store.groups());
-    var chosen = new NodeLoads(plan, served.node()::isReachable).choose(replicas);
+    var chosen =
+        new NodeLoads(
+                plan,
+                node -> served.node().isReachable(node) && !served.node().diskStates().isFull(node))
+            .choose(replicas);
     return chosen.isEmpty()
         ? ofDefault
         : chosen.stream().map(node -> new ReplicaId(node, 1)).sorted().toList();

@@ -10,7 +10,8 @@ import io.quorate.services.rpc.StreamRpc;
 import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 
-/// Chooses the node that serves a call: this one, unless it lacks a replica that the call needs.
+/// Chooses the node that serves a call: this one, unless it lacks a fit replica that the call
+/// needs.
 final class ReplicaRouting {
   /// Stands for a name that this node does not know. No group has this number.
   private static final int UNKNOWN = Integer.MAX_VALUE;
@@ -39,12 +40,11 @@ final class ReplicaRouting {
       }
       IntConsumer route =
           number -> {
-            var rpc = groups.lacks(number) ? forwarder.unary(method.name(), number) : own;
+            var rpc = groups.isElsewhere(number) ? forwarder.unary(method.name(), number) : own;
             rpc.call(metadata, request, reply);
           };
       int number = neededGroup(method, metadata, request);
-      if (groups.isUnheardOf(number)) {
-        // The group may be newer than this node's directory.
+      if (groups.locate(number) instanceof Whereabouts.NotYetKnown) {
         Runnable again = () -> route.accept(neededGroup(method, metadata, request));
         groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(again));
       } else {
@@ -60,7 +60,7 @@ final class ReplicaRouting {
           isLocal(method, metadata)
               ? Node.DEFAULT_GROUP
               : neededGroup(method, metadata, Bytes.EMPTY);
-      var rpc = groups.lacks(number) ? forwarder.stream(method.name(), number) : own;
+      var rpc = groups.isElsewhere(number) ? forwarder.stream(method.name(), number) : own;
       return rpc.open(metadata, responses);
     };
   }

@@ -110,7 +110,14 @@ final class RestoreService {
     findReplica(
         request.getId(),
         reply,
-        replica -> replica.group().propose(command.encode(), whenDone(reply, _ -> answer(reply))));
+        replica -> {
+          var era = replica.group().replica().era();
+          if (served.node().diskStates().fullNodeOf(era).isPresent()) {
+            reply.fail(Failure.NO_SPACE);
+          } else {
+            replica.group().propose(command.encode(), whenDone(reply, _ -> answer(reply)));
+          }
+        });
   }
 
   /// A replica applies only decided entries. So if this one is complete, a quorum has all parts on
@@ -146,8 +153,7 @@ final class RestoreService {
   /// Finds the replica of a restore that this node may not have heard of yet. If the restore is
   /// finished, the call is a repetition, and succeeds.
   private void findReplica(int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
-    var known = groups.loading(number);
-    if (known != null) {
+    if (groups.locate(number) instanceof Whereabouts.Loading(var known)) {
       then.accept(known);
       return;
     }
@@ -156,8 +162,7 @@ final class RestoreService {
         () ->
             groups.whenCurrent(() -> {
               var restores = served.store().groups().restores();
-              var found = groups.loading(number);
-              if (found != null) {
+              if (groups.locate(number) instanceof Whereabouts.Loading(var found)) {
                 then.accept(found);
               } else if (restores.finished().contains(number)) {
                 answer(reply);

@@ -29,12 +29,15 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Shares;
+import io.quorate.services.rpc.Unread;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.GroupTasks;
 import io.quorate.services.upkeep.MachineCompactor;
+import io.quorate.services.upkeep.Reclaimer;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
@@ -76,6 +79,8 @@ public final class ServedGroups {
 
   private final Node<Outcome> node;
   private final KvStores stores;
+  private final Unread unread;
+  private final Shares watchMemory;
   private final Settings settings;
   private final Reports reports;
   private final LeaderHistory history = new LeaderHistory();
@@ -92,31 +97,40 @@ public final class ServedGroups {
   /// Serves the groups that a started node knows, and all that are created later.
   ///
   /// @param stores the node's state machines
+  /// @param unread the node's account of unread responses
   /// @param auth the cryptography for users, and the audit log
   /// @throws DamageException if the data of a group are damaged
   public ServedGroups(
-      Node<Outcome> node, KvStores stores, Settings settings, Reports reports, AuthPorts auth)
+      Node<Outcome> node,
+      KvStores stores,
+      Unread unread,
+      Settings settings,
+      Reports reports,
+      AuthPorts auth)
       throws DamageException {
     this.node = node;
     this.stores = stores;
+    this.unread = unread;
+    this.watchMemory = new Shares(stores.unserved(Node.DEFAULT_GROUP).heldBytes());
     this.settings = settings;
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
     this.keeper =
         new GroupKeeper(node, ofDefault.services(), stores, this::start, this::startLoading);
     this.replicas = new KnownReplicas(node, keeper);
-    this.forwarder = new Forwarder(node, replicas, new ReplicaHints(ofDefault.store()));
+    this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
     this.parties = new Parties(keeper, forwarder);
     this.floors = new Floors(ofDefault.services().served(), keeper, parties);
     this.members =
         new MemberServices(
             ofDefault.services().served(),
-            keeper::storedBytes,
+            keeper::all,
             settings.services(),
             settings.placement(),
             reports.info());
     complete(ofDefault.services());
     keeper.open();
+    new Reclaimer(node, keeper::all);
     this.rpcs = ofAll(auth);
   }
 
@@ -148,12 +162,15 @@ public final class ServedGroups {
     parties.addTo(forNodes);
     lists.addTo(forNodes);
     recoveries.addTo(forNodes);
-    ForwardedServer.listen(node, replicas, forNodes);
+    ForwardedServer.listen(node, unread, replicas, forNodes);
     return gate.guard(ReplicaRouting.of(node, own, keeper, forwarder), ClientApi::named);
   }
 
   private GroupServices start(String name, Group<Outcome> group) {
     var services = serve(name, group).services();
+    services
+        .served()
+        .continueTermsAfter(ofDefault.store().groups().restores().erasBefore(group.number()));
     complete(services);
     return services;
   }
@@ -184,7 +201,16 @@ public final class ServedGroups {
     var lessor = new Lessor(node, group, store, locks);
     var services =
         EtcdServices.of(
-            node, name, group, store, hub, locks, lessor, reports.reads(), settings.services());
+            node,
+            name,
+            group,
+            store,
+            hub,
+            watchMemory,
+            locks,
+            lessor,
+            reports.reads(),
+            settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
     return new Parts(store, hub, lessor, services);
   }
@@ -251,6 +277,14 @@ public final class ServedGroups {
 
   public GroupKeeper keeper() {
     return keeper;
+  }
+
+  public Unread unread() {
+    return unread;
+  }
+
+  public MemberServices members() {
+    return members;
   }
 
   public Forwarder forwarder() {

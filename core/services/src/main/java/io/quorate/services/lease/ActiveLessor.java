@@ -1,5 +1,6 @@
 package io.quorate.services.lease;
 
+import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Self;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -11,6 +12,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
+import io.quorate.store.command.LeaseTime;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
@@ -23,7 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One lessorship of this node. A lease expires one TTL after its grant, its last renewal, or the
-/// start of the lessorship, whichever is latest.
+/// start of the lessorship, whichever is latest. A long lease begins a lessorship with the time
+/// that it has left, see [LeaseTime].
 ///
 /// A renewal is answered after a barrier that began when it arrived. So this node was still the
 /// lessor after the client had sent the renewal, and the next lessor starts its timers later. Once
@@ -89,9 +92,9 @@ final class ActiveLessor {
   private int expiriesInFlight;
   private boolean isConfirming;
   private boolean isSleeping;
+  private boolean isTicking;
   private boolean hasEnded;
 
-  /// Starts a lessorship with the full TTL of each lease.
   ActiveLessor(
       Scheduler node,
       Group<Outcome> group,
@@ -106,6 +109,30 @@ final class ActiveLessor {
     this.lessorship = lessorship;
     this.counters = counters;
     store.leases().forEach(this::onGranted);
+  }
+
+  /// Keeps ticks going while there are long leases.
+  private void planTick() {
+    if (isTicking || hasEnded || store.leaseTimes().starts().isEmpty()) {
+      return;
+    }
+    isTicking = true;
+    var next = new LeaseTime.Tick(store.leaseTimes().ticks() + 1);
+    Runnable again =
+        () -> {
+          isTicking = false;
+          planTick();
+        };
+    node.after(
+        group,
+        LeaseTime.TICK_SECONDS * NANOS_PER_SECOND,
+        () -> {
+          if (!hasEnded && FeatureLevel.LEASE_TICKS.isReachedAt(store.featureLevel())) {
+            group.propose(next.command(), Callback.of(_ -> again.run(), _ -> again.run()));
+          } else {
+            again.run();
+          }
+        });
   }
 
   /// At least one and a half election timeouts (etcd-155).
@@ -138,11 +165,14 @@ final class ActiveLessor {
     return order;
   }
 
-  /// Clients renew after a third of the TTL, so the holder of such a lease is probably gone.
+  /// Clients renew after a third of the TTL, so the holder of such a lease is probably gone. A long
+  /// lease does not count, because it keeps its time under the next lessor.
   boolean hasLeaseRunningOut() {
     long now = node.now();
     return expiriesInFlight > 0
         || byDue.stream()
+            .filter(lease ->
+                lease.ttlSeconds < LeaseTime.LONG_SECONDS || store.leaseTimes().ticks() == 0)
             .anyMatch(lease -> lease.deadline - now < lease.ttlSeconds * (NANOS_PER_SECOND / 2));
   }
 
@@ -151,14 +181,17 @@ final class ActiveLessor {
   void onGranted(long id, long ttlSeconds) {
     var lease = new Lease(id, Math.max(ttlSeconds, minTtlSeconds(node.timing())), nextOrder++);
     leases.put(id, lease);
-    restart(lease);
+    // The holder may have waited for this lessor, and needs some time to renew.
+    long left =
+        Math.max(lease.ttlSeconds - store.leaseTimes().usedSeconds(id), LeaseTime.TICK_SECONDS);
+    expireIn(lease, Math.min(left, lease.ttlSeconds));
     sleep();
+    planTick();
   }
 
-  /// Restarts the TTL of a lease.
-  private void restart(Lease lease) {
+  private void expireIn(Lease lease, long seconds) {
     long now = node.now();
-    long ttlNanos = lease.ttlSeconds * NANOS_PER_SECOND;
+    long ttlNanos = seconds * NANOS_PER_SECOND;
     lease.deadline = now > Long.MAX_VALUE - ttlNanos ? Long.MAX_VALUE : now + ttlNanos;
     schedule(lease, lease.deadline);
   }
@@ -233,11 +266,35 @@ final class ActiveLessor {
       answer.accept(new LeaseState(lease.ttlSeconds, lease.deadline - node.now()));
     } else if (lease.isExpiring) {
       lease.waiting.add(answer);
+    } else if (store.leaseTimes().isOlderThanTick(id)) {
+      recordRenewal(lease, answer);
     } else {
-      restart(lease);
-      counters.countRenewed();
-      answer.accept(new LeaseState(lease.ttlSeconds, lease.ttlSeconds * NANOS_PER_SECOND));
+      renew(lease, answer);
     }
+  }
+
+  /// The next lessor must not count the time before this renewal.
+  private void recordRenewal(Lease lease, Consumer<@Nullable LeaseState> answer) {
+    lease.renewals++;
+    Consumer<Boolean> then =
+        isApplied -> {
+          lease.renewals--;
+          if (isApplied && isCurrent() && isPresent(lease)) {
+            renew(lease, answer);
+          } else {
+            answer.accept(null);
+          }
+        };
+    group.propose(
+        new LeaseTime.Renewal(lessorship.number(), lease.id).command(),
+        Callback.of(
+            outcome -> then.accept(outcome instanceof Outcome.Done), _ -> then.accept(false)));
+  }
+
+  private void renew(Lease lease, Consumer<@Nullable LeaseState> answer) {
+    expireIn(lease, lease.ttlSeconds);
+    counters.countRenewed();
+    answer.accept(new LeaseState(lease.ttlSeconds, lease.ttlSeconds * NANOS_PER_SECOND));
   }
 
   // Expiry

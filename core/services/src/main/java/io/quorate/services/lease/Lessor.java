@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// This node's part in expiring leases. The leader takes the lessorship with a command that gives
 /// it the next number, and starts the timers when the command has taken effect here.
 ///
-/// Entries contain no times. A new lessor gives each lease its full TTL, so a change of leader
-/// never shortens a lease. A lessor that was replaced without knowing it does no harm: it answers
-/// only after a barrier, and its expiry commands have an outdated number (L6).
+/// Entries contain no times. A new lessor gives each lease its full TTL, without the time that a
+/// long one has certainly used. So a change of leader never shortens a lease. A lessor that was
+/// replaced without knowing it does no harm: it answers only after a barrier, and its expiry
+/// commands have an outdated number (L6).
 public final class Lessor implements Group.LeaseHandler, LeaseObserver {
   /// The lessorship is requested again after this time.
   private static final long RETRY_NANOS = 100_000_000;

@@ -5,7 +5,7 @@
 ///
 /// 1. A new leader waits for a read barrier, and proposes itself as lessor with the next number
 ///    ([Lessor]).
-/// 2. When that command has taken effect on this node, the whole TTL of each lease begins
+/// 2. When that command has taken effect on this node, the timers of all leases begin
 ///    ([ActiveLessor]).
 /// 3. Keep-alives are forwarded to the leader. The lessor waits for a read barrier, which shows
 ///    that it has not been replaced. Then the TTL begins again.
@@ -17,7 +17,8 @@
 ///
 /// So a client can rely on a lease until its TTL has passed since the client *sent* its last
 /// successful renewal. There is no promise how soon after that the lease ends. Usually it takes
-/// less than a second, but a new lessor gives each lease its whole TTL again.
+/// less than a second, but a new lessor gives each short lease its whole TTL again. A long one
+/// keeps its remaining time, to within two ticks: see [io.quorate.store.command.LeaseTime].
 @NullMarked
 package io.quorate.services.lease;
 

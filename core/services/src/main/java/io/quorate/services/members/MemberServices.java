@@ -1,5 +1,7 @@
 package io.quorate.services.members;
 
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
 import io.quorate.journal.DiskId;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
@@ -18,10 +20,12 @@ import io.quorate.store.directory.Roles;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Assembles the parts of a node that change members and protocols, and passes each change of the
 /// directory on to them.
@@ -44,11 +48,11 @@ public final class MemberServices {
   private boolean hadItsRole;
 
   /// @param ofDefault that of the group `default`
-  /// @param storedBytes gives the size of the node's data
+  /// @param groups gives the groups that the node serves
   /// @param info takes log lines about normal operation
   public MemberServices(
       ServedGroup ofDefault,
-      LongSupplier storedBytes,
+      Supplier<Collection<GroupServices>> groups,
       EtcdServices.Settings settings,
       PlacerTask.Settings placement,
       Consumer<String> info) {
@@ -57,12 +61,13 @@ public final class MemberServices {
     this.store = ofDefault.store();
     this.settings = settings;
     this.info = info;
-    this.planner = new Planner(ofDefault, new Reports(node, storedBytes));
-    this.steering = new Steering(node, store);
-    this.placer = new PlacerTask(node, store, placement, info);
+    var reports = new Reports(node, groups);
+    this.planner = new Planner(ofDefault, reports);
+    this.steering = new Steering(node, store, placement.deadAfterNanos());
+    this.placer = new PlacerTask(node, store, placement, reports::collect, info);
     new PlacementRequests(node, store, planner, placement.zone(), info).begin();
     var joins = new JoinService(node, store, planner, settings.autoJoin());
-    ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins));
+    ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins, placer));
     ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));
     node.handleJoins(joins);
     node.onEnd(why -> {
@@ -95,12 +100,40 @@ public final class MemberServices {
     steering.onChange();
   }
 
-  /// Whether this node has, or has had since its start, its role in all groups.
+  public PlacerTask placer() {
+    return placer;
+  }
+
+  /// The groups of the cluster whose voters that this node reaches are no quorum.
+  public long groupsWithoutQuorum() {
+    return confirmedEras().filter(era -> !hasQuorum(era)).count();
+  }
+
+  /// The groups of the cluster with a voter that this node does not reach.
+  public long groupsLackingVoter() {
+    return confirmedEras()
+        .filter(era -> !era.voters().stream().allMatch(voter -> node.isReachable(voter.node())))
+        .count();
+  }
+
+  private Stream<Era> confirmedEras() {
+    return Stream.concat(
+        Stream.of(node.group().replica().era()),
+        store.groups().groups().stream().map(store.plan()::confirmed));
+  }
+
+  private boolean hasQuorum(Era era) {
+    return Quorum.ofElectedTerms(era).suffices(voter -> node.isReachable(voter.node()));
+  }
+
+  /// Whether this node has, or has had since its start, its role in all groups. It does not wait
+  /// for a placed group without a quorum.
   public boolean hasItsRole() {
     hadItsRole =
         hadItsRole
             || (plan.hasBegun()
-                ? new Roles(plan).hasItsRole(node.id())
+                ? new Roles(plan, era -> !plan.topology().isInUse() || hasQuorum(era))
+                    .hasItsRole(node.id())
                 : node.group().replica().id().era() == 1);
     return hadItsRole;
   }

@@ -15,6 +15,8 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.placement.PlacerTask;
+import io.quorate.services.placement.Reason;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
@@ -29,6 +31,7 @@ import io.quorate.store.directory.Topology;
 import io.quorate.store.request.Code;
 import io.quorate.store.request.Failure;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Quorate's `Members`: replaces a member whose data are lost, drains one, and lists the changes
@@ -46,9 +49,11 @@ final class MembersService {
   private final ServedGroup served;
   private final Planner planner;
   private final JoinService joins;
+  private final PlacerTask placer;
 
   /// @param served that of the group `default`
-  MembersService(ServedGroup served, Planner planner, JoinService joins) {
+  MembersService(ServedGroup served, Planner planner, JoinService joins, PlacerTask placer) {
+    this.placer = placer;
     this.served = served;
     this.planner = planner;
     this.joins = joins;
@@ -205,11 +210,12 @@ final class MembersService {
         response.addNodes(stateOf(entry, check, roles));
       }
     }
-    addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, response);
+    var reasons = placer.explain(check.up());
+    addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, reasons, response);
     check
         .groups()
         .groups()
-        .forEach(entry -> addChange(entry.number(), entry.name(), check, response));
+        .forEach(entry -> addChange(entry.number(), entry.name(), check, reasons, response));
     if (!plan.topology().equals(Topology.NONE)) {
       response.addAllPlacements(PlacementMessages.of(plan, check.groups()));
     }
@@ -218,6 +224,7 @@ final class MembersService {
 
   private NodeState.Builder stateOf(NodeEntry entry, QuorumCheck check, Roles roles) {
     var report = check.up().getOrDefault(entry.id(), NodeReport.NONE);
+    var space = report.space();
     return NodeState.newBuilder()
         .setId(entry.id())
         .setName(planner.nameOf(entry))
@@ -231,6 +238,8 @@ final class MembersService {
         .setCurrentGroups((int) report.currentGroups())
         .setReceivedBytes(report.receivedBytes())
         .setStoredBytes(report.storedBytes())
+        .setDiskBytes(space == null ? 0 : space.total())
+        .setFreeBytes(space == null ? 0 : space.free())
         .setZone(check.plan().topology().zoneOf(entry.id()))
         .setIsDrained(check.plan().topology().drained().contains(entry.id()))
         .setPlannedGroups(roles.plannedReplicasOn(entry.id()));
@@ -255,15 +264,28 @@ final class MembersService {
   }
 
   private static void addChange(
-      int number, String name, QuorumCheck check, ChangesResponse.Builder response) {
-    if (!check.plan().isReached(number)) {
-      var its = check.plan().of(number);
+      int number,
+      String name,
+      QuorumCheck check,
+      Map<Integer, Reason> reasons,
+      ChangesResponse.Builder response) {
+    var reason = reasons.get(number);
+    boolean isReached = check.plan().isReached(number);
+    if (isReached && reason == null) {
+      return;
+    }
+    var its = check.plan().of(number);
+    var change = GroupChange.newBuilder().setGroup(name).setEra(its.confirmed().number());
+    var because = reason == null ? "" : reason.describe(check.members());
+    if (reason != null) {
+      change.setReason(reason.kind().label());
+    }
+    if (isReached) {
+      response.addWaiting(change.setDescription(because));
+    } else {
+      var steps = EraWords.steps(its, check.plan().placement(number), check.members());
       response.addGroups(
-          GroupChange.newBuilder()
-              .setGroup(name)
-              .setEra(its.confirmed().number())
-              .setDescription(
-                  EraWords.steps(its, check.plan().placement(number), check.members())));
+          change.setDescription(reason == null ? steps : "%s (%s)".formatted(steps, because)));
     }
   }
 }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the next era of a group on the way to its plan.
 ///
 /// It adds missing nodes as learners, promotes those that are in step, and drops surplus learners.
-/// A surplus voter goes once all voters of the plan vote, so a move keeps the redundancy. One that
-/// is down adds none, and goes at once.
+/// A surplus voter goes once all voters of the plan vote, so a move keeps the redundancy. Only one
+/// that is dead or removed goes at once: after a pause, a voter is needed again.
 final class NextEra {
   private NextEra() {}
 
   /// @param inStep the members that have just answered the leader and lack few entries, with the
   ///   leader
-  /// @param isReachable whether a node is linked, and not known to be down
+  /// @param isGone whether a node is down, and will not be back soon
   /// @param successor chooses the first leader among voters, if the present one does not stay a
   ///   voter
   /// @return null if the era has to stay for now
@@ -33,7 +33,7 @@ final class NextEra {
       Placement wanted,
       ReplicaId leader,
       Set<ReplicaId> inStep,
-      LongPredicate isReachable,
+      LongPredicate isGone,
       Function<List<ReplicaId>, ReplicaId> successor) {
     var voters = new TreeSet<>(era.voters());
     era.learners().stream()
@@ -42,8 +42,8 @@ final class NextEra {
     var staying = voters.stream().filter(voter -> wanted.voters().contains(voter.node())).toList();
     boolean doAllVote = staying.size() == wanted.voters().size();
     var useful = new ArrayList<>(voters);
-    useful.removeIf(voter ->
-        !staying.contains(voter) && !inStep.contains(voter) && !isReachable.test(voter.node()));
+    useful.removeIf(
+        voter -> !staying.contains(voter) && !inStep.contains(voter) && isGone.test(voter.node()));
     // If the voters cannot change yet, the learners and the protocol may.
     for (var chosen : List.of(doAllVote ? staying : useful, era.voters())) {
       var answering = chosen.stream().filter(inStep::contains).toList();

@@ -68,6 +68,10 @@ record QuorumCheck(
     var learners = plan.nodes(seat -> seat.isLearner() && !seat.isLeaving());
     var voters = plan.nodes(seat -> !seat.isLearner() && !seat.isLeaving());
     var started = plan.nodes(Seat::isVoter);
+    // A drained node without a vote counts in no quorum, and may be switched off.
+    var roles = new Roles(plan);
+    voters.removeIf(each -> plan.topology().drained().contains(each) && roles.votesOn(each) == 0);
+    started.retainAll(voters);
     int needed = (voters.size() + 1) / 2 + 1;
     if (isLearner && learners.size() >= maxLearners) {
       return new Objection(

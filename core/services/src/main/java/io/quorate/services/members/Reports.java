@@ -4,12 +4,14 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
+import io.quorate.services.etcd.GroupServices;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// Asks the other nodes how they are. An open link does not prove that a node is up: it may hang.
 final class Reports {
@@ -17,11 +19,11 @@ final class Reports {
   private static final int ATTEMPTS = 5;
 
   private final Node<Outcome> node;
-  private final LongSupplier storedBytes;
+  private final Supplier<Collection<GroupServices>> groups;
 
-  Reports(Node<Outcome> node, LongSupplier storedBytes) {
+  Reports(Node<Outcome> node, Supplier<Collection<GroupServices>> groups) {
     this.node = node;
-    this.storedBytes = storedBytes;
+    this.groups = groups;
     node.group().reports().answerWith((_, then) -> then.accept(report()));
   }
 
@@ -55,6 +57,16 @@ final class Reports {
 
   private NodeReport report() {
     long current = node.groups().stream().filter(group -> group.replica().isCurrent()).count();
-    return new NodeReport(current, node.table().receivedBytes(), storedBytes.getAsLong());
+    long stored = 0;
+    var sizes = new TreeMap<Integer, Long>();
+    for (var group : groups.get()) {
+      stored += group.store().bytesOnDisk();
+      sizes.put(group.number(), group.store().bytesInUse());
+    }
+    var disk = node.diskStates().space();
+    var space =
+        new NodeReport.Space(
+            disk.totalBytes(), disk.freeBytes(), disk.roomBytes(), sizes, node.table().shortages());
+    return new NodeReport(current, node.table().receivedBytes(), stored, space);
   }
 }

@@ -50,6 +50,7 @@ final class Steering {
 
   private final Node<Outcome> node;
   private final KvStore store;
+  private final long deadAfterNanos;
   private final NextRun nextLook;
 
   /// By the number of the group. They count as lost after an election timeout.
@@ -63,7 +64,9 @@ final class Steering {
   private boolean isConfirming;
 
   /// @param store that of the group `default`
-  Steering(Node<Outcome> node, KvStore store) {
+  /// @param deadAfterNanos a node that has been down for this time counts as dead
+  Steering(Node<Outcome> node, KvStore store, long deadAfterNanos) {
+    this.deadAfterNanos = deadAfterNanos;
     this.node = node;
     this.store = store;
     this.nextLook = new NextRun(node, this::steer);
@@ -108,6 +111,11 @@ final class Steering {
         || node.now() - proposal.at > node.timing().electionNanos();
   }
 
+  private boolean isGone(long other) {
+    return !node.isReachable(other)
+        && (!store.plan().isMember(other) || node.downNanos(other) >= deadAfterNanos);
+  }
+
   private boolean leads(int number) {
     var group = node.table().get(number);
     return group != null && group.isLeader();
@@ -148,7 +156,7 @@ final class Steering {
               wanted,
               replica.id(),
               replica.membersInStep(),
-              node::isReachable,
+              this::isGone,
               voters -> mostComplete(group, voters));
       if (next != null) {
         stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
@@ -182,7 +190,7 @@ final class Steering {
     var up = new TreeSet<>(era.members());
     up.removeIf(member -> !node.isReachable(member.node()));
     return NextEra.after(
-            era, plan.target(), wanted, group.replica().id(), up, node::isReachable, List::getFirst)
+            era, plan.target(), wanted, group.replica().id(), up, this::isGone, List::getFirst)
         == null;
   }
 

@@ -6,10 +6,10 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /// The number of voters that the plan wants on each node, without those of `default`. It counts
 /// what is planned and not what exists, so a move under way causes no second one.
@@ -34,7 +34,7 @@ public final class NodeLoads {
   public NavigableSet<Long> choose(int replicas) {
     var voters = new TreeSet<Long>();
     while (voters.size() < Math.min(replicas, eligible.size())) {
-      voters.add(best(voters, voters).orElseThrow());
+      voters.add(best(voters, node -> !voters.contains(node)).orElseThrow());
     }
     return voters;
   }
@@ -63,8 +63,12 @@ public final class NodeLoads {
         .thenComparingInt(this::of);
   }
 
-  /// The eligible node that suits best beside some voters.
-  Optional<Long> best(Collection<Long> beside, Set<Long> excluded) {
-    return eligible.stream().filter(node -> !excluded.contains(node)).min(byCrowding(beside));
+  NavigableSet<Long> eligible() {
+    return eligible;
+  }
+
+  /// The eligible node that suits best beside some voters, among those that pass a test.
+  Optional<Long> best(Collection<Long> beside, Predicate<Long> test) {
+    return eligible.stream().filter(test).min(byCrowding(beside));
   }
 }

@@ -1,24 +1,31 @@
 package io.quorate.services.placement;
 
+import io.quorate.consensus.Quorum;
+import io.quorate.node.NodeReport;
+import io.quorate.services.placement.Reason.Kind;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Placement;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// Decides which nodes should vote in the placed groups.
+/// Decides which nodes should vote in the placed groups, and says why.
 ///
 /// Repairs come first: missing and surplus voters, and those on leaving, drained and dead nodes.
-/// Then a replica moves if that spreads its group better over the zones, or if two nodes differ by
-/// two replicas and the zones get no worse. Each such move lowers a sum of squares, so the moves
-/// come to rest.
+/// Then [Balance] may improve a group that is at rest.
+///
+/// The placer keeps no state. It derives each move under way again from the voters that the group
+/// has, and prefers the nodes that the plan names. So a move that has lost its reason, or does not
+/// fit, is taken back.
 public final class Placer {
   /// `default` grows to this many voters, unless it has a number of its own.
   public static final int DEFAULT_VOTERS = 7;
@@ -26,126 +33,268 @@ public final class Placer {
   /// No move but a repair begins while this many groups have not reached their plan.
   static final int MAX_UNDER_WAY = 4;
 
-  private final ClusterPlan plan;
-  private final GroupDirectory directory;
-  private final Set<Long> down;
-  private final Set<Long> dead;
-  private final NodeLoads loads;
-  private final SortedMap<Integer, PlanChange.Move> moves = new TreeMap<>();
-
-  private Placer(ClusterPlan plan, GroupDirectory directory, Set<Long> down, Set<Long> dead) {
-    this.plan = plan;
-    this.directory = directory;
-    this.down = down;
-    this.loads = new NodeLoads(plan, node -> !down.contains(node));
-    var members = plan.nodes(Seat::isMember);
-    boolean mayBePartition = 3 * members.stream().filter(down::contains).count() >= members.size();
-    this.dead = mayBePartition ? new TreeSet<>() : dead;
-  }
-
-  /// The next moves, at most one for each group.
+  /// What the placer knows.
   ///
   /// @param down the nodes that do not answer
   /// @param dead those of them that have been down for so long that they should be replaced
-  public static List<PlanChange.Move> moves(
-      ClusterPlan plan, GroupDirectory directory, Set<Long> down, Set<Long> dead) {
-    var placer = new Placer(plan, directory, down, dead);
-    plan.topology().voters().forEach(placer::repair);
-    placer.improve();
-    return List.copyOf(placer.moves.values());
+  /// @param reports those of the nodes that are up
+  public record View(
+      ClusterPlan plan,
+      GroupDirectory directory,
+      Set<Long> down,
+      Set<Long> dead,
+      Map<Long, NodeReport> reports) {}
+
+  /// @param moves at most one for each group
+  /// @param reasons by group, for these moves, the moves under way, and the groups that wait
+  /// @param isUneven whether the disks differ by so much that a move is due if that lasts
+  public record Decision(
+      List<PlanChange.Move> moves, SortedMap<Integer, Reason> reasons, boolean isUneven) {}
+
+  private final View view;
+  private final ClusterPlan plan;
+  private final boolean mayBePartition;
+  private final NodeLoads loads;
+  private final Disks disks;
+  private final Balance balance;
+  private final SortedMap<Integer, PlanChange.Move> moves = new TreeMap<>();
+  private final SortedMap<Integer, Reason> reasons = new TreeMap<>();
+
+  private Placer(View view) {
+    this.view = view;
+    this.plan = view.plan;
+    this.loads = new NodeLoads(plan, node -> !view.down.contains(node));
+    this.disks = new Disks(plan, view.reports);
+    this.balance = new Balance(loads, disks);
+    plan.topology().voters().keySet().forEach(group -> disks.count(group, plannedOf(group), 1));
+
+    // A drained node may be switched off for maintenance.
+    var members = plan.nodes(Seat::isMember);
+    members.removeIf(node -> plan.topology().drained().contains(node) && view.down.contains(node));
+    mayBePartition = 3 * members.stream().filter(view.down::contains).count() >= members.size();
+    plan.topology().voters().keySet().forEach(this::repair);
   }
 
-  private void repair(int group, NavigableSet<Long> planned) {
-    var voters = plan.placement(group).voters();
-    var next = new TreeSet<>(voters);
+  /// @param balancesSpace whether the disks have been uneven for long enough
+  public static Decision decide(View view, boolean balancesSpace) {
+    var placer = new Placer(view);
+    placer.improve(balancesSpace);
+    return new Decision(
+        List.copyOf(placer.moves.values()), placer.reasons, placer.balance.isUneven());
+  }
+
+  /// The reasons for the moves under way, and for the groups that wait.
+  public static SortedMap<Integer, Reason> explain(View view) {
+    return new Placer(view).reasons;
+  }
+
+  private NavigableSet<Long> plannedOf(int group) {
+    return plan.placement(group).voters();
+  }
+
+  // Repairs
+
+  private void repair(int group) {
+    var planned = plannedOf(group);
+    var present = Placement.of(plan.of(group).confirmed()).voters();
+    count(group, planned, -1);
+    var next = choose(group, present, planned);
+    count(group, next, 1);
+    if (!next.equals(plan.topology().voters().get(group))) {
+      addMove(group, next);
+    }
+  }
+
+  /// @param present the voters of the confirmed era
+  private NavigableSet<Long> choose(
+      int group, NavigableSet<Long> present, NavigableSet<Long> planned) {
+    var next = new TreeSet<>(present);
     next.removeIf(this::shouldGo);
     int wanted = wantedVoters(group, next.size());
-    while (next.size() > wanted) {
-      next.remove(next.stream().max(byDispensability(next)).orElseThrow());
+    if (next.size() == present.size() && next.size() == wanted) {
+      return withoutRepair(group, present, planned);
+    } else if (!hasQuorum(group, view.down)) {
+      reasons.put(group, Reason.of(Kind.NO_QUORUM));
+      return hasQuorum(group, view.dead) ? planned : present;
     }
-    while (next.size() < wanted && addBest(next)) {
+
+    while (next.size() > wanted) {
+      next.remove(next.stream().max(byDispensability(next, planned)).orElseThrow());
+    }
+    while (next.size() < wanted && addBest(group, next, planned)) {
       // Each round has added a voter.
     }
+    boolean isShort = next.size() < wanted;
     // Only a leaving voter goes without a substitute.
-    voters.stream()
+    present.stream()
         .filter(node -> plan.isMember(node) && !next.contains(node))
+        .sorted(Comparator.comparing(view.down::contains))
         .filter(node -> next.size() < wanted)
         .forEachOrdered(next::add);
-    if (!next.isEmpty() && !next.equals(planned)) {
-      move(group, next);
+
+    if (!next.isEmpty() && !next.equals(present)) {
+      reasons.put(group, whyRepaired(present, next));
+      return next;
     }
+    var obstacle = isShort ? obstacle(present) : null;
+    if (obstacle != null) {
+      reasons.put(group, obstacle);
+    }
+    return present;
+  }
+
+  /// Continues an improvement while it still is one.
+  private NavigableSet<Long> withoutRepair(
+      int group, NavigableSet<Long> present, NavigableSet<Long> planned) {
+    if (planned.equals(present)) {
+      present.stream()
+          .filter(view.dead::contains)
+          .findFirst()
+          .ifPresent(node ->
+              reasons.put(
+                  group,
+                  hasQuorum(group, view.down)
+                      ? new Reason(Kind.PARTITION, node)
+                      : Reason.of(Kind.NO_QUORUM)));
+      return present;
+    }
+    var leaving = without(present, planned);
+    var coming = without(planned, present);
+    boolean isPossible =
+        leaving.size() == 1 && coming.size() == 1 && mayContinue(group, coming.first());
+    var reason =
+        isPossible ? balance.reasonToGoOn(group, present, leaving.first(), coming.first()) : null;
+    reasons.put(group, reason == null ? Reason.of(Kind.TAKEN_BACK) : reason);
+    return reason == null ? present : planned;
+  }
+
+  private static NavigableSet<Long> without(Set<Long> nodes, Set<Long> others) {
+    var left = new TreeSet<>(nodes);
+    left.removeAll(others);
+    return left;
   }
 
   private boolean shouldGo(long node) {
-    return !plan.isMember(node) || plan.topology().drained().contains(node) || dead.contains(node);
+    return !plan.isMember(node) || plan.topology().drained().contains(node) || isDead(node);
+  }
+
+  private boolean isDead(long node) {
+    return view.dead.contains(node) && !mayBePartition;
+  }
+
+  private boolean hasQuorum(int group, Set<Long> missing) {
+    return Quorum.ofElectedTerms(plan.of(group).confirmed())
+        .suffices(voter -> !missing.contains(voter.node()));
   }
 
   /// @param staying the present voters that need not go
   private int wantedVoters(int group, int staying) {
-    int own = directory.replicasOf(group);
+    int own = view.directory.replicasOf(group);
     if (group != ClusterPlan.DEFAULT_GROUP) {
       return own;
     }
-
     return Math.min(
         own > 0 ? own : Math.max(DEFAULT_VOTERS, staying),
         Math.max(ClusterPlan.MIN_DEFAULT_VOTERS, plan.undrainedVoters().size()));
   }
 
-  private Comparator<Long> byDispensability(Set<Long> voters) {
-    return Comparator.<Long, Boolean>comparing(down::contains)
+  private Comparator<Long> byDispensability(Set<Long> voters, Set<Long> planned) {
+    return Comparator.<Long, Boolean>comparing(view.down::contains)
+        .thenComparing(node -> !planned.contains(node))
         .thenComparing(loads.byCrowding(voters));
   }
 
-  private boolean addBest(Set<Long> voters) {
-    var best = loads.best(voters, voters);
+  /// Prefers a node that may be copying the group already.
+  private boolean addBest(int group, Set<Long> voters, Set<Long> planned) {
+    var best =
+        planned.stream()
+            .filter(node -> !voters.contains(node) && mayContinue(group, node))
+            .findFirst()
+            .or(() ->
+                loads.best(voters, node -> !voters.contains(node) && disks.fits(group, node)));
     best.ifPresent(voters::add);
     return best.isPresent();
   }
 
-  private void improve() {
-    var resting = new ArrayList<Integer>();
+  /// The figures of a node include a part of its copy. So only the node knows whether the rest
+  /// fits.
+  private boolean mayContinue(int group, long node) {
+    return plan.undrainedVoters().contains(node) && !isDead(node) && !disks.hasRefused(group, node);
+  }
+
+  private Reason whyRepaired(Set<Long> present, Set<Long> next) {
+    for (long node : without(present, next)) {
+      if (!plan.isMember(node)) {
+        return new Reason(Kind.LEAVING, node);
+      } else if (shouldGo(node)) {
+        return new Reason(isDead(node) ? Kind.DEAD : Kind.DRAINED, node);
+      }
+    }
+    return Reason.of(Kind.REPLICAS);
+  }
+
+  /// Why a group gets no further voter; null if the cluster simply has too few nodes.
+  private @Nullable Reason obstacle(Set<Long> present) {
+    if (!present.containsAll(loads.eligible())) {
+      return Reason.of(Kind.NO_ROOM);
+    }
+    boolean isComplete =
+        present.containsAll(plan.undrainedVoters()) && present.stream().noneMatch(this::shouldGo);
+    return isComplete ? null : Reason.of(Kind.NO_NODE);
+  }
+
+  // Improvements
+
+  private void improve(boolean balancesSpace) {
+    var resting = new TreeSet<Integer>();
     int underWay = 0;
     for (int group : plan.topology().voters().keySet()) {
       if (moves.containsKey(group) || !plan.isReached(group)) {
         underWay++;
-      } else if (plan.placement(group).voters().stream().allMatch(loads::isEligible)) {
+      } else if (plannedOf(group).stream().allMatch(loads::isEligible)) {
         resting.add(group);
       }
     }
-    for (boolean balances : List.of(false, true)) {
-      for (int group : resting) {
-        if (underWay < MAX_UNDER_WAY && !moves.containsKey(group) && improve(group, balances)) {
+
+    var largestFirst =
+        resting.stream().sorted(Comparator.comparingLong(disks::sizeOf).reversed()).toList();
+    for (var kind :
+        balancesSpace
+            ? List.of(Kind.ZONES, Kind.SPACE, Kind.COUNT)
+            : List.of(Kind.ZONES, Kind.COUNT)) {
+      for (int group : kind == Kind.SPACE ? largestFirst : resting) {
+        if (underWay < MAX_UNDER_WAY && !moves.containsKey(group) && improve(group, kind)) {
           underWay++;
         }
       }
     }
   }
 
-  /// @param balances whether a better balance suffices, and not only a better spread over zones
   /// @return whether a replica moves
-  private boolean improve(int group, boolean balances) {
-    var voters = plan.placement(group).voters();
-    for (long from : voters.stream().sorted(loads.byCrowding(voters).reversed()).toList()) {
-      var next = new TreeSet<>(voters);
-      next.remove(from);
-      long to = loads.best(next, voters).orElse(from);
-      long gain = loads.inZoneOf(from, next) - loads.inZoneOf(to, next);
-      boolean isLighter = group != ClusterPlan.DEFAULT_GROUP && loads.of(from) - loads.of(to) >= 2;
-      if (gain > 0 || (balances && gain == 0 && isLighter)) {
-        next.add(to);
-        move(group, next);
-        return true;
-      }
-    }
-    return false;
+  private boolean improve(int group, Kind kind) {
+    var voters = plannedOf(group);
+    count(group, voters, -1);
+    var swap = balance.find(kind, group, voters);
+    var next = new TreeSet<>(voters);
+    swap.ifPresent(found -> {
+      next.remove(found.from());
+      next.add(found.to());
+      addMove(group, next);
+      reasons.put(group, new Reason(kind, kind == Kind.ZONES ? 0 : found.from()));
+    });
+    count(group, next, 1);
+    return swap.isPresent();
   }
 
-  private void move(int group, NavigableSet<Long> next) {
+  /// @param sign 1 if the plan has these voters, and -1 if it has them no longer
+  private void count(int group, Set<Long> voters, int sign) {
+    disks.count(group, voters, sign);
     if (group != ClusterPlan.DEFAULT_GROUP) {
-      plan.placement(group).voters().forEach(node -> loads.change(node, -1));
-      next.forEach(node -> loads.change(node, 1));
+      voters.forEach(node -> loads.change(node, sign));
     }
+  }
+
+  private void addMove(int group, NavigableSet<Long> next) {
     var planned = plan.topology().voters().getOrDefault(group, next);
     moves.put(group, new PlanChange.Move(group, planned, next));
   }

@@ -3,15 +3,18 @@ package io.quorate.services.placement;
 import io.quorate.node.Callback;
 import io.quorate.node.NextRun;
 import io.quorate.node.Node;
+import io.quorate.node.NodeReport;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -30,6 +33,18 @@ public final class PlacerTask {
   private record Situation(
       ClusterPlan plan, GroupDirectory groups, Set<Long> down, Set<Long> dead) {}
 
+  /// Asks all nodes how they are.
+  public interface Survey {
+    /// @param then takes the reports of the nodes that are up
+    void collect(Consumer<SortedMap<Long, NodeReport>> then);
+  }
+
+  /// For how many election timeouts the disks must have been uneven before a replica moves.
+  private static final int UNEVEN_TIMEOUTS = 30;
+
+  /// A cluster at rest is asked for its disks after this many election timeouts.
+  private static final int SURVEY_TIMEOUTS = 5;
+
   /// The delay after a change of the plan, which joins the changes that come in a burst.
   private static final long SOON_NANOS = 50_000_000;
 
@@ -42,20 +57,31 @@ public final class PlacerTask {
   private final Consumer<String> info;
   private final NextRun nextRun;
 
-  /// Since when each node has been down, as far as this leader has seen it.
-  private final Map<Long, Long> downSince = new TreeMap<>();
+  private final Survey survey;
+  private final Map<Reason.Kind, Long> begunMoves = new EnumMap<>(Reason.Kind.class);
+
+  /// The reasons of the last decision; empty unless this node leads.
+  private SortedMap<Integer, Reason> reasons = new TreeMap<>();
+
+  private long surveysAt;
+
+  /// Since when the disks have been uneven; `Long.MAX_VALUE` if they are not.
+  private long unevenSince = Long.MAX_VALUE;
 
   /// Since when this leader has seen each member without a zone.
   private final Map<Long, Long> zonelessSince = new TreeMap<>();
 
-  /// What the placer saw when it last found no move. It takes long with many groups and nodes.
+  /// What the placer saw when it last found no move.
   private @Nullable Situation atRest;
 
-  private boolean isProposing;
+  /// Whether a survey or a proposal is under way.
+  private boolean isBusy;
 
   /// @param store that of the group `default`
   /// @param info takes a log line for each move
-  public PlacerTask(Node<Outcome> node, KvStore store, Settings settings, Consumer<String> info) {
+  public PlacerTask(
+      Node<Outcome> node, KvStore store, Settings settings, Survey survey, Consumer<String> info) {
+    this.survey = survey;
     this.node = node;
     this.store = store;
     this.deadAfterNanos = settings.deadAfterNanos;
@@ -64,7 +90,9 @@ public final class PlacerTask {
     node.group()
         .onLeadership(_ -> {
           if (!node.group().isLeader()) {
-            downSince.clear();
+            reasons = new TreeMap<>();
+            unevenSince = Long.MAX_VALUE;
+            atRest = null;
           }
           onChange();
         });
@@ -83,26 +111,79 @@ public final class PlacerTask {
 
   private void run() {
     planIn(node.timing().electionNanos());
-    if (!node.group().isLeader() || isProposing) {
+    if (node.group().isLeader()
+        && !isBusy
+        && (node.now() >= surveysAt || !situation().equals(atRest))) {
+      isBusy = true;
+      survey.collect(this::onReports);
+    }
+  }
+
+  private Situation situation() {
+    var down = store.plan().nodes(Seat::hasJoined);
+    down.removeIf(node::isReachable);
+    var dead = new TreeSet<>(down);
+    dead.removeIf(each -> node.downNanos(each) < deadAfterNanos);
+    down.addAll(awaitingZone(node.now()));
+    return new Situation(store.plan(), store.groups(), down, dead);
+  }
+
+  /// A node that has not answered gets no replica, because its room is unknown.
+  private Placer.View viewOf(Situation situation, Map<Long, NodeReport> reports) {
+    var down = new TreeSet<>(situation.down);
+    situation.plan.nodes(Seat::hasJoined).stream()
+        .filter(each -> !reports.containsKey(each))
+        .forEach(down::add);
+    return new Placer.View(situation.plan, situation.groups, down, situation.dead, reports);
+  }
+
+  private void onReports(SortedMap<Long, NodeReport> reports) {
+    isBusy = false;
+    if (!node.group().isLeader()) {
       return;
     }
     long now = node.now();
-    var down = store.plan().nodes(Seat::hasJoined);
-    down.removeIf(node::isReachable);
-    downSince.keySet().retainAll(down);
-    var dead = new TreeSet<>(down);
-    dead.removeIf(each -> now - downSince.computeIfAbsent(each, _ -> now) < deadAfterNanos);
-    down.addAll(awaitingZone(now));
-    var situation = new Situation(store.plan(), store.groups(), down, dead);
-    if (situation.equals(atRest)) {
-      return;
+    long timeout = node.timing().electionNanos();
+    var situation = situation();
+    var view = viewOf(situation, reports);
+    var decision = Placer.decide(view, unevenSince <= now - UNEVEN_TIMEOUTS * timeout);
+    unevenSince = decision.isUneven() ? Math.min(unevenSince, now) : Long.MAX_VALUE;
+    logWaits(decision.reasons());
+    reasons = decision.reasons();
+
+    boolean isComplete = view.down().equals(situation.down);
+    atRest = decision.moves().isEmpty() && isComplete ? situation : null;
+    surveysAt = now + (reasons.isEmpty() ? SURVEY_TIMEOUTS : 1) * timeout;
+    if (!decision.moves().isEmpty()) {
+      propose(decision.moves());
     }
-    var moves = Placer.moves(store.plan(), store.groups(), down, dead);
-    if (moves.isEmpty()) {
-      atRest = situation;
-    } else {
-      propose(moves);
-    }
+  }
+
+  private void logWaits(SortedMap<Integer, Reason> now) {
+    now.forEach((group, reason) -> {
+      if (!reason.kind().moves() && !reason.equals(reasons.get(group))) {
+        node.log("group %s waits: %s".formatted(nameOf(group), reason.describe(node.members())));
+      }
+    });
+  }
+
+  /// Why groups move or wait, as this node sees it. It need not lead.
+  ///
+  /// @param reports those of the nodes that are up
+  public Map<Integer, Reason> explain(Map<Long, NodeReport> reports) {
+    return store.plan().topology().isInUse()
+        ? Placer.explain(viewOf(situation(), reports))
+        : new TreeMap<>();
+  }
+
+  /// How many moves this node has planned for a reason.
+  public long moves(Reason.Kind kind) {
+    return begunMoves.getOrDefault(kind, 0L);
+  }
+
+  /// How many groups wait for a reason; 0 unless this node leads `default`.
+  public long waiting(Reason.Kind kind) {
+    return reasons.values().stream().filter(reason -> reason.kind() == kind).count();
   }
 
   /// The nodes that may yet name a zone. Until then they would pass for a zone of their own, and
@@ -120,15 +201,23 @@ public final class PlacerTask {
 
   private void propose(List<PlanChange.Move> moves) {
     for (var move : moves) {
+      var reason = reasons.get(move.group());
+      if (reason == null || !reason.kind().moves()) {
+        reason = Reason.of(Reason.Kind.TAKEN_BACK);
+      }
+      begunMoves.merge(reason.kind(), 1L, Long::sum);
       info.accept(
-          "placing group %s on %s"
-              .formatted(nameOf(move.group()), node.members().labels(move.next())));
+          "placing group %s on %s: %s"
+              .formatted(
+                  nameOf(move.group()),
+                  node.members().labels(move.next()),
+                  reason.describe(node.members())));
     }
-    isProposing = true;
+    isBusy = true;
     node.group()
         .propose(
             new PlanChange.Place(moves).command(),
-            Callback.of(_ -> isProposing = false, _ -> isProposing = false));
+            Callback.of(_ -> isBusy = false, _ -> isBusy = false));
   }
 
   private String nameOf(int group) {

@@ -5,6 +5,9 @@
 /// | class | task |
 /// | --- | --- |
 /// | [Placer] | a pure function from the plan and the state of the nodes to moves |
+/// | [Balance] | finds the moves that spread groups over zones, disks and nodes |
+/// | [Reason] | why a group moves or waits |
+/// | [Disks] | the sizes of groups, and the room of each node |
 /// | [NodeLoads] | counts the replicas of each node, and chooses among nodes |
 /// | [PlacerTask] | runs the placer on the leader of `default` |
 @NullMarked

@@ -10,8 +10,6 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
 import io.quorate.api.LeaseGrpc;
-import io.quorate.api.LeaseRevokeRequest;
-import io.quorate.api.LeaseRevokeResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.TxnRequest;
@@ -65,11 +63,6 @@ final class LocalCalls {
   void grant(
       LeaseGrantRequest request, Consumer<RpcError> failed, Consumer<LeaseGrantResponse> then) {
     call(LeaseGrpc.getLeaseGrantMethod(), request, LeaseGrantResponse.parser(), failed, then);
-  }
-
-  void revoke(
-      LeaseRevokeRequest request, Consumer<RpcError> failed, Consumer<LeaseRevokeResponse> then) {
-    call(LeaseGrpc.getLeaseRevokeMethod(), request, LeaseRevokeResponse.parser(), failed, then);
   }
 
   private <Q extends MessageLite, T> void call(

@@ -70,7 +70,7 @@ final class OwnerQueue {
       WatchHub hub,
       LeaderlessStreams streams,
       OtherReplicas others) {
-    this.cleanup = new Cleanup(served, calls, others);
+    this.cleanup = new Cleanup(served, others);
     this.served = served;
     this.calls = calls;
     this.hub = hub;
@@ -90,7 +90,11 @@ final class OwnerQueue {
   /// Why this node may miss a deletion in the group, so that no call may wait; null if it will not.
   private @Nullable RpcError obstacle() {
     var why = served.node().outOfService();
-    return why == null ? streams.end() : RpcError.outOfService(why);
+    var unfit = served.group().fitness().refusal();
+    if (why != null) {
+      return RpcError.outOfService(why);
+    }
+    return streams.end() == null && unfit != null ? RpcError.of(unfit) : streams.end();
   }
 
   private void failWaiting(RpcError why) {

@@ -4,6 +4,7 @@ import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
+import org.jspecify.annotations.Nullable;
 
 /// The client of one call, as the node has checked it.
 public interface Caller {
@@ -18,6 +19,12 @@ public interface Caller {
 
   /// The group that `default` stands for in this call, as in [User#home].
   int home();
+
+  /// The name by which the caller has a share of memory; empty without a user. Null if the caller
+  /// has all rights.
+  default @Nullable String restrictedName() {
+    return null;
+  }
 
   /// Whether this node's policy has changed since the last check.
   boolean isOutdated();

@@ -33,6 +33,9 @@ public record RpcError(int code, String text) {
           new RpcError(Code.DEADLINE_EXCEEDED.number(), "context deadline exceeded");
       case NO_REPLICA ->
           outOfService("it has no replica of the group at present: use another node");
+      case NO_QUORUM -> NO_LEADER;
+      case BEHIND -> outOfService("its replica of the group is catching up: use another node");
+      case DISK_HANGS -> outOfService("its disk does not answer: use another node");
       case UNKNOWN -> unavailable("request timed out");
       case UNKNOWN_LEADER_CHANGED ->
           unavailable("request timed out, possibly due to previous leader failure");

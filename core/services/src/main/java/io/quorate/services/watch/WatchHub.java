@@ -47,9 +47,6 @@ public final class WatchHub {
   /// A write that gives all its watchers together more events is read from the history too.
   private static final int MAX_EVENTS_PER_WRITE = 200_000;
 
-  /// Estimated heap use of a watcher, without its keys.
-  private static final int WATCHER_BYTES = 300;
-
   private final KvStore store;
   private final long maxRevisionBytes;
 
@@ -70,7 +67,7 @@ public final class WatchHub {
   private long complete;
 
   private long pendingBytes;
-  private long watcherBytes;
+
   private boolean isReplaying;
   private int unsynced;
   private long sentEvents;
@@ -88,18 +85,6 @@ public final class WatchHub {
     store.observe(new Observer());
   }
 
-  /// Whether the watchers take up so much memory that clients must not add any.
-  public boolean isFull() {
-    return watcherBytes >= store.heldBytes();
-  }
-
-  private static long sizeOf(Watcher watcher) {
-    var keys = watcher.filter().keys();
-    return (long) WATCHER_BYTES
-        + keys.from().length()
-        + (keys.to() == null ? 0 : keys.to().length());
-  }
-
   /// Adds a watcher.
   ///
   /// @param from the first revision of interest, which may be an old or a future one; 0: the next
@@ -107,7 +92,7 @@ public final class WatchHub {
   public Watcher watch(Watcher.Filter filter, long from, EventSink sink) {
     var watcher = new Watcher(filter, from, from == 0 ? complete + 1 : from, sink);
     all.add(watcher);
-    watcherBytes += sizeOf(watcher);
+
     withPrevious += filter.withPrevious() ? 1 : 0;
     unsynced++;
     if (watcher.next > complete) {
@@ -123,7 +108,7 @@ public final class WatchHub {
     if (!all.remove(watcher)) {
       return;
     }
-    watcherBytes -= sizeOf(watcher);
+
     withPrevious -= watcher.filter().withPrevious() ? 1 : 0;
     if (watcher.state == Watcher.State.SYNCED) {
       synced.remove(watcher.filter().keys(), watcher);

@@ -24,6 +24,9 @@ public final class Watcher {
     CLOSED
   }
 
+  /// Estimated heap use, without the keys.
+  private static final int OVERHEAD_BYTES = 300;
+
   private final Filter filter;
   private final EventSink sink;
 
@@ -52,6 +55,14 @@ public final class Watcher {
 
   public Filter filter() {
     return filter;
+  }
+
+  /// Estimated heap use.
+  public long bytes() {
+    var keys = filter.keys();
+    return (long) OVERHEAD_BYTES
+        + keys.from().length()
+        + (keys.to() == null ? 0 : keys.to().length());
   }
 
   EventSink sink() {

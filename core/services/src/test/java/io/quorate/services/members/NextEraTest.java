@@ -39,7 +39,7 @@ class NextEraTest {
         Placement.of(era(wanted)),
         new ReplicaId(1, 1),
         new TreeSet<>(replicas(inStep)),
-        node -> !down.contains(String.valueOf(node)),
+        node -> down.contains(String.valueOf(node)),
         List::getLast);
   }
 
@@ -75,7 +75,7 @@ class NextEraTest {
 
   @ParameterizedTest(name = "{5}")
   @CsvSource({
-    "123+4, 124, 12, 34, 12+4, a surplus voter that is down waits for no successor",
+    "123+4, 124, 12, 34, 12+4, a surplus voter that is dead waits for no successor",
     "123+45, 1245, 125, 34, 125+4, also while another successor gets its vote",
     "123+4, 124, 12, 4, stays, a surplus voter that only lags stays",
     "123+4, 124, 13, 24, stays, a voter of the plan stays while it is down",

@@ -171,6 +171,8 @@ public sealed interface Action {
 
   record BecomeLessor(Lessorship next) implements Keyless {}
 
+  record KeepLeaseTime(LeaseTime request) implements Keyless {}
+
   record ChangeAlarm(Request.ChangeAlarm request) implements Keyless {}
 
   /// Has no request: the session acts on the numbers in the command.
@@ -265,6 +267,7 @@ public sealed interface Action {
       case BECOME_LESSOR -> new BecomeLessor(Lessorship.CODEC.decode(bytes));
       case ALARM -> new ChangeAlarm(Request.ChangeAlarm.read(bytes));
       case LEASE_EXPIRE -> LeaseExpiry.CODEC.decode(bytes);
+      case LEASE_TIME -> new KeepLeaseTime(LeaseTime.CODEC.decode(bytes));
       case OPEN_SESSION -> new OpenSession(new WireReader(bytes).u64());
       case SETTLE, ACKNOWLEDGE -> new OfSession();
       case DIRECTORY -> new CreateDirectory(NodeEntry.LIST_CODEC.decode(bytes));

@@ -44,6 +44,7 @@ public record Command(
     SETTLE(11, "Settle", Sender.CLIENT, Action.OfSession.class),
     /// Only acknowledges answers of the session.
     ACKNOWLEDGE(12, "Acknowledge", Sender.CLIENT, Action.OfSession.class),
+    LEASE_TIME(13, "LeaseCheckpoint", Sender.NODE, Action.KeepLeaseTime.class),
     DIRECTORY(16, "ClusterMemberAttrSet", Sender.NODE, Action.CreateDirectory.class),
     PUBLISH(17, "Publish", Sender.NODE, Action.Publish.class),
     RAISE_LEVEL(18, "ClusterVersionSet", Sender.NODE, Action.RaiseLevel.class),

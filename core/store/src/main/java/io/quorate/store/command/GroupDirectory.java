@@ -140,11 +140,13 @@ public record GroupDirectory(
   }
 
   /// Gives a pending group its name.
-  public GroupDirectory withRestored(GroupEntry restored) {
+  ///
+  /// @param erasBefore see [Restores#earlierEras]
+  public GroupDirectory withRestored(GroupEntry restored, int erasBefore) {
     var all = new ArrayList<>(groups);
     all.add(restored);
     all.sort(Comparator.comparingInt(GroupEntry::number));
-    return withEntries(all, restores.withFinished(restored.number()));
+    return withEntries(all, restores.withFinished(restored.number(), erasBefore));
   }
 
   public GroupDirectory without(GroupEntry removed) {

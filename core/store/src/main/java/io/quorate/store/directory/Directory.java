@@ -134,8 +134,8 @@ public final class Directory {
   }
 
   /// @param pending a group that is being restored, and whose name is free
-  public void finishRestore(GroupEntry pending) {
-    put(groups.withRestored(pending));
+  public void finishRestore(GroupEntry pending, int erasBefore) {
+    put(groups.withRestored(pending, erasBefore));
   }
 
   /// Lets a group aim at the protocol and the options of another one.

@@ -1,9 +1,11 @@
 package io.quorate.store.directory;
 
+import io.quorate.consensus.Era;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// What a plan wants of each node, and what the confirmed eras give it. One pass over the groups
 /// answers for all nodes.
@@ -13,13 +15,22 @@ public final class Roles {
   private final Set<Long> complete = new TreeSet<>();
 
   public Roles(ClusterPlan plan) {
+    this(plan, _ -> true);
+  }
+
+  /// @param counts chooses the groups by their confirmed eras
+  public Roles(ClusterPlan plan, Predicate<Era> counts) {
     if (!plan.hasBegun()) {
       return;
     }
     complete.addAll(Placement.of(plan.of(ClusterPlan.DEFAULT_GROUP).confirmed()).members());
     var placements = plan.placements();
     plan.groups()
-        .forEach((group, its) -> add(placements.apply(group), Placement.of(its.confirmed())));
+        .forEach((group, its) -> {
+          if (group == ClusterPlan.DEFAULT_GROUP || counts.test(its.confirmed())) {
+            add(placements.apply(group), Placement.of(its.confirmed()));
+          }
+        });
     if (!plan.topology().isInUse()) {
       plan.nodes(Seat::isLeaving).stream()
           .filter(node -> hasLeftAGroup(node, plan))

@@ -24,6 +24,12 @@ public interface Engine extends EngineView, AutoCloseable {
     META
   }
 
+  /// Estimates in bytes.
+  ///
+  /// @param held dead files that wait for the end of a read
+  /// @param live what is not known to be dead
+  record DiskUse(long all, long held, long live) {}
+
   /// Applies a batch atomically. Reads that start later see it; a later [#sync] makes it durable.
   void write(Batch batch);
 
@@ -51,15 +57,17 @@ public interface Engine extends EngineView, AutoCloseable {
   @Nullable Bytes durable(Bytes key);
 
   /// Makes everything written so far durable and starts to reclaim the space of deleted data.
-  /// Returns before that is done.
+  /// Returns before that is done. Data that an open snapshot can read are reclaimed after it is
+  /// closed.
   ///
   /// @param done is called once at the end, on any thread, with the error if there was one. It is
   ///   not called if the engine is closed before
   void defragment(Consumer<Optional<String>> done);
 
-  /// Starts to reclaim the space of the deleted keys from `from` to `to` in all families. An engine
-  /// that frees space at once has nothing to do.
-  default void reclaim(Bytes from, Bytes to) {}
+  /// The same for the keys from `from` to `to` in all families.
+  default void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    defragment(done);
+  }
 
   /// Starts to rewrite data of earlier formats, which may grow. A following [#defragment] waits for
   /// that.
@@ -100,8 +108,11 @@ public interface Engine extends EngineView, AutoCloseable {
     return 0;
   }
 
-  /// How much of the disk space is live data, in bytes: an estimate.
-  long bytesInUse();
+  /// [#bytesOnDisk()] with what the engine knows about its dead space. This may read the disk.
+  default DiskUse diskUse() {
+    long bytes = bytesOnDisk();
+    return new DiskUse(bytes, 0, bytes);
+  }
 
   /// Closes the engine. All snapshots and cursors have to be closed before, and no other method may
   /// be called afterwards.

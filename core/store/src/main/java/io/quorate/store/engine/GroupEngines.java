@@ -74,7 +74,7 @@ public final class GroupEngines {
     shared.removeRange(Engine.Family.META, MARKERS.concat(from), MARKERS.concat(to));
     isDirty = true;
     if (bytes >= MIN_RECLAIMED_BYTES) {
-      shared.reclaim(from, to);
+      shared.defragment(from, to, _ -> {});
     }
   }
 
@@ -132,7 +132,7 @@ public final class GroupEngines {
         shared.write(batch);
         isDirty = true;
       }
-      return new Part(shared, prefix(directory));
+      return new Part(shared, prefix(directory), markers(group).from(MARKERS.length()));
     }
 
     @Override
@@ -235,8 +235,13 @@ public final class GroupEngines {
     private final Engine shared;
     private final Folder folder;
 
-    Part(Engine shared, Bytes prefix) {
+    /// The prefix of all directories of the group. A crash may leave the dead space of an earlier
+    /// one.
+    private final Bytes ofGroup;
+
+    Part(Engine shared, Bytes prefix, Bytes ofGroup) {
       super(shared, prefix);
+      this.ofGroup = ofGroup;
       this.shared = shared;
       this.folder = new PartFolder(shared.folder(), prefix);
     }
@@ -280,25 +285,19 @@ public final class GroupEngines {
       return shared.durable(prefix.concat(key));
     }
 
-    /// Reclaims the space of all groups.
     @Override
     public void defragment(Consumer<Optional<String>> done) {
-      shared.defragment(done);
+      shared.defragment(ofGroup, after(ofGroup), done);
     }
 
     @Override
     public long bytesOnDisk() {
-      return shared.bytesOnDisk(prefix, after(prefix));
+      return shared.bytesOnDisk(ofGroup, after(ofGroup));
     }
 
     @Override
     public long bytesUnflushed() {
       return Math.min(shared.bytesUnflushed(), bytesOnDisk());
-    }
-
-    @Override
-    public long bytesInUse() {
-      return bytesOnDisk();
     }
 
     @Override

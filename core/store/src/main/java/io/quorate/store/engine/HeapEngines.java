@@ -34,6 +34,9 @@ public final class HeapEngines implements Engines {
     /// Called before each change on the disk. If it throws, the change does not happen.
     void onWrite(String what);
 
+    /// Called before the data grow. If it throws, they do not.
+    default void onGrowth(long bytes) {}
+
     /// Called before each read. If it throws, nothing is read.
     default void onRead() {}
 
@@ -45,8 +48,11 @@ public final class HeapEngines implements Engines {
   }
 
   /// A complete state of an engine.
-  private record State(Map<Engine.Family, PersistentMap> families) {
-    static final State EMPTY = new State(Collections.emptyMap());
+  ///
+  /// @param dead the removed and replaced entries of `REV`. As in RocksDB, they take space until a
+  ///   defragmentation
+  private record State(Map<Engine.Family, PersistentMap> families, PersistentMap dead) {
+    static final State EMPTY = new State(Collections.emptyMap(), PersistentMap.EMPTY);
 
     PersistentMap of(Engine.Family family) {
       return families.getOrDefault(family, PersistentMap.EMPTY);
@@ -55,18 +61,51 @@ public final class HeapEngines implements Engines {
     State with(Batch batch) {
       var changed = new EnumMap<Engine.Family, PersistentMap>(Engine.Family.class);
       changed.putAll(families);
+      var removed = dead;
       for (var change : batch.changes()) {
         var map = changed.getOrDefault(change.family(), PersistentMap.EMPTY);
         var value = change.value();
+        var before = change.family() == Engine.Family.REV ? map.get(change.key()) : null;
+        if (before != null) {
+          removed = removed.put(change.key(), before);
+        }
         changed.put(
             change.family(),
             value == null ? map.remove(change.key()) : map.put(change.key(), value));
       }
-      return new State(changed);
+      return new State(changed, removed);
+    }
+
+    State withoutDead(Bytes from, @Nullable Bytes to) {
+      var left = dead;
+      try (var cursor = dead.cursor(from, to)) {
+        for (; cursor.isValid(); cursor.next()) {
+          left = left.remove(cursor.key());
+        }
+      }
+      return new State(families, left);
+    }
+
+    long bytes(Bytes from, Bytes to) {
+      long bytes = bytesOf(dead, from, to);
+      for (var map : families.values()) {
+        bytes += bytesOf(map, from, to);
+      }
+      return bytes;
+    }
+
+    private static long bytesOf(PersistentMap map, Bytes from, Bytes to) {
+      long bytes = 0;
+      try (var cursor = map.cursor(from, to)) {
+        for (; cursor.isValid(); cursor.next()) {
+          bytes += cursor.key().length() + cursor.value().length();
+        }
+      }
+      return bytes;
     }
 
     long bytes() {
-      long bytes = 0;
+      long bytes = dead.bytes();
       for (var map : families.values()) {
         bytes += map.bytes();
       }
@@ -77,7 +116,7 @@ public final class HeapEngines implements Engines {
   private static final class Slot {
     volatile State durable = State.EMPTY;
     volatile @Nullable HeapEngine user;
-    final Folder folder;
+    final HeapFolder folder;
 
     Slot(Medium medium) {
       folder = new HeapFolder(medium);
@@ -116,6 +155,16 @@ public final class HeapEngines implements Engines {
   @Override
   public synchronized List<String> list() {
     return List.copyOf(slots.keySet());
+  }
+
+  /// The size of all directories.
+  public synchronized long bytes() {
+    long bytes = 0;
+    for (var slot : slots.values()) {
+      var user = slot.user;
+      bytes += (user == null ? slot.durable : user.state).bytes() + slot.folder.bytes();
+    }
+    return bytes;
   }
 
   private record HeapSnapshot(Medium medium, State state) implements Engine.Snapshot {
@@ -210,7 +259,9 @@ public final class HeapEngines implements Engines {
     public void write(Batch batch) {
       requireInUse();
       medium.onWrite("write to storage");
-      state = state.with(batch);
+      var next = state.with(batch);
+      medium.onGrowth(next.bytes() - state.bytes());
+      state = next;
       written.add(state);
     }
 
@@ -251,6 +302,16 @@ public final class HeapEngines implements Engines {
 
     @Override
     public void defragment(Consumer<Optional<String>> done) {
+      reclaim(Bytes.EMPTY, null, done);
+    }
+
+    @Override
+    public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+      reclaim(from, to, done);
+    }
+
+    private void reclaim(Bytes from, @Nullable Bytes to, Consumer<Optional<String>> done) {
+      state = state.withoutDead(from, to);
       sync();
       done.accept(Optional.empty());
     }
@@ -262,12 +323,12 @@ public final class HeapEngines implements Engines {
 
     @Override
     public long bytesOnDisk() {
-      return slot.durable.bytes();
+      return state.bytes();
     }
 
     @Override
-    public long bytesInUse() {
-      return state.bytes();
+    public long bytesOnDisk(Bytes from, Bytes to) {
+      return state.bytes(from, to);
     }
 
     @Override

@@ -34,6 +34,7 @@ final class HeapFolder implements Folder {
   public synchronized void append(String name, long position, Bytes bytes) {
     int half = bytes.length() / 2;
     medium.onWrite("append to " + name);
+    medium.onGrowth(bytes.length());
     var file = files.computeIfAbsent(name, _ -> new WireWriter());
     if (file.length() != position) {
       throw EngineException.damage("%s does not have %s bytes".formatted(name, position));
@@ -55,6 +56,10 @@ final class HeapFolder implements Folder {
   public synchronized void delete(String name) {
     medium.onWrite("delete " + name);
     files.remove(name);
+  }
+
+  synchronized long bytes() {
+    return files.values().stream().mapToLong(WireWriter::length).sum();
   }
 
   private WireWriter existing(String name) {

@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,13 @@ public final class HashJobs {
   /// How many hashes of compactions are kept. They are in memory only.
   private static final int MAX_KEPT = 10;
 
+  private record Caller(BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {}
+
   /// The computation of one hash. The reader uses it while it computes a part, the loop in between.
   private static final class Job {
     private final long revision;
     private final @Nullable Revisions beforeCompaction;
-    private final List<Consumer<HashOutcome>> waiting = new ArrayList<>();
+    private final List<Caller> waiting = new ArrayList<>();
     private Engine.@Nullable Snapshot state;
     private @Nullable HashWalk walk;
     private @Nullable HashOutcome outcome;
@@ -102,14 +105,15 @@ public final class HashJobs {
   /// Computes the hash up to a revision, for a state that includes everything applied so far.
   ///
   /// @param revision 0 or less: the newest
-  public void hash(long revision, Consumer<HashOutcome> then) {
+  public void hash(long revision, BooleanSupplier isAbandoned, Consumer<HashOutcome> then) {
+    var caller = new Caller(isAbandoned, then);
     var kept = compactions.get(revision);
     if (kept == null) {
       var job = new Job(revision, null);
-      job.waiting.add(then);
+      job.waiting.add(caller);
       submitWhenFlushed(job);
     } else {
-      kept.waiting.add(then);
+      kept.waiting.add(caller);
       if (kept.outcome != null) {
         answer(kept);
       }
@@ -170,7 +174,8 @@ public final class HashJobs {
   }
 
   private boolean isNeeded(Job job) {
-    return !job.waiting.isEmpty() || (!stopped && compactions.get(job.revision) == job);
+    return job.waiting.stream().anyMatch(caller -> !caller.isAbandoned.getAsBoolean())
+        || (!stopped && compactions.get(job.revision) == job);
   }
 
   /// Passes the outcome to all callers.
@@ -182,6 +187,6 @@ public final class HashJobs {
     var answered = requireNonNull(outcome);
     var waiting = List.copyOf(job.waiting);
     job.waiting.clear();
-    waiting.forEach(then -> then.accept(answered));
+    waiting.forEach(caller -> caller.then.accept(answered));
   }
 }

@@ -86,6 +86,8 @@ public record StoreHash(int hash, long compacted, long revision, long newest)
     Meta.Revisions.CODEC.write(revisions, out);
     NodeEntry.LIST_CODEC.write(directory.nodes(), out);
     Lessorship.CODEC.write(leases.lessorship(), out);
+    out.varint(leases.ticks());
+    leases.starts().values().forEach(out::varint);
     Alarm.LIST_CODEC.write(alarms, out);
     out.varint(featureLevel);
     GroupDirectory.CODEC.write(directory.groups(), out);

@@ -1,5 +1,8 @@
 package io.quorate.store.lease;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.store.command.LeaseTime;
 import io.quorate.store.command.Lessorship;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
@@ -15,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// The current leases and lessor. The keys attached to a lease are stored with the keys.
 public final class Leases {
   private final TreeMap<Long, Long> ttls = new TreeMap<>();
+
+  /// The count of ticks at the grant or last renewal of each long lease, see [LeaseTime].
+  private final TreeMap<Long, Long> starts = new TreeMap<>();
+
+  private long ticks;
   private Lessorship lessorship;
   private @Nullable LeaseObserver observer;
 
@@ -22,10 +30,57 @@ public final class Leases {
   public Leases(EngineView stored) {
     try (var leases = new StoredLeases(stored)) {
       while (leases.next()) {
-        ttls.put(leases.id(), leases.ttlSeconds());
+        put(leases.id(), leases.lease());
       }
     }
     lessorship = Meta.lessorship(stored);
+    ticks = Meta.leaseTicks(stored);
+  }
+
+  private void put(long id, Meta.Lease lease) {
+    ttls.put(id, lease.ttlSeconds());
+    if (lease.ttlSeconds() >= LeaseTime.LONG_SECONDS) {
+      starts.put(id, lease.start());
+    }
+  }
+
+  private void begin(long id, long ttlSeconds, Memtable memtable) {
+    var lease = new Meta.Lease(ttlSeconds, ttlSeconds >= LeaseTime.LONG_SECONDS ? ticks : 0);
+    put(id, lease);
+    memtable.putLease(id, lease);
+  }
+
+  public long ticks() {
+    return ticks;
+  }
+
+  /// The count of ticks at the start of each long lease, by id.
+  public SortedMap<Long, Long> starts() {
+    return Collections.unmodifiableSortedMap(starts);
+  }
+
+  /// The seconds that have certainly passed since the grant or last renewal of a lease. The first
+  /// tick may have followed at once.
+  public long usedSeconds(long id) {
+    return Math.max(0, ticks - starts.getOrDefault(id, ticks) - 1) * LeaseTime.TICK_SECONDS;
+  }
+
+  /// Whether a renewal must be a command, because a tick has passed since the lease began.
+  public boolean isOlderThanTick(long id) {
+    return starts.getOrDefault(id, ticks) < ticks;
+  }
+
+  public void apply(LeaseTime request, Memtable memtable) {
+    switch (request) {
+      case LeaseTime.Tick(long number) when number == ticks + 1 -> {
+        ticks = number;
+        memtable.putLeaseTicks(number);
+      }
+      case LeaseTime.Renewal(long lessor, long id)
+          when lessor == lessorship.number() && contains(id) ->
+          begin(id, requireNonNull(ttls.get(id)), memtable);
+      case LeaseTime.Tick _, LeaseTime.Renewal _ -> {}
+    }
   }
 
   public void observe(LeaseObserver by) {
@@ -54,8 +109,7 @@ public final class Leases {
     } else if (contains(grant.id())) {
       return Failure.LEASE_EXISTS;
     }
-    ttls.put(grant.id(), grant.ttlSeconds());
-    memtable.putLease(grant.id(), grant.ttlSeconds());
+    begin(grant.id(), grant.ttlSeconds(), memtable);
     if (observer != null) {
       observer.onGrant(grant.id(), grant.ttlSeconds());
     }
@@ -69,14 +123,14 @@ public final class Leases {
     if (ttlSeconds == 0) {
       remove(id, false, memtable);
     } else {
-      ttls.put(id, ttlSeconds);
-      memtable.putLease(id, ttlSeconds);
+      begin(id, ttlSeconds, memtable);
     }
   }
 
   /// Deletes a lease, but not its keys.
   public void remove(long id, boolean expired, Memtable memtable) {
     ttls.remove(id);
+    starts.remove(id);
     memtable.putLease(id, null);
     if (observer == null) {
       return;

@@ -38,8 +38,8 @@ public final class Memtable {
   /// Changed nodes; null for a removed one.
   private final TreeMap<Long, @Nullable NodeEntry> nodes = new TreeMap<>();
 
-  /// The TTL of each granted lease in seconds; null for a revoked lease.
-  private final TreeMap<Long, @Nullable Long> leases = new TreeMap<>();
+  /// Changed leases; null for a revoked one.
+  private final TreeMap<Long, Meta.@Nullable Lease> leases = new TreeMap<>();
 
   /// Changed alarms: true if raised, false if disarmed.
   private final TreeMap<Alarm, Boolean> alarms = new TreeMap<>();
@@ -67,10 +67,14 @@ public final class Memtable {
   private @Nullable ClusterPlan plan;
   private Meta.@Nullable LoadProgress loadProgress;
 
+  /// The count of ticks if it has risen; otherwise 0.
+  private long leaseTicks;
+
   /// The feature level if it was raised; otherwise 0.
   private long featureLevel;
 
   private long bytes;
+  private long countedBytes;
 
   /// Adds a change, which has to be later than all others here.
   ///
@@ -86,6 +90,7 @@ public final class Memtable {
     attach(change);
     changes.add(change);
     bytes += CHANGE_OVERHEAD + keyValue.length();
+    countedBytes += version.countedBytes();
   }
 
   /// Adds the delete of a key, see [#add].
@@ -118,10 +123,14 @@ public final class Memtable {
     return keys == null ? Collections.emptyNavigableMap() : keys;
   }
 
-  /// @param ttlSeconds null to delete the lease
-  public void putLease(long id, @Nullable Long ttlSeconds) {
-    leases.put(id, ttlSeconds);
+  /// @param lease null to delete it
+  public void putLease(long id, Meta.@Nullable Lease lease) {
+    leases.put(id, lease);
     bytes += CHANGE_OVERHEAD;
+  }
+
+  public void putLeaseTicks(long ticks) {
+    leaseTicks = ticks;
   }
 
   public void putLessorship(Lessorship now) {
@@ -204,6 +213,7 @@ public final class Memtable {
     while (changes.size() > size) {
       var change = changes.removeLast();
       bytes -= CHANGE_OVERHEAD + change.keyValue().length();
+      countedBytes -= change.version().countedBytes();
       detach(change);
       if (change.before() == null) {
         newest.remove(change.key());
@@ -217,6 +227,11 @@ public final class Memtable {
   /// Estimated heap use.
   public long bytes() {
     return bytes;
+  }
+
+  /// The sum of [Version#countedBytes] over its changes.
+  public long countedBytes() {
+    return countedBytes;
   }
 
   /// The last change of a key; null if there is none.
@@ -241,7 +256,7 @@ public final class Memtable {
     }
     newest.forEach((key, change) -> index(key, change, batch));
     nodes.forEach((id, node) -> Meta.putNode(batch, id, node));
-    leases.forEach((id, ttlSeconds) -> Meta.putLease(batch, id, ttlSeconds));
+    leases.forEach((id, lease) -> Meta.putLease(batch, id, lease));
     sessions.forEach((id, state) -> Meta.putSession(batch, id, state));
     answers.forEach((session, changed) ->
         changed.forEach((number, answer) -> Meta.putAnswer(batch, session, number, answer)));
@@ -260,6 +275,9 @@ public final class Memtable {
     }
     if (loadProgress != null) {
       Meta.putLoadProgress(batch, loadProgress);
+    }
+    if (leaseTicks > 0) {
+      Meta.putLeaseTicks(batch, leaseTicks);
     }
     if (featureLevel > 0) {
       Meta.putFeatureLevel(batch, featureLevel);

@@ -11,6 +11,7 @@ import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.request.KeySet;
+import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.spans.Spans;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class MemtableFlusher {
   private final Memtables memtables;
   private final LiveKeyCache cache;
   private final Spans spans;
+  private final SpaceAccount account;
   private final Supplier<Meta.Revisions> revisions;
   private final Consumer<Memtable> beforeFlush;
   private final Runnable afterFlush;
@@ -62,6 +64,9 @@ public final class MemtableFlusher {
   private int commands;
   private boolean dirty;
   private boolean flushRequested;
+
+  /// The counted size of the sealed memtable, until the storage worker gives it to the account.
+  private volatile long sealedBytes;
 
   /// Whether a command is being applied. An observer may request a flush meanwhile, but a memtable
   /// must not end within a command.
@@ -81,6 +86,7 @@ public final class MemtableFlusher {
       Memtables memtables,
       LiveKeyCache cache,
       Spans spans,
+      SpaceAccount account,
       Durable stored,
       Supplier<Meta.Revisions> revisions,
       Consumer<Memtable> beforeFlush,
@@ -91,6 +97,7 @@ public final class MemtableFlusher {
     this.memtables = memtables;
     this.cache = cache;
     this.spans = spans;
+    this.account = account;
     this.applied = stored.applied();
     this.kept = stored::metadata;
     this.begun = stored.appliedCommands();
@@ -133,6 +140,11 @@ public final class MemtableFlusher {
 
   public boolean isWithinEntry() {
     return begun > 0;
+  }
+
+  /// The counted size of the versions that the account does not have yet.
+  public long unflushedBytes() {
+    return memtables.active().countedBytes() + sealedBytes;
   }
 
   /// Whether the engine contains all memtables.
@@ -248,12 +260,14 @@ public final class MemtableFlusher {
     commands = 0;
     dirty = false;
     flushRequested = false;
+    sealedBytes = memtable.countedBytes();
     engine.run(
         storage,
-        to -> {
+        _ -> {
           memtable.addTo(batch);
           spans.beforeWrite(memtable.newest().values(), now.newest());
-          to.write(batch);
+          sealedBytes = 0;
+          account.write(batch, memtable.countedBytes());
           return number;
         },
         drained -> onFlushed(drained, betweenEntries));

@@ -26,7 +26,7 @@ import io.quorate.store.session.SessionState;
 /// | `META` | 02 | newest and compacted revision |
 /// | `META` | 03 | progress of deleting compacted versions |
 /// | `META` | 04, node id | a [NodeEntry] |
-/// | `META` | 05, lease id | TTL in seconds |
+/// | `META` | 05, lease id | a [Meta.Lease] |
 /// | `META` | 06 | the [Lessorship] |
 /// | `META` | 07, lease id, key | the live [Version] of a key attached to the lease |
 /// | `META` | 08, type, node id | an active [Alarm] |
@@ -40,6 +40,9 @@ import io.quorate.store.session.SessionState;
 /// | `META` | 10, key | a record about users and roles, see [StoredAuth] |
 /// | `META` | 11, number | a [PendingDelete]; the numbers begin at 0 and have no gap |
 /// | `META` | 12, number | a [Meta.ValueFile] |
+/// | `META` | 13 | the [Meta.LoadProgress] of a restored group |
+/// | `META` | 14 | the counted size of all versions; absent if they have to be counted |
+/// | `META` | 15 | the count of ticks for long leases; absent if it is 0 |
 ///
 /// Numbers are big-endian, so that they sort as bytes. Revision and position in the history are
 /// bitwise inverted, so that the newest superseded version comes first. Escaping puts FF after each
@@ -82,6 +85,8 @@ public final class Layout {
   static final Bytes META_VALUE_FILES = Bytes.of(new byte[] {18});
   static final Bytes META_VALUE_FILES_END = Bytes.of(new byte[] {19});
   static final Bytes META_LOAD_PROGRESS = META_VALUE_FILES_END;
+  static final Bytes META_COUNTED_BYTES = Bytes.of(new byte[] {20});
+  static final Bytes META_LEASE_TICKS = Bytes.of(new byte[] {21});
 
   private static final int NEWEST = 0;
   private static final int HISTORY = 1;

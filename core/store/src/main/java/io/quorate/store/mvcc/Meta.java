@@ -26,6 +26,7 @@ import io.quorate.store.session.StoredAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +117,24 @@ public final class Meta {
             in -> new ValueFile(in.count(), in.count()));
   }
 
+  /// @param start see [io.quorate.store.command.LeaseTime]. It is stored only if it is not 0
+  public record Lease(long ttlSeconds, long start) {
+    private static final Codec<Lease> CODEC =
+        Codec.of(
+            (lease, out) -> {
+              out.varint(lease.ttlSeconds);
+              if (lease.start > 0) {
+                out.varint(lease.start);
+              }
+            },
+            in -> new Lease(in.count(), in.remaining() == 0 ? 0 : in.count()));
+  }
+
   private Meta() {}
+
+  public static long leaseTicks(EngineView view) {
+    return read(view.get(Family.META, Layout.META_LEASE_TICKS), NUMBER_CODEC, 0L);
+  }
 
   public static Revisions revisions(EngineView view) {
     return read(view.get(Family.META, Layout.META_REVISIONS), Revisions.CODEC, Revisions.FIRST);
@@ -163,6 +181,12 @@ public final class Meta {
 
   public static long featureLevel(EngineView view) {
     return read(view.get(Family.META, Layout.META_FEATURE_LEVEL), NUMBER_CODEC, 0L);
+  }
+
+  /// The sum of [Version#countedBytes] over all versions; empty if it is not stored.
+  public static OptionalLong countedBytes(EngineView view) {
+    var stored = view.get(Family.META, Layout.META_COUNTED_BYTES);
+    return stored == null ? OptionalLong.empty() : OptionalLong.of(decode(stored, NUMBER_CODEC));
   }
 
   public static GroupDirectory groups(EngineView view) {
@@ -264,6 +288,12 @@ public final class Meta {
     }
   }
 
+  /// The store must have the level [FeatureLevel#ACCOUNTS]. An earlier version would write to it
+  /// without counting.
+  public static void putCountedBytes(Batch batch, long bytes) {
+    batch.put(Family.META, Layout.META_COUNTED_BYTES, NUMBER_CODEC.encode(bytes));
+  }
+
   public static void putApplied(Batch batch, Durable applied) {
     batch.put(Family.META, Layout.META_APPLIED, APPLIED_CODEC.encode(applied));
   }
@@ -276,17 +306,17 @@ public final class Meta {
     batch.put(Family.META, Layout.META_PURGE_PROGRESS, PurgeProgress.CODEC.encode(removed));
   }
 
-  public static void putLease(Batch batch, long id, @Nullable Long ttlSeconds) {
-    if (ttlSeconds == null) {
-      batch.remove(Family.META, Layout.lease(id));
-    } else {
-      batch.put(Family.META, Layout.lease(id), NUMBER_CODEC.encode(ttlSeconds));
-    }
+  /// @param lease null to delete it
+  public static void putLease(Batch batch, long id, @Nullable Lease lease) {
+    put(batch, Layout.lease(id), lease == null ? null : Lease.CODEC.encode(lease));
   }
 
-  /// The TTL of a stored lease, in seconds.
-  static long ttlSeconds(Bytes stored) {
-    return decode(stored, NUMBER_CODEC);
+  static Lease lease(Bytes stored) {
+    return decode(stored, Lease.CODEC);
+  }
+
+  public static void putLeaseTicks(Batch batch, long ticks) {
+    put(batch, Layout.META_LEASE_TICKS, ticks == 0 ? null : NUMBER_CODEC.encode(ticks));
   }
 
   public static void putLessorship(Batch batch, Lessorship lessorship) {

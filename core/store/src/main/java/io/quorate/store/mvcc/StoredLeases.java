@@ -27,7 +27,11 @@ public final class StoredLeases implements AutoCloseable {
 
   /// In seconds.
   public long ttlSeconds() {
-    return Meta.ttlSeconds(cursor.value());
+    return lease().ttlSeconds();
+  }
+
+  public Meta.Lease lease() {
+    return Meta.lease(cursor.value());
   }
 
   @Override

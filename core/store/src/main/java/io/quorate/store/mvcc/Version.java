@@ -14,6 +14,9 @@ import io.quorate.store.engine.EngineException;
 /// @param lease id of the attached lease, or 0
 /// @param size length of the encoded `mvccpb.KeyValue`, so that it is known before reading it
 public record Version(long mod, int sub, long create, long version, long lease, int size) {
+  /// What a version counts for its entries in the engine, beside its key and value.
+  public static final int OVERHEAD = 64;
+
   /// A version whose size is not known yet.
   public Version(long mod, int sub, long create, long version, long lease) {
     this(mod, sub, create, version, lease, 0);
@@ -29,6 +32,11 @@ public record Version(long mod, int sub, long create, long version, long lease, 
 
   public Version withoutLease() {
     return lease == 0 ? this : new Version(mod, sub, create, version, 0);
+  }
+
+  /// What the version adds to the size of its group.
+  public long countedBytes() {
+    return (long) size + OVERHEAD;
   }
 
   public boolean isDelete() {

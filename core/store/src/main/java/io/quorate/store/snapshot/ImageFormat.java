@@ -21,11 +21,11 @@ import java.util.List;
 /// previous piece and the rest of this one, so that pieces fit together in one order only. Then
 /// come a byte that marks the last piece, and the content.
 ///
-/// The content of all pieces, joined: the [Head]; each lease as 02, id, TTL; each session as 03,
-/// id, state; each stored answer as 04, session, number, answer; each transaction across groups as
-/// 05, record; each record about users and roles as 06, key, value; each change as 01, revision,
-/// position, encoded `mvccpb.KeyValue`; finally 00 and the number of changes. The keys attached to
-/// a lease follow from the changes. No item is split between pieces.
+/// The content of all pieces, joined: the [Head]; each lease as 02, id, TTL, or as 07, id, TTL,
+/// start; each session as 03, id, state; each stored answer as 04, session, number, answer; each
+/// transaction across groups as 05, record; each record about users and roles as 06, key, value;
+/// each change as 01, revision, position, encoded `mvccpb.KeyValue`; finally 00 and the number of
+/// changes. The keys attached to a lease follow from the changes. No item is split between pieces.
 final class ImageFormat {
   static final int VERSION = 1;
 
@@ -40,6 +40,7 @@ final class ImageFormat {
   static final int ANSWER = 4;
   static final int TRANSACTION = 5;
   static final int AUTH = 6;
+  static final int STARTED_LEASE = 7;
 
   /// The start of an image.
   ///
@@ -54,7 +55,8 @@ final class ImageFormat {
       long featureLevel,
       GroupDirectory groups,
       ClusterPlan plan,
-      Meta.LoadProgress loadProgress) {
+      Meta.LoadProgress loadProgress,
+      long leaseTicks) {
     static final Codec<Head> CODEC =
         new Codec<>() {
           @Override
@@ -77,6 +79,9 @@ final class ImageFormat {
             }
             if (FeatureLevel.HOMES.isReachedAt(head.featureLevel)) {
               Meta.LoadProgress.CODEC.write(head.loadProgress, out);
+            }
+            if (FeatureLevel.LEASE_TICKS.isReachedAt(head.featureLevel)) {
+              out.varint(head.leaseTicks);
             }
           }
 
@@ -110,7 +115,8 @@ final class ImageFormat {
                     : ClusterPlan.NONE,
                 FeatureLevel.HOMES.isReachedAt(level)
                     ? Meta.LoadProgress.CODEC.read(in)
-                    : Meta.LoadProgress.NOTHING);
+                    : Meta.LoadProgress.NOTHING,
+                FeatureLevel.LEASE_TICKS.isReachedAt(level) ? in.count() : 0);
           }
         };
   }

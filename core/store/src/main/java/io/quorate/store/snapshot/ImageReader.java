@@ -5,6 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.store.commit.TransactionRecord;
 import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.StoredSessions;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.session.SessionState;
@@ -17,6 +18,11 @@ final class ImageReader {
   /// Receives the content of an image.
   interface Sink extends StoredSessions.Sink {
     void lease(long id, long ttlSeconds);
+
+    /// Receives a lease that has a start.
+    default void lease(long id, Meta.Lease lease) {
+      lease(id, lease.ttlSeconds());
+    }
 
     void transaction(TransactionRecord record);
 
@@ -119,6 +125,8 @@ final class ImageReader {
     switch (kind) {
       case ImageFormat.CHANGE -> change(in, newest);
       case ImageFormat.LEASE -> content.lease(in.u64(), in.count());
+      case ImageFormat.STARTED_LEASE ->
+          content.lease(in.u64(), new Meta.Lease(in.count(), in.count()));
       case ImageFormat.SESSION -> content.session(in.u64(), SessionState.CODEC.read(in));
       case ImageFormat.ANSWER -> content.answer(in.u64(), in.count(), StoredAnswer.CODEC.read(in));
       case ImageFormat.TRANSACTION -> content.transaction(TransactionRecord.CODEC.read(in));

@@ -54,7 +54,8 @@ public final class StoreImage implements Image {
             Meta.featureLevel(snapshot),
             Meta.groups(snapshot),
             Meta.plan(snapshot),
-            Meta.loadProgress(snapshot));
+            Meta.loadProgress(snapshot),
+            Meta.leaseTicks(snapshot));
     require(
         head.at().appliedCommands() == 0, "the engine contains a part of an entry: %s", head.at());
     this.leases = new StoredLeases(snapshot);
@@ -128,9 +129,13 @@ public final class StoreImage implements Image {
 
   private void addItem(WireWriter out) {
     if (leases.next()) {
-      out.u8(ImageFormat.LEASE);
+      var lease = leases.lease();
+      out.u8(lease.start() == 0 ? ImageFormat.LEASE : ImageFormat.STARTED_LEASE);
       out.u64(leases.id());
-      out.varint(leases.ttlSeconds());
+      out.varint(lease.ttlSeconds());
+      if (lease.start() > 0) {
+        out.varint(lease.start());
+      }
     } else if (sessions.next()) {
       sessions.pass(new SessionWriter(out));
     } else if (transactions.next()) {

@@ -56,7 +56,7 @@ public final class StoreImport {
     return new Sink() {
       @Override
       public void lease(long id, long ttlSeconds) {
-        changes.putLease(id, ttlSeconds);
+        changes.putLease(id, new Meta.Lease(ttlSeconds, 0));
         writeIfLarge();
       }
 

@@ -18,6 +18,7 @@ import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.MachineHead;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.StoredLeases;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome.Settled;
 import io.quorate.store.session.SessionState;
@@ -39,6 +40,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   private @Nullable Engine engine;
   private final ImageReader pieces = new ImageReader(this);
   private Memtable changes = new Memtable();
+  private long countedBytes;
 
   public StoreInstallation(
       Engines engines,
@@ -94,7 +96,12 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   @Override
   public void lease(long id, long ttlSeconds) {
-    changes.putLease(id, ttlSeconds);
+    lease(id, new Meta.Lease(ttlSeconds, 0));
+  }
+
+  @Override
+  public void lease(long id, Meta.Lease lease) {
+    changes.putLease(id, lease);
   }
 
   @Override
@@ -120,6 +127,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   @Override
   public void change(Version version, Bytes key, Bytes keyValue) {
     changes.add(version, keyValue, superseded(key, version));
+    countedBytes += version.countedBytes();
   }
 
   /// The live version of a key before this change; null if the change created the key.
@@ -135,6 +143,7 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     var batch = new Batch();
     Meta.putApplied(batch, head.at());
     Meta.putLessorship(batch, head.lessorship());
+    Meta.putLeaseTicks(batch, head.leaseTicks());
     Meta.putOrigin(batch, head.origin());
     Meta.putFeatureLevel(batch, head.featureLevel());
     putGroups(batch, head.groups());
@@ -142,6 +151,9 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     head.nodes().forEach(node -> Meta.putNode(batch, node.id(), node));
     Meta.putPlan(batch, head.plan());
     Meta.putLoadProgress(batch, head.loadProgress());
+    if (FeatureLevel.ACCOUNTS.isReachedAt(head.featureLevel())) {
+      Meta.putCountedBytes(batch, countedBytes);
+    }
     finish(head, head.revisions(), batch);
     return head.at();
   }
@@ -169,12 +181,24 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
     var head = pieces.end();
     var batch = new Batch();
     Meta.putOrigin(batch, origin);
+    restartLeases(batch);
     boolean hasPolicy = RestoredPolicy.fromSnapshot(engine(), groups::exists);
     // Earlier versions must not open a store with users, value files, or a directory of groups.
     boolean needsLevel = hasPolicy || usesValueFiles() || !groups.equals(GroupDirectory.EMPTY);
     Meta.putFeatureLevel(batch, needsLevel ? head.featureLevel() : 0);
     putGroups(batch, groups);
     finish(head, revisions, batch);
+  }
+
+  /// Renewals after the snapshot are lost, so each lease gets its full TTL.
+  private void restartLeases(Batch batch) {
+    try (var leases = new StoredLeases(engine())) {
+      while (leases.next()) {
+        if (leases.lease().start() > 0) {
+          Meta.putLease(batch, leases.id(), new Meta.Lease(leases.ttlSeconds(), 0));
+        }
+      }
+    }
   }
 
   private static void putGroups(Batch batch, GroupDirectory groups) {

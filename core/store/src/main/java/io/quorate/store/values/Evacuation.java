@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the live values of a file to the newest one, in steps. After a crash, it starts again and
+/// Copies the live values of a file to another one, in steps. After a crash, it starts again and
 /// finds the copied values dead.
 ///
 /// It walks over the file's records. If a damaged length ends that walk, it searches all of `REV`
@@ -50,7 +50,7 @@ final class Evacuation {
     }
     if (!live.isEmpty()) {
       var batch = new Batch();
-      files.append(live, batch);
+      files.append(ValueFiles.Tail.EVACUATED, live, batch);
       files.release(pointers, batch);
       engine.write(batch);
       live.clear();

@@ -1,53 +1,84 @@
 package io.quorate.store.values;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
+import java.util.Set;
 
 /// Keeps a file until all reads that may have a pointer to it have ended.
 ///
-/// Each read pins the current *generation*. Unused files are attached to that generation, and a new
-/// one begins. They may be deleted when it and all earlier ones have no reads.
+/// A read can have pointers only to files that were live at its start or later. A read of a fixed
+/// state has none to files that were created later, so it keeps at most what the store had then.
 final class Pins {
-  /// The reads that began between two calls of [#retire].
-  final class Generation {
-    private int reads;
-    private List<Long> files = List.of();
+  /// A read that is under way.
+  final class Pin {
+    /// How many retirements came before it.
+    private final long begunAt;
+
+    private long lastFile = Long.MAX_VALUE;
+
+    private Pin(long begunAt) {
+      this.begunAt = begunAt;
+    }
+
+    /// The read has fixed its state, which points to no file with a higher number.
+    void limitTo(long file) {
+      synchronized (Pins.this) {
+        lastFile = file;
+      }
+    }
 
     void unpin() {
       synchronized (Pins.this) {
-        reads--;
+        pins.remove(this);
+        mayHaveFreeFiles |= begunAt < retirements && !retired.isEmpty();
       }
     }
   }
 
-  private final Queue<Generation> ended = new ArrayDeque<>();
-  private Generation current = new Generation();
+  /// @param retiredAt how many retirements came before its own
+  private record Retired(long file, long bytes, long retiredAt) {}
+
+  private final Set<Pin> pins = new LinkedHashSet<>();
+  private final List<Retired> retired = new ArrayList<>();
+  private long retirements;
+  private boolean mayHaveFreeFiles;
 
   /// Called on any thread, before a pointer is read.
-  synchronized Generation pin() {
-    current.reads++;
-    return current;
+  synchronized Pin pin() {
+    var pin = new Pin(retirements);
+    pins.add(pin);
+    return pin;
   }
 
-  /// @param files no read that begins from now on finds a pointer to them
-  synchronized void retire(List<Long> files) {
-    current.files = files;
-    ended.add(current);
-    current = new Generation();
+  /// @param files their lengths by number. No read that begins from now on finds a pointer to them
+  synchronized void retire(Map<Long, Long> files) {
+    files.forEach((file, bytes) -> retired.add(new Retired(file, bytes, retirements)));
+    retirements++;
+    mayHaveFreeFiles = true;
   }
 
-  synchronized boolean hasFreeFiles() {
-    return !ended.isEmpty() && ended.element().reads == 0;
+  /// Whether [#takeFreeFiles] is worth a call.
+  synchronized boolean mayHaveFreeFiles() {
+    return mayHaveFreeFiles;
   }
 
   /// Hands over the files that no read needs any longer.
   synchronized List<Long> takeFreeFiles() {
-    var free = new ArrayList<Long>();
-    while (hasFreeFiles()) {
-      free.addAll(ended.remove().files);
-    }
-    return free;
+    mayHaveFreeFiles = false;
+    var free = retired.stream().filter(this::isFree).toList();
+    retired.removeAll(free);
+    return free.stream().map(Retired::file).toList();
+  }
+
+  private boolean isFree(Retired file) {
+    return pins.stream()
+        .noneMatch(pin -> pin.begunAt <= file.retiredAt && file.file <= pin.lastFile);
+  }
+
+  /// The length of the retired files.
+  synchronized long heldBytes() {
+    return retired.stream().mapToLong(Retired::bytes).sum();
   }
 }

@@ -62,7 +62,7 @@ final class Sweep {
     }
     if (!values.isEmpty()) {
       var batch = new Batch();
-      files.append(values, batch);
+      files.append(ValueFiles.Tail.WRITTEN, values, batch);
       engine.write(batch);
     }
     return bytes;

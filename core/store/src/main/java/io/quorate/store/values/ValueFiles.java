@@ -13,11 +13,12 @@ import io.quorate.store.engine.Folder;
 import io.quorate.store.mvcc.Layout;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.ValueFile;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,14 +29,21 @@ final class ValueFiles {
   private static final String SUFFIX = ".values";
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})" + Pattern.quote(SUFFIX));
 
-  /// A file is evacuated when this fraction of it is dead. Dead values count for the quota.
+  /// A file is evacuated when this fraction of it is dead.
   private static final int DEAD_PART = 4;
 
-  /// The newest file must also have this fraction of its full length.
-  private static final int NEWEST_PART = 8;
+  /// A file that is still growing must also have this fraction of its full length.
+  private static final int TAIL_PART = 8;
 
   /// A value with its key in `REV`.
   record Value(Bytes key, Bytes bytes) {}
+
+  /// The files that grow. Values that have outlived a file tend to stay. Among new values, each
+  /// evacuation would copy them again.
+  enum Tail {
+    WRITTEN,
+    EVACUATED
+  }
 
   private final Folder folder;
   private final long fileBytes;
@@ -47,11 +55,13 @@ final class ValueFiles {
 
   private final TreeSet<Long> due = new TreeSet<>();
 
-  /// Files without live values. The durable state may still point to them.
-  private final List<Long> unused = new ArrayList<>();
+  /// The lengths of the files without live values. The durable state may still point to them.
+  private final Map<Long, Long> unused = new TreeMap<>();
 
-  /// The file for the next append, which may not exist yet.
-  private long newest;
+  private final Map<Tail, Long> tails = new EnumMap<>(Tail.class);
+
+  /// The highest number of a file.
+  private volatile long last;
 
   private volatile long bytes;
   private volatile long liveBytes;
@@ -69,17 +79,24 @@ final class ValueFiles {
         present.add(Long.parseLong(match.group(1)));
       }
     }
-    newest = present.isEmpty() ? 1 : present.last() + 1;
-    files.forEach((number, file) -> {
-      if (!present.remove(number)) {
-        throw damage(number, "is missing");
-      } else if (folder.length(nameOf(number)) < file.length()) {
-        throw damage(number, "is shorter than %s bytes".formatted(file.length()));
-      }
-      count(number, ValueFile.EMPTY, file);
-    });
-    unused.addAll(present);
+    last = present.isEmpty() ? 0 : present.last();
+    files.replaceAll((number, stored) -> found(number, stored, present));
+    files.forEach((number, file) -> count(number, ValueFile.EMPTY, file));
+    present.removeAll(files.keySet());
+    present.forEach(number -> unused.put(number, folder.length(nameOf(number))));
     publish();
+  }
+
+  /// After a crash, a file may be longer than the engine has recorded. The rest is dead.
+  private ValueFile found(long number, ValueFile stored, Set<Long> present) {
+    if (!present.contains(number)) {
+      throw damage(number, "is missing");
+    }
+    long length = folder.length(nameOf(number));
+    if (length < stored.length()) {
+      throw damage(number, "is shorter than %s bytes".formatted(stored.length()));
+    }
+    return new ValueFile(length, stored.live());
   }
 
   private EngineException damage(long number, String what) {
@@ -98,27 +115,33 @@ final class ValueFiles {
   }
 
   /// Appends values durably, and adds their pointers to a batch.
-  void append(List<Value> values, Batch batch) {
+  void append(Tail tail, List<Value> values, Batch batch) {
     if (values.isEmpty()) {
       return;
     }
-    var file = files.getOrDefault(newest, ValueFile.EMPTY);
+    long number = tails.computeIfAbsent(tail, _ -> nextNumber());
+    var file = files.getOrDefault(number, ValueFile.EMPTY);
     var out =
         new WireWriter(values.stream().mapToInt(each -> Records.HEAD + each.bytes.length()).sum());
     for (var value : values) {
       require(value.key.length() == Layout.REVISION_LENGTH, "%s is no revision", value.key);
       var pointer =
-          new Pointer(newest, file.length() + out.length(), Records.HEAD + value.bytes.length());
+          new Pointer(number, file.length() + out.length(), Records.HEAD + value.bytes.length());
       Records.write(value.key, value.bytes, out);
       cache.put(value.key, pointer);
       batch.put(Family.REV, value.key, pointer.encode());
     }
-    folder.append(nameOf(newest), file.length(), Bytes.of(out.array(), 0, out.length()));
-    long number = newest;
+    folder.append(nameOf(number), file.length(), Bytes.of(out.array(), 0, out.length()));
     if (file.length() + out.length() >= fileBytes) {
-      newest++;
+      seal(number);
     }
     set(number, new ValueFile(file.length() + out.length(), file.live() + out.length()), batch);
+  }
+
+  private long nextNumber() {
+    long number = last + 1;
+    last = number;
+    return number;
   }
 
   /// Notes that a batch removes or replaces these pointers.
@@ -141,7 +164,7 @@ final class ValueFiles {
     } else {
       seal(number);
       files.remove(number);
-      unused.add(number);
+      unused.put(number, now.length());
       Meta.putValueFile(batch, number, null);
       count(number, before, ValueFile.EMPTY);
     }
@@ -154,7 +177,7 @@ final class ValueFiles {
     bytes = allBefore + now.length() - before.length();
     liveBytes = liveBefore + now.live() - before.live();
     if (now.length() - now.live() > now.length() / DEAD_PART
-        && (number != newest || now.length() >= fileBytes / NEWEST_PART)) {
+        && (!tails.containsValue(number) || now.length() >= fileBytes / TAIL_PART)) {
       due.add(number);
     } else {
       due.remove(number);
@@ -163,7 +186,12 @@ final class ValueFiles {
 
   /// Ends the appends to a file.
   void seal(long number) {
-    newest = Math.max(newest, number + 1);
+    tails.values().remove(number);
+  }
+
+  /// The highest number of a file. Any thread may ask.
+  long last() {
+    return last;
   }
 
   boolean isEmpty() {
@@ -197,9 +225,13 @@ final class ValueFiles {
     return !unused.isEmpty();
   }
 
-  /// Hands over the files without live values.
-  List<Long> takeUnused() {
-    var taken = List.copyOf(unused);
+  long unusedBytes() {
+    return unused.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// Hands over the files without live values: their lengths by number.
+  Map<Long, Long> takeUnused() {
+    var taken = new TreeMap<>(unused);
     unused.clear();
     return taken;
   }

@@ -6,6 +6,7 @@ import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Folder;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.values.ValueFiles.Tail;
 import io.quorate.store.values.ValueFiles.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class ValueLog extends ValueView implements Engine {
       }
     }
     if (isAppended) {
-      files.append(large, written);
+      files.append(Tail.WRITTEN, large, written);
     } else if (!large.isEmpty()) {
       firstUnswept = firstUnswept == null ? large.getFirst().key() : firstUnswept;
       unsweptBytes += bytes;
@@ -148,7 +149,7 @@ public final class ValueLog extends ValueView implements Engine {
 
   @Override
   public boolean needsTidying() {
-    return hasWork || pins.hasFreeFiles();
+    return hasWork || pins.mayHaveFreeFiles();
   }
 
   /// Evacuations and sweeps both take a step, so that neither starves the other.
@@ -210,7 +211,7 @@ public final class ValueLog extends ValueView implements Engine {
             files,
             sizes,
             from,
-            () -> maxBytes == Long.MAX_VALUE || bytesOnDisk() < maxBytes);
+            () -> maxBytes == Long.MAX_VALUE || diskUse().live() < maxBytes);
     firstUnswept = null;
     unsweptBytes = 0;
   }
@@ -258,17 +259,19 @@ public final class ValueLog extends ValueView implements Engine {
 
   @Override
   public long bytesOnDisk() {
-    return Math.max(0, engine.bytesOnDisk() - bytesCountedTwice()) + files.bytes();
+    return diskUse().all();
+  }
+
+  @Override
+  public DiskUse diskUse() {
+    long inner = Math.max(0, engine.bytesOnDisk() - bytesCountedTwice());
+    long held = pins.heldBytes() + files.unusedBytes();
+    return new DiskUse(inner + files.bytes() + held, held, inner + files.liveBytes());
   }
 
   /// A write buffer keeps a moved value until its flush, which drops it.
   private long bytesCountedTwice() {
     return sweptBytes == 0 ? 0 : Math.min(sweptBytes, engine.bytesUnflushed());
-  }
-
-  @Override
-  public long bytesInUse() {
-    return Math.max(0, engine.bytesInUse() - bytesCountedTwice()) + files.liveBytes();
   }
 
   @Override

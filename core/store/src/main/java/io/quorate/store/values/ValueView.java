@@ -80,8 +80,13 @@ class ValueView implements EngineView {
     return family == Family.REV ? new ValueCursor(from, to) : view.cursor(family, from, to);
   }
 
+  /// No file with a higher number has a value of this view.
+  long lastFile() {
+    return sources.files.last();
+  }
+
   private final class ValueCursor implements Cursor {
-    private final Pins.Generation pinned = sources.pins.pin();
+    private final Pins.Pin pinned = sources.pins.pin();
     private final Cursor cursor;
     private boolean isClosed;
 
@@ -90,6 +95,7 @@ class ValueView implements EngineView {
 
     ValueCursor(Bytes from, @Nullable Bytes to) {
       cursor = view.cursor(Family.REV, from, to);
+      pinned.limitTo(lastFile());
     }
 
     @Override
@@ -136,15 +142,23 @@ class ValueView implements EngineView {
 
   /// A snapshot, which pins its files until it is closed.
   static final class OfSnapshot extends ValueView implements Engine.Snapshot {
-    private final Pins.Generation pinned;
+    private final Pins.Pin pinned;
+    private final long lastFile;
     private final Engine.Snapshot snapshot;
     private boolean isClosed;
 
     /// @param pinned before the snapshot was taken
-    OfSnapshot(Pins.Generation pinned, Engine.Snapshot snapshot, Sources sources) {
+    OfSnapshot(Pins.Pin pinned, Engine.Snapshot snapshot, Sources sources) {
       super(snapshot, sources);
       this.pinned = pinned;
       this.snapshot = snapshot;
+      this.lastFile = sources.files.last();
+      pinned.limitTo(lastFile);
+    }
+
+    @Override
+    long lastFile() {
+      return lastFile;
     }
 
     @Override

@@ -8,9 +8,9 @@
 ///
 /// | event | what happens |
 /// | --- | --- |
-/// | a batch has many large values | They are appended to the newest file. |
+/// | a batch has many large values | They are appended to a file. |
 /// | a batch has few | They go to the inner engine, which spares the batch an fsync. [Sweep] moves them once there are enough. |
-/// | a quarter of a file is dead | [Evacuation] copies its live values to the newest file. |
+/// | a quarter of a file is dead | [Evacuation] copies its live values to a file apart from new values. |
 /// | a file has no live value | It is deleted. |
 ///
 /// **Safety**
@@ -26,8 +26,8 @@
 /// **Format**
 ///
 /// A file is named `NUMBER.values`, and consists of [Records]. The family `META` lists the files,
-/// each with its length and its live bytes. A file is never appended to after a restart, so the
-/// bytes of a torn append stay unused.
+/// each with its length and its live bytes. A file is never appended to after a restart. Bytes
+/// beyond its recorded length are dead.
 @NullMarked
 package io.quorate.store.values;
 

@@ -149,7 +149,7 @@ class PendingDeletesTest {
     reads.add(
         to -> in.store.leaseKeys(LEASE, new KeySet(List.of(KeyRange.ALL)), () -> false, to::add));
     reads.add(to -> in.store.hash(0, (HashOutcome hash) -> to.add(hash)));
-    reads.add(to -> in.store.hashAll(to::add));
+    reads.add(to -> in.store.hashAll(() -> false, to::add));
     reads.add(to ->
         in.store.history(
             1,

@@ -263,14 +263,14 @@ public abstract class EngineSuite {
 
   @Test
   void sizeGrowsWithTheContent() {
-    long before = engine.bytesInUse();
+    long before = engine.diskUse().live();
     for (int i = 0; i < 1000; i++) {
       put(Family.REV, bytes(i >> 8, i), Bytes.of(new byte[1000]));
     }
     engine.sync();
 
     assertThat(engine.bytesOnDisk()).isGreaterThan(0);
-    assertThat(engine.bytesInUse()).isGreaterThan(before);
+    assertThat(engine.diskUse().live()).isGreaterThan(before);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
+import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -166,5 +167,18 @@ class HashTest {
       store.storage.handOver();
     }
     assertThat(hashes).hasSizeGreaterThan(2).containsOnly(hash(0));
+  }
+
+  @Test
+  void hashesEndWhenTheirCallerLeaves() {
+    var harness = new StoreHarness();
+    harness.fill("key", 100);
+    var outcomes = new ArrayList<Object>();
+
+    harness.store.hash(0, () -> true, outcomes::add);
+    harness.store.hashAll(() -> true, outcomes::add);
+    harness.settle();
+
+    assertThat(outcomes).hasExactlyElementsOfTypes(HashOutcome.Failed.class, Outcome.Failed.class);
   }
 }

@@ -165,7 +165,7 @@ class ValueLogTest {
     assertThat(Pointer.in(inner.get(Family.REV, key(3))))
         .isEqualTo(new Pointer(1, 3 * RECORD, RECORD));
     assertThat(read(log)).hasSize(10);
-    assertThat(log.bytesInUse()).isEqualTo(inner.bytesInUse() + 10 * RECORD);
+    assertThat(log.diskUse().live()).isEqualTo(inner.diskUse().live() + 10 * RECORD);
   }
 
   @Test
@@ -406,5 +406,37 @@ class ValueLogTest {
       open();
       assertThat(read(log)).hasSize(30);
     }
+  }
+
+  @Test
+  void snapshotKeepsNoFileThatWasWrittenLater() {
+    openAt(FeatureLevel.VALUE_FILES);
+    put(0, 20);
+    try (var snapshot = log.snapshot();
+        var _ = snapshot.cursor(Family.REV, Bytes.EMPTY, null)) {
+      for (int from = 20; from < 200; from += 20) {
+        put(from, from + 20);
+        remove(from + 20, _ -> true);
+        tidy();
+      }
+
+      assertThat(inner.folder().list()).containsExactly("1.values");
+      assertThat(log.diskUse().held()).isEqualTo(20 * RECORD);
+      assertThat(read(snapshot)).hasSize(20);
+    }
+  }
+
+  @Test
+  void valuesThatACrashHasCutOffAreFreed() {
+    openAt(FeatureLevel.VALUE_FILES);
+    put(0, 5);
+    log.sync();
+    inner.folder().append("1.values", 5 * RECORD, Bytes.of(new byte[5 * RECORD]));
+
+    open();
+    tidy();
+
+    assertThat(fileBytes()).isEqualTo(5 * RECORD);
+    assertThat(read(log)).hasSize(5);
   }
 }

@@ -48,7 +48,10 @@ public final class GrpcTransport implements Transport {
   private final TlsFailures tlsFailures = new TlsFailures();
 
   /// @param lookups resolves host names, and reads files
-  /// @param tls null if no endpoint can use TLS
+  /// @param tls null if no endpoint can use TLS The connections so far to each name that gRPC does
+  ///   not resolve. Its addresses take turns.
+  private final Map<String, Integer> turns = new ConcurrentHashMap<>();
+
   public GrpcTransport(NettyLoop loop, Executor lookups, @Nullable Tls tls) {
     this.tls = tls;
     this.loop = loop;
@@ -141,7 +144,9 @@ public final class GrpcTransport implements Transport {
       int colon = name.lastIndexOf(':');
       try {
         var host = name.substring(0, colon);
-        var ip = InetAddress.getByName(host).getHostAddress();
+        var all = InetAddress.getAllByName(host);
+        var ip =
+            all[Math.floorMod(turns.merge(host, 1, Integer::sum) - 1, all.length)].getHostAddress();
         var literal = (ip.contains(":") ? "[" + ip + "]" : ip) + name.substring(colon);
         // TLS verifies the authority. It has no port, which gRPC would take as part of such a name.
         loop.execute(() ->

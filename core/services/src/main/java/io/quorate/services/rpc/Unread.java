@@ -1,16 +1,26 @@
-package io.quorate.server.rpc;
+package io.quorate.services.rpc;
+
+import static io.quorate.base.InvariantException.require;
 
 import io.quorate.store.auth.User;
-import java.util.HashMap;
+import io.quorate.store.request.Code;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
-/// Limits the memory of responses that clients have not read. They are in direct memory. Used only
-/// on the node's loop.
+/// The one account of a node for responses that clients have not read: of gRPC and JSON, local and
+/// forwarded. Used only on the node's loop.
 ///
 /// The owner of a group gets no more than stays free for the others. `home` is as in [User#home].
-final class Unread {
+public final class Unread {
+  /// The error of a response that [#add] has refused.
+  public static final RpcError TOO_MUCH =
+      new RpcError(
+          Code.RESOURCE_EXHAUSTED.number(),
+          "quorate: too many large responses are unread; if this request wrote something, the write"
+              + " took effect");
+
   /// Smaller responses are always sent, because the number of requests limits them.
   private static final int SMALL = 64 << 10;
 
@@ -20,19 +30,19 @@ final class Unread {
   private static final int LEAST_PER_STREAM = 16 << 10;
 
   /// The streams that wait to send more.
-  interface Waiter {
+  public interface Waiter {
     void roomAgain();
   }
 
   private final long limit;
   private final Executor later;
   private final Map<Waiter, Integer> waiting = new LinkedHashMap<>();
-  private final Map<Integer, Long> bytesOfHomes = new HashMap<>();
+  private final Map<Integer, Long> bytesOfHomes = new TreeMap<>();
   private long bytes;
 
   /// @param limit number of unread bytes from which large responses are refused
   /// @param later runs tasks on the loop after the current call
-  Unread(long limit, Executor later) {
+  public Unread(long limit, Executor later) {
     this.limit = limit;
     this.later = later;
   }
@@ -40,7 +50,7 @@ final class Unread {
   /// Counts a response before it is sent.
   ///
   /// @return false if the response must be refused because the limit is reached
-  boolean add(int home, int length) {
+  public boolean add(int home, int length) {
     long own = bytesOf(home);
     if ((length > SMALL && bytes + length > limit)
         || (own > SMALL && own + length > limit - bytes - length)) {
@@ -51,12 +61,12 @@ final class Unread {
   }
 
   /// Counts a part of a response. It is always sent: producers must check [#isFull] first.
-  void addPart(int home, int length) {
+  public void addPart(int home, long length) {
     change(home, length);
   }
 
   /// A client has read a response or has disconnected.
-  void remove(int home, long length) {
+  public void remove(int home, long length) {
     change(home, -length);
     if (length > 0 && bytes <= limit && !waiting.isEmpty()) {
       var ready =
@@ -71,34 +81,44 @@ final class Unread {
     }
   }
 
+  public long limit() {
+    return limit;
+  }
+
+  /// The size of all unread responses.
+  public long bytes() {
+    return bytes;
+  }
+
   private long bytesOf(int home) {
     return home == User.NO_HOME ? 0 : bytesOfHomes.getOrDefault(home, 0L);
   }
 
   private void change(int home, long by) {
     bytes += by;
+    require(bytes >= 0, "the account of unread responses is at %s bytes", bytes);
     if (home != User.NO_HOME && bytesOfHomes.merge(home, by, Long::sum) == 0) {
       bytesOfHomes.remove(home);
     }
   }
 
   /// Whether the limit is reached, so that no large response may be produced.
-  boolean isFull(int home) {
+  public boolean isFull(int home) {
     return bytes + bytesOf(home) > limit;
   }
 
   /// Runs a callback on the loop when there is room again. Must be called only while it is full.
-  void await(int home, Waiter waiter) {
+  public void await(int home, Waiter waiter) {
     waiting.put(waiter, home);
   }
 
-  void forget(Waiter waiter) {
+  public void forget(Waiter waiter) {
     waiting.remove(waiter);
   }
 
   /// The number of unread bytes up to which a stream's client keeps up: half of the limit divided
   /// by the number of streams, with a minimum.
-  int perStream(int streams) {
+  public int perStream(int streams) {
     return Math.clamp(limit / 2 / (streams + 1), LEAST_PER_STREAM, MOST_PER_STREAM);
   }
 }

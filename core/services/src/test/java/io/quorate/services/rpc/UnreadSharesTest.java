@@ -1,4 +1,4 @@
-package io.quorate.server.rpc;
+package io.quorate.services.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

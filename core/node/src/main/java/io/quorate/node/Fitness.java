@@ -1,0 +1,32 @@
+package io.quorate.node;
+
+import org.jspecify.annotations.Nullable;
+
+/// Whether a replica is fit to serve. Readiness, status, routing, forwarding and streams all ask
+/// [Group#fitness]. An unfit replica refuses new calls that need its leader, without effect.
+public enum Fitness {
+  FIT,
+
+  /// Its journal or storage has not answered for seconds, although those of a quorum do.
+  DISK_HANGS,
+
+  /// It has known no leader for longer than an election takes. Its state can still be read.
+  NO_QUORUM,
+
+  /// It has lacked decided entries for seconds, and waits for them or for an image.
+  BEHIND,
+
+  /// It has left its group, or some node knows that the group is deleted. This is final.
+  GONE;
+
+  /// The failure of a call that needs the leader; null for a replica that is fit.
+  public @Nullable CallFailure refusal() {
+    return switch (this) {
+      case FIT -> null;
+      case DISK_HANGS -> CallFailure.DISK_HANGS;
+      case NO_QUORUM -> CallFailure.NO_QUORUM;
+      case BEHIND -> CallFailure.BEHIND;
+      case GONE -> CallFailure.NO_REPLICA;
+    };
+  }
+}

@@ -1,0 +1,76 @@
+package io.quorate.node;
+
+import io.quorate.replica.Replica;
+
+/// Decides the [Fitness] of one replica. A short stall changes nothing, because clients that go
+/// elsewhere lose their streams and their places in queues.
+final class FitnessJudge {
+  /// Election timeouts after which a disk counts as hanging. Leadership moves after one.
+  static final int HANG_TIMEOUTS = 3;
+
+  /// Election timeouts within which a quorum elects a leader.
+  private static final int LEADERLESS_TIMEOUTS = 4;
+
+  private static final int BEHIND_TIMEOUTS = 2;
+
+  private final Replica<?> replica;
+  private final long timeoutNanos;
+
+  private Fitness fitness = Fitness.FIT;
+  private boolean hasLookedBefore;
+  private long lastLedAt;
+  private long lastSlowAt;
+
+  FitnessJudge(Replica<?> replica, long electionTimeoutNanos) {
+    this.replica = replica;
+    this.timeoutNanos = electionTimeoutNanos;
+  }
+
+  Fitness fitness() {
+    return fitness;
+  }
+
+  /// @return whether the fitness has changed
+  boolean markGone() {
+    return become(Fitness.GONE);
+  }
+
+  /// A leader was known until now, also if the replica has slept.
+  void onLed(long now) {
+    lastLedAt = now;
+  }
+
+  /// @return whether the fitness has changed
+  boolean look(long now, boolean isLed) {
+    if (isLed || !hasLookedBefore) {
+      hasLookedBefore = true;
+      lastLedAt = now;
+    }
+    boolean isBehind = replica.behindNanos(now) > BEHIND_TIMEOUTS * timeoutNanos;
+    if (fitness == Fitness.GONE) {
+      return false;
+    } else if (hangs(now)) {
+      return become(Fitness.DISK_HANGS);
+    } else if (now - lastLedAt > LEADERLESS_TIMEOUTS * timeoutNanos) {
+      return become(Fitness.NO_QUORUM);
+    }
+    return become(isBehind ? Fitness.BEHIND : Fitness.FIT);
+  }
+
+  /// A disk that has hung must be fast for a while. One that takes seconds for each flush would
+  /// otherwise count as sound at the start of each.
+  private boolean hangs(long now) {
+    if (replica.diskDelayNanos(now) > timeoutNanos / 2) {
+      lastSlowAt = now;
+    }
+    return fitness == Fitness.DISK_HANGS
+        ? now - lastSlowAt < timeoutNanos
+        : replica.hasHungFor(now, HANG_TIMEOUTS);
+  }
+
+  private boolean become(Fitness now) {
+    boolean isChange = now != fitness;
+    fitness = now;
+    return isChange;
+  }
+}

@@ -1,0 +1,67 @@
+package io.quorate.replica;
+
+import io.quorate.consensus.ReplicaId;
+import java.util.List;
+
+/// How a replica acts if the disks of its group are slow. Slow service beats none, so a disk hangs
+/// only in comparison with those of a quorum, and an election waits for the flushes that it needs.
+final class SlowDisks {
+  /// A disk hangs only if it takes this many times as long as those of a quorum.
+  private static final int SLOWER_THAN_OTHERS = 3;
+
+  /// The flushes that an election needs in a row. Each may wait for an earlier one.
+  private static final int ELECTION_FLUSHES = 4;
+
+  private static final int MAX_STRETCH = 12;
+
+  /// Each look lets at least this much time pass, so that a deadline is reached.
+  private static final long MIN_STEP_NANOS = 1_000_000;
+
+  private final ReplicaId self;
+  private final Liveness liveness;
+  private final long timeoutNanos;
+
+  private boolean isStretching;
+  private long stretchedUntil;
+
+  SlowDisks(ReplicaId self, Liveness liveness, long electionTimeoutNanos) {
+    this.self = self;
+    this.liveness = liveness;
+    this.timeoutNanos = electionTimeoutNanos;
+  }
+
+  /// How long this replica's disk may take without being the odd one.
+  long usualNanos(List<ReplicaId> voters) {
+    if (!liveness.hasSlowDisks()) {
+      return 0;
+    }
+    var delays = delaysOf(voters.stream().filter(voter -> !voter.equals(self)).toList());
+    return SLOWER_THAN_OTHERS * delays[Math.min(voters.size() / 2, delays.length - 1)];
+  }
+
+  private long[] delaysOf(List<ReplicaId> voters) {
+    return voters.stream()
+        .mapToLong(voter -> liveness.diskDelayNanos(voter.node()))
+        .sorted()
+        .toArray();
+  }
+
+  /// How much of the time since the last call the timers of the consensus machine must leave out.
+  /// It is 0 while a leader is known, so no lease ever lasts longer.
+  long pausedNanos(long now, List<ReplicaId> voters, boolean isLed) {
+    long elapsed = isStretching ? now - stretchedUntil : 0;
+    long stretch = isLed || !liveness.hasSlowDisks() ? 1 : stretchOf(voters);
+    isStretching = stretch > 1;
+    stretchedUntil = now;
+    return Math.max(0, elapsed - Math.max(elapsed / stretch, MIN_STEP_NANOS));
+  }
+
+  private long stretchOf(List<ReplicaId> voters) {
+    var delays =
+        delaysOf(voters.stream().filter(voter -> liveness.isReachable(voter.node())).toList());
+    int slowestNeeded = voters.size() / 2;
+    return slowestNeeded < delays.length
+        ? Math.clamp(ELECTION_FLUSHES * delays[slowestNeeded] / timeoutNanos, 1, MAX_STRETCH)
+        : 1;
+  }
+}

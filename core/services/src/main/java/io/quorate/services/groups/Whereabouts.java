@@ -1,0 +1,20 @@
+package io.quorate.services.groups;
+
+import io.quorate.services.etcd.GroupServices;
+
+/// Where a group is served, as far as this node's directory knows.
+public sealed interface Whereabouts {
+  /// This node has the replica, and no other node is known to serve it better.
+  record Here(GroupServices services) implements Whereabouts {}
+
+  /// The group exists. This node has no replica that serves it, or one that is unfit.
+  record Elsewhere() implements Whereabouts {}
+
+  /// This node has the replica of a restored group, which no client may use yet.
+  record Loading(LoadingReplica replica) implements Whereabouts {}
+
+  record Deleted() implements Whereabouts {}
+
+  /// The group may be newer than this node's directory.
+  record NotYetKnown() implements Whereabouts {}
+}

@@ -1,0 +1,115 @@
+package io.quorate.services.placement;
+
+import io.quorate.services.placement.Reason.Kind;
+import io.quorate.store.directory.ClusterPlan;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the move of one replica that improves a group which needs no repair:
+///
+/// 1. It spreads the group better over the zones.
+/// 2. It evens out the [shares][Disks] of two nodes that differ by a tenth.
+/// 3. It evens out two nodes that differ by two replicas, and makes no disk the fuller one by much.
+///
+/// No move makes the zones worse. Each lowers a sum of squares, and the third kind stays within
+/// half of the difference at which the second begins. So the moves come to rest.
+///
+/// The loads and disks must not count the group in question.
+record Balance(NodeLoads loads, Disks disks) {
+  /// The difference of two shares at which a move begins.
+  private static final double UNEVEN = 0.1;
+
+  record Swap(long from, long to) {}
+
+  boolean isUneven() {
+    var shares =
+        loads.eligible().stream()
+            .filter(disks::isKnown)
+            .mapToDouble(node -> disks.shareOf(node, 0))
+            .summaryStatistics();
+    return shares.getMax() - shares.getMin() > UNEVEN;
+  }
+
+  Optional<Swap> find(Kind kind, int group, Set<Long> voters) {
+    Comparator<Long> byShare = Comparator.comparingDouble(node -> disks.shareOf(node, 0));
+    var order = kind == Kind.SPACE ? byShare : loads.byCrowding(voters);
+    for (long from : voters.stream().sorted(order.reversed()).toList()) {
+      var staying = without(voters, from);
+      var to =
+          loads.eligible().stream()
+              .filter(node -> !voters.contains(node) && improves(kind, group, staying, from, node))
+              .filter(node -> disks.fits(group, node))
+              .min(kind == Kind.SPACE ? byShare : loads.byCrowding(staying));
+      if (to.isPresent()) {
+        return Optional.of(new Swap(from, to.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean improves(Kind kind, int group, Set<Long> staying, long from, long to) {
+    return switch (kind) {
+      case SPACE -> isFuller(group, from, to, UNEVEN) && zoneGain(staying, from, to) == 0;
+      case COUNT ->
+          hasMore(group, from, to)
+              && keepsDisksEven(group, from, to)
+              && zoneGain(staying, from, to) == 0;
+      default -> zoneGain(staying, from, to) > 0;
+    };
+  }
+
+  /// Why a move that has begun is still worth its copy; null if it is not. Less is asked of it than
+  /// at its start, because the figures change meanwhile.
+  @Nullable Reason reasonToGoOn(int group, Set<Long> voters, long from, long to) {
+    long gain = zoneGain(without(voters, from), from, to);
+    if (gain != 0) {
+      return gain > 0 ? Reason.of(Kind.ZONES) : null;
+    } else if (isFuller(group, from, to, UNEVEN / 2)) {
+      return new Reason(Kind.SPACE, from);
+    }
+    return hasMore(group, from, to) ? new Reason(Kind.COUNT, from) : null;
+  }
+
+  private static Set<Long> without(Set<Long> voters, long node) {
+    var left = new TreeSet<>(voters);
+    left.remove(node);
+    return left;
+  }
+
+  private long zoneGain(Set<Long> staying, long from, long to) {
+    return loads.inZoneOf(from, staying) - loads.inZoneOf(to, staying);
+  }
+
+  /// With the group, the difference is at least two.
+  private boolean hasMore(int group, long from, long to) {
+    return group != ClusterPlan.DEFAULT_GROUP && loads.of(from) > loads.of(to);
+  }
+
+  /// Whether the shares differ by a margin, and the move clearly lowers the sum of their squares.
+  private boolean isFuller(int group, long from, long to, double margin) {
+    long size = disks.sizeOf(group);
+    return group != ClusterPlan.DEFAULT_GROUP
+        && size > 0
+        && disks.isKnown(to)
+        && disks.shareOf(from, size) - disks.shareOf(to, 0) > margin
+        && gainOf(group, from, to) > margin / 4;
+  }
+
+  /// Positive if the move lowers the sum of the squares of the shares, weighted by the disks'
+  /// sizes.
+  private double gainOf(int group, long from, long to) {
+    double half = disks.sizeOf(group) / 2.0;
+    return disks.shareOf(from, half) - disks.shareOf(to, half);
+  }
+
+  private boolean keepsDisksEven(int group, long from, long to) {
+    double after = disks.shareOf(to, disks.sizeOf(group));
+    return gainOf(group, from, to) >= 0
+        || loads.eligible().stream()
+            .filter(disks::isKnown)
+            .allMatch(node -> node == to || after - disks.shareOf(node, 0) <= UNEVEN / 2);
+  }
+}

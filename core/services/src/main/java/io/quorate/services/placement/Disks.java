@@ -1,0 +1,100 @@
+package io.quorate.services.placement;
+
+import io.quorate.node.NodeReport;
+import io.quorate.store.directory.ClusterPlan;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The sizes of the groups, and what the plan puts on each disk. The *share* of a node is the size
+/// of its planned replicas, as a part of the space that it could give to replicas. Other files on
+/// the disk lower that space. A node that reports no disk has room for everything, and a share of
+/// 0.
+final class Disks {
+  /// A copy needs this much more room than its size, because RocksDB rewrites its files.
+  private static final double COPY_FACTOR = 1.25;
+
+  private final ClusterPlan plan;
+  private final Map<Long, NodeReport.Space> spaces = new TreeMap<>();
+  private final Map<Integer, Long> sizes = new TreeMap<>();
+
+  /// The size of each node's replicas now, and by the plan.
+  private final Map<Long, Long> present = new TreeMap<>();
+
+  private final Map<Long, Long> planned = new TreeMap<>();
+
+  /// The size of the replicas that each node has yet to get.
+  private final Map<Long, Long> coming = new TreeMap<>();
+
+  /// @param reports those of the nodes that are up
+  Disks(ClusterPlan plan, Map<Long, NodeReport> reports) {
+    this.plan = plan;
+    var largest = new TreeMap<Integer, Long>();
+    reports.forEach((node, report) -> {
+      var space = report.space();
+      if (space != null) {
+        spaces.put(node, space);
+        space.sizes().forEach((group, size) -> largest.merge(group, size, Math::max));
+        present.put(node, space.sizes().values().stream().mapToLong(Long::longValue).sum());
+      }
+    });
+    largest.remove(ClusterPlan.DEFAULT_GROUP);
+    largest.keySet().retainAll(plan.groups().keySet());
+    largest.forEach((group, size) -> sizes.merge(moverOf(group), size, Long::sum));
+  }
+
+  /// The groups that are not placed move with the voters of `default`.
+  private int moverOf(int group) {
+    return plan.isPlaced(group) ? group : ClusterPlan.DEFAULT_GROUP;
+  }
+
+  /// What a node gets with a vote in a group. Each node has `default` anyway.
+  long sizeOf(int group) {
+    return sizes.getOrDefault(group, 0L);
+  }
+
+  /// @param sign 1 if the plan has these voters, and -1 if it has them no longer
+  void count(int group, Collection<Long> voters, int sign) {
+    var confirmed = plan.of(group).confirmed();
+    for (long node : voters) {
+      planned.merge(node, sign * sizeOf(group), Long::sum);
+      if (!confirmed.hasVoterOn(node)) {
+        coming.merge(node, sign * sizeOf(group), Long::sum);
+      }
+    }
+  }
+
+  /// Whether a node has room for a group, beside the other replicas that it will get.
+  boolean fits(int group, long node) {
+    var space = spaces.get(node);
+    return space == null
+        || (!hasRefused(group, node)
+            && (space.room() > COPY_FACTOR * (sizeOf(group) + coming.getOrDefault(node, 0L))
+                || (group == ClusterPlan.DEFAULT_GROUP && sizeOf(group) == 0)));
+  }
+
+  /// Whether a node has found that the image of a group does not fit.
+  boolean hasRefused(int group, long node) {
+    var space = spaces.get(node);
+    return space != null
+        && space.shortages().keySet().stream()
+            .anyMatch(each ->
+                each != ClusterPlan.DEFAULT_GROUP
+                    && plan.groups().containsKey(each)
+                    && moverOf(each) == group);
+  }
+
+  boolean isKnown(long node) {
+    return spaces.containsKey(node);
+  }
+
+  /// The share of a node if it had this many further bytes.
+  double shareOf(long node, double moreBytes) {
+    var space = spaces.get(node);
+    if (space == null) {
+      return 0;
+    }
+    double capacity = Math.max(1, (double) present.getOrDefault(node, 0L) + space.room());
+    return (planned.getOrDefault(node, 0L) + moreBytes) / capacity;
+  }
+}

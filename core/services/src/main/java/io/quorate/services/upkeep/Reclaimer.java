@@ -1,0 +1,71 @@
+package io.quorate.services.upkeep;
+
+import io.quorate.node.Node;
+import io.quorate.services.etcd.GroupServices;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Returns the dead space of all groups of a node to the disk, one group at a time. It also keeps
+/// their measured sizes recent.
+public final class Reclaimer {
+  private static final long INTERVAL_NANOS = 1_000_000_000;
+
+  /// Groups that are measured in one interval.
+  private static final int MEASURED_AT_ONCE = 32;
+
+  /// After a rewrite, the task rests this many times as long. So clients keep most of the disk.
+  private static final int REST = 4;
+
+  /// A disk without room for replicas tolerates this fraction of the usual dead space.
+  private static final int CROWDED_PART = 16;
+
+  private final Node<?> node;
+  private final Supplier<Collection<GroupServices>> groups;
+
+  private int nextToMeasure;
+  private int measuring;
+  private long restsUntil = Long.MIN_VALUE;
+
+  public Reclaimer(Node<?> node, Supplier<Collection<GroupServices>> groups) {
+    this.node = node;
+    this.groups = groups;
+    node.after(INTERVAL_NANOS, this::run);
+  }
+
+  private void run() {
+    node.after(node.group(), INTERVAL_NANOS, this::run);
+    var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
+    if (measuring == 0) {
+      measureSome(open);
+    }
+    if (node.now() >= restsUntil) {
+      open.stream()
+          .filter(each -> deadBytes(each) > 0)
+          .max(Comparator.comparingLong(this::deadBytes))
+          .ifPresent(this::reclaim);
+    }
+  }
+
+  private void measureSome(List<GroupServices> open) {
+    for (int i = 0; i < Math.min(MEASURED_AT_ONCE, open.size()); i++) {
+      nextToMeasure = (nextToMeasure + 1) % open.size();
+      measuring++;
+      open.get(nextToMeasure).store().space().measure(() -> measuring--);
+    }
+  }
+
+  /// An image that arrives takes space beside the store, and is not dead.
+  private long deadBytes(GroupServices group) {
+    boolean isCrowded = node.diskStates().space().roomBytes() == 0;
+    long slack = group.store().slackBytes() / (isCrowded ? CROWDED_PART : 1);
+    return group.group().replica().isInstalling() ? 0 : group.store().space().deadBytes(slack);
+  }
+
+  private void reclaim(GroupServices group) {
+    long start = node.now();
+    restsUntil = Long.MAX_VALUE;
+    group.store().defragment(0, _ -> restsUntil = node.now() + REST * (node.now() - start));
+  }
+}

@@ -1,0 +1,76 @@
+package io.quorate.simulation.trials;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.simulation.world.KvMachines;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.store.KvStore;
+import java.util.List;
+import java.util.Objects;
+
+/// Checks what the nodes of a cluster at rest have counted.
+public final class Accounts {
+  private static final long SECOND = 1_000_000_000;
+
+  /// What a store takes beside its versions: the directory, sessions and users.
+  private static final long CONSTANT_BYTES = 24 << 10;
+
+  private Accounts() {}
+
+  /// F4: each counted size equals a recount, and the unread responses are within their limit.
+  public static void checkSums(SimulatedCluster cluster) {
+    cluster.world.runUntil(() -> areFlushed(cluster), SECOND / 100, SECOND);
+    for (var host : cluster.members()) {
+      for (var store : storesOf(cluster, host)) {
+        long counted = store.space().countedBytes();
+        check(
+            !store.isFlushed() || !store.space().isCounted() || counted == store.recountedBytes(),
+            "F4",
+            "a store of %s has counted %s bytes, which a recount does not confirm",
+            host,
+            counted);
+      }
+      checkUnread(cluster, host);
+    }
+  }
+
+  static void checkUnread(SimulatedCluster cluster, SimulatedHost host) {
+    long unread = cluster.machines.unread(host).bytes();
+    // A stream may send one response beyond the limit.
+    check(
+        unread <= KvMachines.UNREAD_BYTES + (1 << 20),
+        "F4",
+        "%s holds %s unread bytes",
+        host,
+        unread);
+  }
+
+  private static boolean areFlushed(SimulatedCluster cluster) {
+    return allStores(cluster).stream().allMatch(KvStore::isFlushed);
+  }
+
+  /// F5: soon each store takes at most twice its counted size and a constant.
+  public static void checkDeadSpace(SimulatedCluster cluster) {
+    check(
+        cluster.world.runUntil(
+            () -> allStores(cluster).stream().allMatch(Accounts::isTidy), SECOND / 2, 20 * SECOND),
+        "F5",
+        "dead space stays");
+  }
+
+  private static boolean isTidy(KvStore store) {
+    return store.space().isCounted()
+        && store.bytesOnDisk() <= 2 * store.space().countedBytes() + CONSTANT_BYTES;
+  }
+
+  private static List<KvStore> allStores(SimulatedCluster cluster) {
+    return cluster.members().stream().flatMap(host -> storesOf(cluster, host).stream()).toList();
+  }
+
+  private static List<KvStore> storesOf(SimulatedCluster cluster, SimulatedHost host) {
+    return Objects.requireNonNull(host.node()).groups().stream()
+        .map(group -> cluster.machines.of(host, group.number()))
+        .toList();
+  }
+}

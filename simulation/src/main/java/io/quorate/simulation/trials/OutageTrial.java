@@ -1,0 +1,135 @@
+package io.quorate.simulation.trials;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.simulation.workloads.MachineWorkload;
+import io.quorate.simulation.world.AdminCall;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.World;
+import java.util.ArrayList;
+import java.util.List;
+
+/// F1: while one node hangs or is cut off, and readers stall, the other nodes serve all groups.
+/// That node refuses its calls at once, and ends its watches.
+public final class OutageTrial {
+  private static final long SECOND = 1_000_000_000;
+
+  /// The time within which the nodes must have noticed the fault.
+  private static final long NOTICE_NANOS = 8 * SECOND;
+
+  /// The time for a call, which is less than the timeout of a node.
+  private static final long CALL_NANOS = 4 * SECOND;
+
+  /// What happens to the node.
+  public enum Outage {
+    DISK_HANGS,
+    STORAGE_HANGS,
+    CUT_OFF
+  }
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Draw draw;
+  private final List<String> groups;
+
+  public OutageTrial(SimulatedCluster cluster, Draw draw) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.draw = draw;
+    this.groups =
+        cluster.groups().stream().filter(group -> !group.equals(MachineWorkload.GROUP)).toList();
+  }
+
+  /// Draws the node and its fault. It does nothing if some group needs each of its voters.
+  public void run() {
+    if (cluster.hasSpareNode()) {
+      run(draw.pick(sites()), draw.pick(List.of(Outage.values())));
+    }
+  }
+
+  private List<Site> sites() {
+    return cluster.sites(Site.Use.MEMBER).stream()
+        .filter(site -> cluster.members().contains(site.host))
+        .toList();
+  }
+
+  public void run(Site victim, Outage outage) {
+    world.coverage().record("long outage of one node");
+    var others = sites().stream().filter(site -> site != victim).toList();
+    var watches =
+        groups.stream()
+            .map(group -> StalledReader.ofWatch(cluster, victim, group, Integer.MAX_VALUE))
+            .toList();
+    var stalled = new ArrayList<StalledReader>();
+    for (var group : groups) {
+      stalled.add(StalledReader.ofWatch(cluster, draw.pick(others), group, 1));
+      stalled.add(StalledReader.ofSnapshot(cluster, draw.pick(others), group));
+    }
+    world.run(SECOND / 2);
+
+    long end = world.timeline().now() + NOTICE_NANOS + CALL_NANOS;
+    strike(victim, outage);
+    for (long time = 0; time < NOTICE_NANOS; time += SECOND / 4) {
+      var value = "x".repeat(2_000); // a storage is missed only when the memtables are full
+      groups.forEach(group -> cluster.calls.put(draw.pick(others), group, "trial", value));
+      world.run(SECOND / 4);
+    }
+    probe(victim, outage);
+    check(
+        watches.stream().allMatch(each -> each.end() != null),
+        "F1",
+        "a watch stays open at %s: %s",
+        victim,
+        outage);
+    cluster.members().forEach(host -> Accounts.checkUnread(cluster, host));
+
+    stalled.forEach(StalledReader::cancel);
+    world.network().heal();
+    world.run(Math.max(0, end - world.timeline().now()) + 4 * SECOND);
+    for (var host : cluster.members()) {
+      long unread = cluster.machines.unread(host).bytes();
+      check(unread == 0, "F4", "%s holds %s bytes for readers that have gone", host, unread);
+    }
+  }
+
+  private void strike(Site victim, Outage outage) {
+    switch (outage) {
+      case DISK_HANGS -> victim.host.hangDisk(NOTICE_NANOS + CALL_NANOS);
+      case STORAGE_HANGS -> victim.host.hangStorage(NOTICE_NANOS + CALL_NANOS);
+      case CUT_OFF ->
+          world
+              .hosts()
+              .forEach(other -> {
+                world.network().cut(victim.host.id(), other.id());
+                world.network().cut(other.id(), victim.host.id());
+              });
+    }
+  }
+
+  private record Probe(Site site, String group, AdminCall<?> call) {}
+
+  private void probe(Site victim, Outage outage) {
+    var probes = new ArrayList<Probe>();
+    for (var site : sites()) {
+      for (var group : groups) {
+        probes.add(new Probe(site, group, cluster.calls.put(site, group, "trial", "")));
+        probes.add(new Probe(site, group, cluster.calls.get(site, group, "trial")));
+      }
+    }
+    world.runUntil(
+        () -> probes.stream().allMatch(each -> each.call.isOver()), SECOND / 20, CALL_NANOS);
+    for (var probe : probes) {
+      check(
+          probe.site == victim ? probe.call.isOver() : probe.call.isDone(),
+          "F1",
+          "with %s at %s, a call for group %s at %s ends with: %s",
+          outage,
+          victim,
+          probe.group,
+          probe.site,
+          probe.call);
+    }
+  }
+}

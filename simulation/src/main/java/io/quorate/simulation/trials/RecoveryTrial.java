@@ -1,0 +1,129 @@
+package io.quorate.simulation.trials;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Node;
+import io.quorate.node.Protocols;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// N9: a placed group loses two of its three voters, and is recovered. When those return, no write
+/// that any node acknowledges is lost, and the writes that the survivor had applied stay.
+public final class RecoveryTrial {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1_000 * MILLISECOND;
+  private static final String GROUP = "recovered";
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Draw draw;
+
+  private final Set<String> acknowledged = new TreeSet<>();
+  private int writes;
+
+  public RecoveryTrial(SimulatedCluster cluster, Draw draw) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.draw = draw;
+  }
+
+  /// It does nothing unless `default` can lose two voters.
+  public void run() {
+    var ofDefault = cluster.watch.era(Node.DEFAULT_GROUP);
+    if (ofDefault.voters().size() < 5 || ofDefault.options().deciding() != 0) {
+      return;
+    }
+    world.run(4 * SECOND); // until the faults of an earlier trial are over
+    cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+    cluster.calls.await(
+        cluster.calls.create(cluster.serving(), GROUP, draw.pick(Protocols.names()), 3));
+    cluster.calls.await(cluster.calls.put(cluster.serving(), GROUP, "first", ""));
+    acknowledged.add("first");
+    world.runUntil(() -> cluster.unfinished().isEmpty(), SECOND / 2, 20 * SECOND);
+    world.run(SECOND);
+
+    var voters = new ArrayList<>(voters());
+    var survivor = voters.remove(draw.below(voters.size()));
+    boolean isCut = draw.chance(0.5);
+    voters.forEach(lost -> lose(lost, isCut));
+    world.run(3 * SECOND);
+    var others =
+        cluster.sites(Site.Use.MEMBER).stream().filter(site -> !voters.contains(site)).toList();
+    cluster.calls.await(
+        cluster.calls.recover(draw.chance(0.5) ? survivor : draw.pick(others), GROUP));
+    world.coverage().record("group recovered");
+    world.run(SECOND);
+
+    bringBack(voters);
+    var found = new TreeSet<String>();
+    cluster
+        .calls
+        .await(cluster.calls.readAll(survivor, GROUP))
+        .getKvsList()
+        .forEach(kv -> found.add(kv.getKey().toStringUtf8()));
+    acknowledged.removeAll(found);
+    check(acknowledged.isEmpty(), "N9", "a recovered group has lost the writes %s", acknowledged);
+  }
+
+  private List<Site> voters() {
+    int number =
+        cluster
+            .machines
+            .of(cluster.serving().host, Node.DEFAULT_GROUP)
+            .groups()
+            .numberOf(GROUP)
+            .orElseThrow();
+    return cluster.watch.era(number).voters().stream()
+        .map(ReplicaId::node)
+        .map(node -> Objects.requireNonNull(cluster.siteOf(node)))
+        .toList();
+  }
+
+  private void lose(Site site, boolean isCut) {
+    if (!isCut) {
+      site.host.switchOff();
+      return;
+    }
+    for (var other : world.hosts()) {
+      world.network().cut(site.host.id(), other.id());
+      world.network().cut(other.id(), site.host.id());
+    }
+  }
+
+  /// The old voters reach all nodes at once, but catch up with `default` late.
+  private void bringBack(List<Site> old) {
+    world.network().heal();
+    old.forEach(site -> site.host.switchOn());
+    for (var site : old) {
+      site.host.onLoop(
+          () -> Objects.requireNonNull(site.host.node()).group().replica().withhold(true));
+    }
+    for (long time = 0; time < 4 * SECOND; time += 100 * MILLISECOND) {
+      write(draw.pick(draw.chance(0.7) ? old : cluster.sites(Site.Use.MEMBER)));
+      world.run(100 * MILLISECOND);
+    }
+    for (var site : old) {
+      site.host.onLoop(
+          () -> Objects.requireNonNull(site.host.node()).group().replica().withhold(false));
+    }
+    world.run(8 * SECOND);
+  }
+
+  private void write(Site at) {
+    var key = "key" + writes++;
+    var call = cluster.calls.put(at, GROUP, key, "");
+    call.whenOver(() -> {
+      if (call.isDone()) {
+        acknowledged.add(key);
+      }
+    });
+  }
+}

@@ -1,0 +1,146 @@
+package io.quorate.simulation;
+
+import static io.quorate.simulation.ChangeScenario.GROUP_A;
+import static io.quorate.simulation.ChangeScenario.MILLISECOND;
+import static io.quorate.simulation.ChangeScenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.DeleteRangeResponse;
+import io.quorate.api.quorate.GroupChange;
+import io.quorate.simulation.world.Site;
+import io.quorate.store.request.Failure;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Disks that other files have nearly filled. A node that fills such a disk violates F2.
+class FullDiskTest {
+  /// Free space within the reserve of a crowded disk.
+  private static final long IN_RESERVE = 1 << 20;
+
+  /// Free space above the reserve, but without room for a replica of [#fillA].
+  private static final long NO_ROOM = 3 << 20;
+
+  private final ChangeScenario scenario = ChangeScenario.placed(4, 3, 2 * SECOND);
+  private final Site spare = scenario.without(GROUP_A).getFirst();
+
+  private void fillA() {
+    scenario.fill(spare, "a", 40);
+  }
+
+  private List<String> waitingReasons(Site at) {
+    return scenario.calls.await(scenario.calls.changes(at)).getWaitingList().stream()
+        .filter(each -> each.getGroup().equals("a"))
+        .map(GroupChange::getReason)
+        .toList();
+  }
+
+  @Test
+  void repairWaitsForRoom() {
+    fillA();
+    var dead = scenario.followerOf(GROUP_A);
+    var endCrowding = spare.host.disk().crowd(NO_ROOM);
+
+    dead.host.switchOff();
+    scenario.world.run(10 * SECOND);
+
+    assertThat(waitingReasons(spare)).containsExactly("no_room");
+    assertThat(scenario.cluster.watch.era(GROUP_A).number()).isOne();
+    scenario.write(spare);
+    endCrowding.run();
+    scenario.until("the replica is replaced", () -> scenario.with(GROUP_A).contains(spare));
+  }
+
+  /// The disk fills after the placer has looked at it.
+  @Test
+  void nodeRefusesAnImageThatDoesNotFit() {
+    fillA();
+    var drained = scenario.followerOf(GROUP_A);
+    var toSpare =
+        scenario.with(GROUP_A).stream()
+            .map(site -> scenario.world.network().narrow(site.host.id(), spare.host.id(), 200_000))
+            .toList();
+    scenario.calls.await(scenario.calls.drain(drained, drained.host.nodeId()));
+    scenario.until(
+        "the copy begins", () -> !scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+
+    spare.host.disk().crowd(2 << 20);
+    scenario.until(
+        "the move is taken back", () -> scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+    toSpare.forEach(Runnable::run);
+
+    assertThat(scenario.with(GROUP_A)).contains(drained).doesNotContain(spare);
+    scenario.world.run(3 * SECOND);
+    assertThat(waitingReasons(spare)).containsExactly("no_room");
+    scenario.write(spare);
+  }
+
+  @Test
+  void groupsOfAFullNodeTakeOnlyDeletesUntilItHasRoom() {
+    var full = scenario.followerOf(GROUP_A);
+    var endCrowding = full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(2 * SECOND);
+
+    for (var site : scenario.cluster.sites(Site.Use.MEMBER)) {
+      assertThat(scenario.errorOf(scenario.calls.put(site, "a", "k", "")))
+          .isEqualTo(Failure.NO_SPACE.text());
+    }
+    var delete = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+    scenario.calls.await(
+        scenario.calls.call(
+            full, "a", "etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.parser()));
+
+    endCrowding.run();
+    scenario.world.run(2 * SECOND);
+    scenario.write(spare);
+  }
+
+  @Test
+  void fullNodeThatIsDownStopsNoWrites() {
+    var full = scenario.followerOf(GROUP_A);
+    full.host.disk().crowd(IN_RESERVE);
+    scenario.world.run(2 * SECOND);
+
+    full.host.switchOff();
+    scenario.world.run(3 * SECOND);
+
+    scenario.write(spare);
+  }
+
+  @Test
+  void writesAtAnotherNodeEndBeforeADiskIsFull() {
+    scenario.followerOf(GROUP_A).host.disk().crowd(NO_ROOM);
+    scenario.world.run(2 * SECOND);
+
+    var error = "";
+    for (int i = 0; i < 200 && error.isEmpty(); i++) {
+      error = scenario.errorOf(scenario.calls.put(spare, "a", "key" + i, "x".repeat(20_000)));
+      scenario.world.run(10 * MILLISECOND);
+    }
+
+    assertThat(error).isEqualTo(Failure.NO_SPACE.text());
+  }
+
+  @Test
+  @Tag("slow")
+  void replicaLeavesADiskThatStaysFullerThanOthers() {
+    fillA();
+    // Only the two nodes of one zone can exchange a replica.
+    var fuller =
+        scenario.with(GROUP_A).stream()
+            .filter(site ->
+                scenario.cluster.zoneOf(site.host).equals(scenario.cluster.zoneOf(spare.host)))
+            .findFirst()
+            .orElseThrow();
+    fuller.host.disk().crowd(4 << 20);
+
+    scenario.world.run(20 * SECOND);
+    assertThat(scenario.with(GROUP_A)).contains(fuller);
+    scenario.until("the replica moves", () -> !scenario.with(GROUP_A).contains(fuller));
+
+    scenario.world.run(10 * SECOND);
+    scenario.cluster.checkAtRest(60 * SECOND);
+  }
+}
