@@ -36,6 +36,16 @@ class FitnessTest {
   }
 
   @Test
+  void nodeWithAHungDiskEndsTheStreamsThatItForwards() {
+    var scenario = ChangeScenario.placed(4, 3, 600 * SECOND);
+    var victim = scenario.without(GROUP_A).getFirst();
+
+    new OutageTrial(scenario.cluster, new Draw(1)).run(victim, OutageTrial.Outage.DISK_HANGS);
+
+    scenario.write(victim);
+  }
+
+  @Test
   void shortStallEndsNoStream() {
     var scenario = ChangeScenario.of(3, Raft.PROTOCOL);
     var site = scenario.followerOf(GROUP_A);

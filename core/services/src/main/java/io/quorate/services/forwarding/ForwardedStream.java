@@ -5,6 +5,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /// A stream that another node serves. That node asks for each request, and for room for its
 /// responses. So no queue grows here.
@@ -13,6 +14,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
   private final Unread unread;
   private final int home;
   private final StreamRpc.Responses client;
+  private final Consumer<ForwardedStream> onEnded;
 
   /// Whether a node has taken the stream. Until then, the next attempt may go to another one.
   private boolean isServed;
@@ -31,7 +33,13 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
   /// The room in the account for the responses that are granted, and have not arrived.
   private long reservedBytes;
 
-  ForwardedStream(Attempts attempts, Unread unread, int home, StreamRpc.Responses client) {
+  ForwardedStream(
+      Attempts attempts,
+      Unread unread,
+      int home,
+      StreamRpc.Responses client,
+      Consumer<ForwardedStream> onEnded) {
+    this.onEnded = onEnded;
     this.unread = unread;
     this.home = home;
     this.attempts = attempts;
@@ -41,6 +49,11 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
   StreamRpc.Requests begin() {
     attempts.begin(this);
     return this;
+  }
+
+  void end(RpcError why) {
+    attempts.close();
+    onFailure(why);
   }
 
   // From the client
@@ -101,6 +114,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
   }
 
   private void release() {
+    onEnded.accept(this);
     unread.forget(this);
     unread.remove(home, reservedBytes);
     reservedBytes = 0;

@@ -3,10 +3,13 @@ package io.quorate.services.forwarding;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
@@ -20,10 +23,12 @@ public final class Forwarder {
   /// The leader of each group, as a serving node has last named it.
   private final Map<Integer, Long> leaders = new TreeMap<>();
 
+  private final Set<ForwardedStream> streams = new LinkedHashSet<>();
   private long forwarded;
 
   public Forwarder(Node<?> node, Unread unread, Replicas replicas, ReplicaHints hints) {
     this(node, unread, hints, replicas::votersOf);
+    node.onService(_ -> endStreamsIfOut());
   }
 
   private Forwarder(
@@ -32,6 +37,14 @@ public final class Forwarder {
     this.unread = unread;
     this.hints = hints;
     this.votersOf = votersOf;
+  }
+
+  /// Like the streams of its own replicas, so that their clients continue at another node.
+  private void endStreamsIfOut() {
+    var why = node.outOfService();
+    if (why != null) {
+      List.copyOf(streams).forEach(stream -> stream.end(RpcError.outOfService(why)));
+    }
   }
 
   /// A forwarder that sends each call to one node, whether it votes or not.
@@ -57,8 +70,11 @@ public final class Forwarder {
   public StreamRpc stream(String method, int group) {
     return (metadata, responses) -> {
       var open = new Message.Open(method, group, metadata, Bytes.EMPTY);
-      return new ForwardedStream(attempts(open), unread, metadata.caller().home(), responses)
-          .begin();
+      var stream =
+          new ForwardedStream(
+              attempts(open), unread, metadata.caller().home(), responses, streams::remove);
+      streams.add(stream);
+      return stream.begin();
     };
   }
 
