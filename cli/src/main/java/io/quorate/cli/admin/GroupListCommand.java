@@ -23,8 +23,8 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
-      "CALLS/S is the load at the node that answers. REPLICAS appears if a group has a number of"
-          + " them."
+      "SIZE is what the quota limits. CALLS/S is the load at the node that answers. REPLICAS"
+          + " appears if a group has a number of them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
 final class GroupListCommand extends ClusterCommand {
@@ -34,16 +34,18 @@ final class GroupListCommand extends ClusterCommand {
   public Integer call() {
     try (var client = cluster.connectToAllGroups()) {
       var groups = client.groups().listUsage();
+      var sizes = client.groups().sizesInUse();
       if (output.isJson()) {
-        output.json(Json.object("groups", Json.array(groups, GroupListCommand::json)));
+        output.json(Json.object("groups", Json.array(groups, usage -> json(usage, sizes))));
       } else {
-        output.table(table(groups, names(client)));
+        output.table(table(groups, sizes, names(client)));
       }
       return 0;
     }
   }
 
-  private static Table table(List<GroupUsage> groups, Map<Long, String> names) {
+  private static Table table(
+      List<GroupUsage> groups, Map<String, Long> sizes, Map<Long, String> names) {
     boolean showsReplicas = groups.stream().anyMatch(usage -> usage.replicas() > 0);
     var heads =
         new ArrayList<>(
@@ -63,7 +65,7 @@ final class GroupListCommand extends ClusterCommand {
     }
     var table = new Table(heads.toArray(String[]::new));
     for (var usage : groups) {
-      var cells = new ArrayList<>(cells(usage, names));
+      var cells = new ArrayList<>(cells(usage, sizes, names));
       if (showsReplicas) {
         cells.add(REPLICAS_COLUMN, usage.replicas() == 0 ? "default" : usage.replicas());
       }
@@ -72,14 +74,15 @@ final class GroupListCommand extends ClusterCommand {
     return table;
   }
 
-  private static List<Object> cells(GroupUsage usage, Map<Long, String> names) {
+  private static List<Object> cells(
+      GroupUsage usage, Map<String, Long> sizes, Map<Long, String> names) {
     var group = usage.status();
     return List.of(
         group.name(),
         group.protocol(),
         names.getOrDefault(group.leaderNodeId(), "(none)"),
         group.revision(),
-        Table.bytes(group.sizeOnDisk()),
+        Table.bytes(sizes.getOrDefault(group.name(), 0L)),
         quota(usage),
         usage.quotaBytes() == 0 ? "?" : history(usage),
         usage.callsPerSecond(),
@@ -115,7 +118,7 @@ final class GroupListCommand extends ClusterCommand {
     return names;
   }
 
-  private static JsonObject json(GroupUsage usage) {
+  private static JsonObject json(GroupUsage usage, Map<String, Long> sizes) {
     var group = usage.status();
     var object = new JsonObject();
     object.addProperty("group", group.name());
@@ -123,6 +126,7 @@ final class GroupListCommand extends ClusterCommand {
     object.addProperty("leader", Text.id(group.leaderNodeId()));
     object.addProperty("revision", group.revision());
     object.addProperty("sizeOnDisk", group.sizeOnDisk());
+    object.addProperty("sizeInUse", sizes.getOrDefault(group.name(), 0L));
     object.add("alarms", Json.array(GroupAlarm.of(group).toList(), GroupAlarm::json));
     object.addProperty("owner", usage.owner());
     object.addProperty("quotaBytes", usage.quotaBytes());

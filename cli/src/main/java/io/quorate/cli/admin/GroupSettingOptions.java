@@ -110,16 +110,16 @@ final class GroupSettingOptions {
       return;
     }
     try {
+      var sizes = client.groups().sizesInUse();
       client.groups().listUsage().stream()
           .filter(usage -> usage.status().name().equals(name))
-          .forEach(usage -> output.note(describe(usage)));
+          .forEach(usage -> output.note(describe(usage, sizes.getOrDefault(name, 0L))));
     } catch (QuorateException e) {
       output.note("To see the limits, run quorate group list.");
     }
   }
 
-  private static String describe(GroupUsage usage) {
-    long size = usage.status().sizeOnDisk();
+  private static String describe(GroupUsage usage, long size) {
     var limits =
         "Quota: %s. History: %s."
             .formatted(GroupListCommand.quota(usage), GroupListCommand.history(usage));

@@ -12,6 +12,8 @@ import io.quorate.client.core.Call;
 import io.quorate.client.core.CallError;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /// Creates, changes, deletes and lists the groups of a cluster. Each group has data of its own,
 /// replicated by a protocol of its own. [ClientBuilder#group] connects a client to one.
@@ -162,6 +164,19 @@ public final class Groups {
   /// Returns all groups with their owners, limits and load. An owner gets only its home.
   public List<GroupUsage> listUsage() {
     return usage(ListGroupsRequest.getDefaultInstance());
+  }
+
+  /// Returns the size to which each group's quota applies, in bytes and by name. Unlike the size on
+  /// disk, it has no dead space.
+  public Map<String, Long> sizesInUse() {
+    return calls
+        .read(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
+        .getGroupsList()
+        .stream()
+        .collect(
+            Collectors.toUnmodifiableMap(
+                each -> each.getName(),
+                each -> each.hasSizeInUse() ? each.getSizeInUse() : each.getSizeOnDisk()));
   }
 
   private List<GroupStatus> list(ListGroupsRequest request) {

@@ -44,7 +44,7 @@ function problemList(problems, isConfirmed) {
 
 /** @param {import('./overview.js').Group} group */
 function sizeAndQuota(group) {
-  const [bytes, quota] = [Number(group.size_on_disk ?? 0), quotaOf(group)];
+  const [bytes, quota] = [Number(group.size_in_use ?? 0), quotaOf(group)];
   return quota === Infinity ? `${size(bytes)}, no quota` : h('span', { class: 'time' },
     h('progress', { value: bytes, max: quota, 'aria-hidden': true }), ` ${size(bytes)} of ${size(quota)}`);
 }

@@ -5,7 +5,7 @@ import { byName, hex } from './format.js';
 
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
- *   size_on_disk?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
+ *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
  *   applied?: string, calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string } }} Group
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
  *   lags?: { group: string, entries: string }[] }} Report

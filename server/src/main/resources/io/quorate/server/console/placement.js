@@ -22,6 +22,7 @@ import { byName, hex } from './format.js';
  * @typedef {object} Changes
  * @property {(NodeState & { name: string, zone: string })[]} nodes by zone and name
  * @property {{ group: string, description: string }[]} groups those that have not reached their plan
+ * @property {{ group: string, description: string }[]} waiting the groups whose move cannot begin
  * @property {number} groupCount
  * @property {Map<string, Placed>} placed by name, `default` first. Empty unless the cluster uses placement or zones
  */
@@ -41,8 +42,10 @@ function placedOf({ group, replicas = 0, voters = [], learners = [], planned_vot
 
 /** @param {AbortSignal} signal @returns {Promise<Changes>} */
 export async function loadChanges(signal) {
-  /** @type {{ nodes?: NodeState[], groups?: Changes['groups'], group_count: number, placements?: GroupNodes[] }} */
-  const { nodes = [], groups = [], group_count, placements = [] } = await call('/quorate/v1/Members/Changes', {}, { signal });
+  /** @type {{ nodes?: NodeState[], groups?: Changes['groups'], waiting?: Changes['waiting'], group_count: number,
+   *   placements?: GroupNodes[] }} */
+  const { nodes = [], groups = [], waiting = [], group_count, placements = [] } =
+    await call('/quorate/v1/Members/Changes', {}, { signal });
   const placed = placements.map(placedOf)
     .sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   return {
@@ -50,6 +53,7 @@ export async function loadChanges(signal) {
       // The collator takes "a1" and "a01" for equal, but the nodes of a zone must stay together.
       .sort((a, b) => byName(a.zone, b.zone) || a.zone.localeCompare(b.zone) || byName(a.name, b.name)),
     groups,
+    waiting,
     groupCount: group_count,
     placed: new Map(placed.map((group) => [group.name, group])),
   };

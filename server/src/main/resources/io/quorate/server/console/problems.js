@@ -7,7 +7,7 @@ import { zoneName, zonesOf } from './placement.js';
 /**
  * @typedef {import('./overview.js').Overview} Overview
  * @typedef {import('./placement.js').Changes} Changes
- * @typedef {{ version?: string, warnings?: string[], refusals?: string[] }} Status
+ * @typedef {{ version?: string, warnings?: string[], problems?: string[], refusals?: string[] }} Status
  * @typedef {{ level: 'warn' | 'bad', what: string, remedy: string, commands?: string[] }} Problem
  */
 
@@ -45,8 +45,8 @@ function ofAlarms(overview, { name, alarms = [], revision = '0' }) {
       return {
         level: 'bad',
         what: `The group ${name} has reached its storage quota on ${node}, and refuses puts.`,
-        remedy: 'Delete keys that you do not need. Then discard the history, free the space and end the alarm:',
-        commands: [commandAt(['compact', revision], name), commandAt(['defrag'], name), disarm],
+        remedy: 'Delete keys that you do not need. Then discard the history and end the alarm:',
+        commands: [commandAt(['compact', revision], name), disarm],
       };
     }
     if (alarm === 'CORRUPT') {
@@ -73,8 +73,13 @@ function ofLeaders({ groups }) {
 }
 
 /** @param {Status} status @returns {Problem[]} */
-function ofStatus({ refusals = [], warnings = [] }) {
+function ofStatus({ refusals = [], problems = [], warnings = [] }) {
   return [
+    ...problems.map((problem) => /** @type {Problem} */ ({
+      level: 'bad',
+      what: `On this node, ${problem}.`,
+      remedy: 'See "When something fails" in docs/operations.md.',
+    })),
     ...refusals.map((refusal) => /** @type {Problem} */ ({
       level: 'bad',
       what: `Another node rejects this one: ${refusal}.`,
@@ -83,27 +88,28 @@ function ofStatus({ refusals = [], warnings = [] }) {
     ...warnings.map((warning) => /** @type {Problem} */ ({
       level: 'warn',
       what: `This node warns: ${warning}.`,
-      remedy: 'The manual explains TLS for clients and peers in docs/tls.md.',
+      remedy: warning.startsWith('connections to') ? 'See "When something fails" in docs/operations.md.'
+        : 'The manual explains TLS for clients and peers in docs/tls.md.',
     })),
   ];
 }
 
 /** @param {Overview} overview @param {Map<string, import('./activity.js').Report>} reports @returns {Problem[]} */
 function ofSpace(overview, reports) {
-  const groups = overview.groups.filter((group) => !group.alarms && Number(group.size_on_disk) > NEARLY_FULL.quota * quotaOf(group));
+  const groups = overview.groups.filter((group) => !group.alarms && Number(group.size_in_use) > NEARLY_FULL.quota * quotaOf(group));
   const nodes = [...reports.values()].filter((report) =>
     Number(report.disk_free_bytes ?? 0) < (1 - NEARLY_FULL.disk) * Number(report.disk_bytes ?? 0));
   return [
     ...groups.map((group) => /** @type {Problem} */ ({
       level: 'warn',
-      what: `The group ${group.name} takes ${size(group.size_on_disk)} of its quota of ${size(quotaOf(group))}.`,
-      remedy: 'At the quota, it refuses puts. Raise the quota, or discard the history and free the space:',
-      commands: [commandAt(['compact', group.revision ?? '0'], group.name), commandAt(['defrag'], group.name)],
+      what: `The group ${group.name} takes ${size(group.size_in_use)} of its quota of ${size(quotaOf(group))}.`,
+      remedy: 'At the quota, it refuses puts. Raise the quota, or discard the history:',
+      commands: [commandAt(['compact', group.revision ?? '0'], group.name)],
     })),
     ...nodes.map(({ id, disk_free_bytes }) => /** @type {Problem} */ ({
       level: 'warn',
       what: `The disk of ${nameOf(overview, id)} has only ${size(disk_free_bytes)} free.`,
-      remedy: 'Free some space before the node fails to write.',
+      remedy: 'Its groups refuse puts while only the reserve is free. Enlarge the disk, or drain the node.',
     })),
   ];
 }
@@ -152,6 +158,11 @@ function ofPlacement({ nodes }, changes) {
   }];
   return [
     ...margin,
+    ...[...new Set(changes.waiting.map(({ description }) => description))].map((why) => /** @type {Problem} */ ({
+      level: 'warn',
+      what: `The repair of ${some(changes.waiting.filter((each) => each.description === why).map((each) => each.group))} waits.`,
+      remedy: `Reason: ${why}.`,
+    })),
     ...zonesOf(changes).filter(({ dependents }) => dependents.length > 0).map(({ zone, dependents }) => /** @type {Problem} */ ({
       level: 'warn',
       what: `The loss of zone ${zoneName(zone)} would stop ${some(dependents)}.`,

@@ -137,6 +137,7 @@ final class GroupListService {
             .setLeaderNodeId(leader == null ? 0 : leader.node())
             .setRevision(store.revision())
             .setSizeOnDisk(store.bytesOnDisk())
+            .setSizeInUse(store.bytesInUse())
             .setApplied(replica.applied())
             .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
     for (var alarm : store.alarms()) {
