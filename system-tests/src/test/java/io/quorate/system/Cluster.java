@@ -311,10 +311,14 @@ public final class Cluster implements AutoCloseable {
     nodes.kill(node - 1);
   }
 
+  /// The id of the node's last process.
+  public long pid(int node) {
+    return machine(node).process().process().pid();
+  }
+
   /// @param name such as `STOP` or `CONT`
   public void signal(int node, String name) throws IOException, InterruptedException {
-    long pid = machine(node).process().process().pid();
-    run(List.of("sh", "-c", "kill -%s %s".formatted(name, pid))).success();
+    run(List.of("sh", "-c", "kill -%s %s".formatted(name, pid(node)))).success();
   }
 
   /// SIGTERM.

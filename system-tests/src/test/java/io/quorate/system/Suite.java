@@ -18,6 +18,7 @@ public final class Suite {
   // The parts of `.ci/full` with these names select these tags.
   public static final String FAULTS = "faults";
   public static final String JUDGE = "judge";
+  public static final String SOAK = "soak";
   public static final String UPGRADE = "upgrade";
 
   /// The source of arguments for tests of an API.

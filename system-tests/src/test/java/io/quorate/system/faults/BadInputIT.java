@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.client.ByteSequence;
+import io.quorate.client.Delete;
+import io.quorate.client.KeyRange;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SmallDisk;
@@ -19,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -253,30 +257,64 @@ class BadInputIT {
   }
 
   @Test
-  void fullDiskStopsTheNode() throws Exception {
+  void fullDiskRefusesGrowthAndTakesDeletes() throws Exception {
+    try (var cluster = Cluster.of(3, "full", "--snapshot-bytes=1048576");
+        var small = SmallDisk.mount(cluster.data(3).resolveSibling("small"), "400m")) {
+      cluster.data(3, small.directory().resolve("n3"));
+      cluster.startAll();
+      try (var node = Node.at(cluster.endpoint(1));
+          var client = cluster.connect()) {
+        assertThatThrownBy(() -> fill(node)).hasMessageContaining("database space exceeded");
+        var status = cluster.command("status");
+        assertThat(status.out() + status.err())
+            .contains(cluster.endpoint(3) + ": the disk is full");
+
+        long revision =
+            client.delete(Delete.of(KeyRange.prefix(ByteSequence.of("fill/")))).revision();
+        client.maintenance().compact(revision, true);
+
+        Awaitility.await("the space returns")
+            .atMost(Cluster.PATIENCE)
+            .ignoreException(StatusRuntimeException.class)
+            .until(() -> node.put("again", "again") > 0);
+      }
+      has(cluster, 3, "again");
+    }
+  }
+
+  private static void fill(Node node) {
+    var random = new Random(2);
+    for (int i = 0; i < 400; i++) {
+      var value = new byte[1_000_000];
+      random.nextBytes(value);
+      node.put("fill/" + i, ByteString.copyFrom(value));
+    }
+  }
+
+  /// No reserve helps against another program.
+  @Test
+  @Tag(Suite.FULL)
+  void failedWriteStopsTheNode() throws Exception {
     try (var cluster = Cluster.of(3, "full", "--snapshot-bytes=1048576");
         var small = SmallDisk.mount(cluster.data(3).resolveSibling("small"), "150m")) {
       cluster.data(3, small.directory().resolve("n3"));
       cluster.startAll();
       write(cluster, 1, "before");
-      try (var node = Node.at(cluster.endpoint(1))) {
-        var random = new Random(2);
-        for (int i = 0; cluster.isUp(3) && i < 600; i++) {
-          var value = new byte[1_000_000];
-          random.nextBytes(value);
-          node.put("fill/" + i, ByteString.copyFrom(value));
-        }
-      }
+      var foreign = small.directory().resolve("foreign");
+      assertThat(Cluster.run(List.of("cp", "/dev/zero", foreign.toString())).exit()).isOne();
+      cluster.command("defrag"); // writes new files
       assertThat(cluster.awaitExit(3)).isEqualTo(1);
       assertThat(cluster.log(3)).contains("No space left on device", "this node stops");
-      write(cluster, 2, "without the full one");
+      Awaitility.await("the others forget the full disk")
+          .atMost(Cluster.PATIENCE)
+          .ignoreException(StatusRuntimeException.class)
+          .untilAsserted(() -> write(cluster, 2, "without the full one"));
 
       small.resize("1g");
       cluster.start(3);
       cluster.awaitReady(3);
       has(cluster, 3, "before");
       has(cluster, 3, "without the full one");
-      assertThat(Files.exists(small.directory())).isTrue();
     }
   }
 

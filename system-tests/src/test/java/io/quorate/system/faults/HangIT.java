@@ -7,16 +7,18 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.system.Cluster;
+import io.quorate.system.Follow;
 import io.quorate.system.Node;
 import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A leader whose disk hangs is replaced, and follows again when the disk works.
+/// A node whose disk hangs sends its clients elsewhere, and serves again when the disk works.
 @Tag(Suite.FULL)
 class HangIT {
   /// @param bytes size of a value. The journal's thread writes large values. If flushes take less
@@ -63,6 +65,42 @@ class HangIT {
             .ignoreException(StatusRuntimeException.class)
             .until(() -> hanging.get("meanwhile").getCount() == 1);
         assertThat(cluster.isUp(1)).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void followerWithAHangingDiskSendsItsClientsElsewhere() throws Exception {
+    try (var cluster = Cluster.of(3, "hang-follower");
+        var disk = HangingDisk.mount(cluster.data(1).resolveSibling("hanging"))) {
+      cluster.data(1, disk.directory().resolve("n1"));
+      cluster.startAll();
+      lead(cluster, 2);
+      var hangingFirst = "--endpoints=" + cluster.endpoints();
+      try (var watch = new Follow(Cluster.quorate("watch", "color", "--rev=1", hangingFirst));
+          var hanging = Node.at(cluster.endpoint(1));
+          var leader = Node.at(cluster.endpoint(2))) {
+        leader.put("color", "red");
+        watch.await("red");
+        disk.hang();
+        try {
+          // The node's loop would write a small value itself, and then be silent.
+          leader.put("large", ByteString.copyFrom(new byte[500_000]));
+          cluster.awaitLog(1, "has not answered for");
+          leader.put("color", "green");
+
+          watch.await("green");
+          Cluster.run(Cluster.quorate("put", "color", "blue", hangingFirst)).success();
+          var status = cluster.command("status");
+          assertThat(status.exit()).isNotZero();
+          assertThat(status.out() + status.err()).contains(cluster.endpoint(1) + ": the disk");
+        } finally {
+          disk.goOn();
+        }
+        Awaitility.await("the node serves again")
+            .atMost(Cluster.PATIENCE)
+            .ignoreException(StatusRuntimeException.class)
+            .until(() -> hanging.get("color").getKvs(0).getValue().toStringUtf8().equals("blue"));
       }
     }
   }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class TagsTest {
   /// The tags that have a part of their own in `.ci/full`.
   private static final List<String> PARTS =
-      List.of("sweeps", "mutants", Suite.FAULTS, Suite.UPGRADE, Suite.JUDGE, Programs.TAG);
+      List.of(
+          "sweeps", "mutants", Suite.FAULTS, Suite.UPGRADE, Suite.JUDGE, Suite.SOAK, Programs.TAG);
 
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\((.*)\\)");
   private static final Pattern VARIES =
