@@ -58,7 +58,10 @@ class ClientLockTest extends ClientScenario {
 
   private RegisteredKey register() {
     return result(
-        client.call(View.DEFAULT, task -> RegisteredKey.begin(task, bytes("service"), CLAIM)));
+        client.call(
+            View.DEFAULT,
+            task ->
+                RegisteredKey.begin(task, bytes("service"), CLAIM, RegisteredKey.AtExit.DELETE)));
   }
 
   private boolean isFree() {
@@ -246,7 +249,11 @@ class ClientLockTest extends ClientScenario {
     register();
     var tooLarge = new Acquirable.Claim(bytes("x".repeat(2 << 20)), CLAIM.leaseSeconds());
     failure(
-        client.call(View.DEFAULT, task -> RegisteredKey.begin(task, bytes("service"), tooLarge)));
+        client.call(
+            View.DEFAULT,
+            task ->
+                RegisteredKey.begin(
+                    task, bytes("service"), tooLarge, RegisteredKey.AtExit.DELETE)));
     old.close();
     run(SECOND);
     assertThat(get(other, View.DEFAULT, "service").getHeader().getRevision()).isEqualTo(3);

@@ -255,6 +255,21 @@ class MachineTest extends ClientScenario {
   }
 
   @Test
+  void oldCodeThatShutsDownHoldsTheVersionUntilItIsClosed() {
+    var old = start(1);
+    var upgraded = start(2);
+
+    result(old.own.core().prepareExit());
+    run(5 * SECOND);
+    old.apply(1);
+    assertThat(upgraded.copy.version()).isEqualTo(1);
+
+    result(old.copy.close());
+    run(3 * SECOND);
+    assertThat(upgraded.copy.version()).isEqualTo(2);
+  }
+
+  @Test
   void oldCodeThatMissedTheRiseStops() {
     var old = start(1);
     var upgraded = start(2);

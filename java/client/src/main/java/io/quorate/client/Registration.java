@@ -16,7 +16,8 @@ public final class Registration implements AutoCloseable {
     var claim = new Acquirable.Claim(Wire.bytes(put.value()), leaseSeconds);
     var name = Wire.bytes(put.key());
     this.calls = calls;
-    this.key = calls.run(task -> RegisteredKey.begin(task, name, claim));
+    this.key =
+        calls.run(task -> RegisteredKey.begin(task, name, claim, RegisteredKey.AtExit.DELETE));
   }
 
   /// Deletes the key, unless another program has stored it since. If no node answers, that is

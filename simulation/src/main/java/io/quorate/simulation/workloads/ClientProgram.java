@@ -74,7 +74,10 @@ public final class ClientProgram {
     if (draw.chance(0.5)) {
       // It keeps the lease of the locks alive, and with it any key that the client forgets.
       client.call(
-          VIEW, task -> RegisteredKey.begin(task, bytes("service/" + draw.below(3)), claim()));
+          VIEW,
+          task ->
+              RegisteredKey.begin(
+                  task, bytes("service/" + draw.below(3)), claim(), RegisteredKey.AtExit.DELETE));
     }
   }
 

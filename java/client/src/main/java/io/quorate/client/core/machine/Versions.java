@@ -37,7 +37,10 @@ final class Versions {
   Promise<RegisteredKey> register(Task task, long copy, String type) {
     var value = new Fields().with("type", type).with("version", highest).encode();
     return RegisteredKey.begin(
-        task, MachineKeys.ofCopy(copy), new Acquirable.Claim(value, LEASE_SECONDS));
+        task,
+        MachineKeys.ofCopy(copy),
+        new Acquirable.Claim(value, LEASE_SECONDS),
+        RegisteredKey.AtExit.KEEP);
   }
 
   void keepChecking() {

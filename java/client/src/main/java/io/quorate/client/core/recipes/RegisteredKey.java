@@ -18,15 +18,25 @@ public final class RegisteredKey implements TrustedLease.User {
   private final View view;
   private final ByteString key;
   private final Acquirable.Claim claim;
+  private final AtExit atExit;
 
   /// Is cancelled when the registration ends.
   private final Task life;
 
   private @Nullable Stored stored;
 
+  /// What happens to the key when the JVM begins to shut down.
+  public enum AtExit {
+    /// A service that shuts down should get no new requests.
+    DELETE,
+    /// The key stays until it is closed, or the process has ended.
+    KEEP
+  }
+
   private record Stored(OwnedKey own, Task watching) {}
 
-  private RegisteredKey(Task task, ByteString key, Acquirable.Claim claim) {
+  private RegisteredKey(Task task, ByteString key, Acquirable.Claim claim, AtExit atExit) {
+    this.atExit = atExit;
     this.view = task.view();
     this.key = key;
     this.claim = claim;
@@ -35,8 +45,9 @@ public final class RegisteredKey implements TrustedLease.User {
 
   /// Stores the key. After a failure, a key that was stored all the same is deleted in the
   /// background.
-  public static Promise<RegisteredKey> begin(Task task, ByteString key, Acquirable.Claim claim) {
-    var registered = new RegisteredKey(task, key, claim);
+  public static Promise<RegisteredKey> begin(
+      Task task, ByteString key, Acquirable.Claim claim, AtExit atExit) {
+    var registered = new RegisteredKey(task, key, claim, atExit);
     return registered
         .store(task)
         .map(done -> {
@@ -94,10 +105,9 @@ public final class RegisteredKey implements TrustedLease.User {
     life.after(PAUSE, () -> store(life).handle(done -> {}, why -> storeLater()));
   }
 
-  /// A service that shuts down should get no new requests.
   @Override
   public Promise<Done> onExit() {
-    return close();
+    return atExit == AtExit.DELETE ? close() : Promise.done();
   }
 
   private Promise<Done> release() {
