@@ -17,7 +17,8 @@ import java.lang.annotation.Target;
 /// run at the same time.
 ///
 /// A node that a test has stopped is started again. If a test enables authentication, changes the
-/// members or closes the cluster, the next test gets a new context.
+/// members or closes the cluster, the next test gets a new context. The same holds after a command
+/// to a machine whose copy is still open, so each test begins with that machine's first state.
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,20 +4,26 @@ import io.quorate.client.ByteSequence;
 import io.quorate.client.Delete;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.embedded.EmbeddedCluster;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The node of one application context. It undoes what tests have done, and leaves what the running
-/// application needs: its groups, its leases and its places in elections.
+/// application needs: its groups, its machines, its leases and its places in elections.
 final class TestNode {
   static final String BEAN = "quorateTestNode";
 
   private static final int NODE = 1;
   private static final String DEFAULT_GROUP = "default";
+  private static final KeyRange COPIES = KeyRange.prefix("quorate/machine/copies/");
+  private static final String LOG = "quorate/machine/log";
 
   private final EmbeddedCluster cluster;
   private final String group;
@@ -25,6 +31,9 @@ final class TestNode {
 
   /// The groups that existed before the first test; null until then.
   private @Nullable List<String> keptGroups;
+
+  /// The revision of the log of each running machine when the test began, by its group.
+  private Map<String, Long> machines = Map.of();
 
   /// @param group the group of the application's client; blank for `default`
   /// @param namespace the namespace of that client
@@ -51,10 +60,24 @@ final class TestNode {
       client.maintenance().alarms().forEach(client.maintenance()::disarm);
       existing.stream().filter(each -> !kept.contains(each)).forEach(client.groups()::delete);
       kept.stream().filter(each -> !existing.contains(each)).forEach(client.groups()::create);
-      kept.forEach(each -> deleteKeys(client.inGroup(each)));
+      machines = runningMachines(client);
+      kept.stream()
+          .filter(each -> !machines.containsKey(each))
+          .forEach(each -> deleteKeys(client.inGroup(each)));
       client.auth().users().forEach(client.auth()::deleteUser);
       client.auth().roles().forEach(client.auth()::deleteRole);
     }
+  }
+
+  private static Map<String, Long> runningMachines(QuorateClient client) {
+    var revisions = new HashMap<String, Long>();
+    for (var each : client.groups().list()) {
+      var inGroup = client.inGroup(each.name());
+      if (!inGroup.get(Query.of(COPIES)).keyValues().isEmpty()) {
+        revisions.put(each.name(), inGroup.get(LOG).map(KeyValue::modRevision).orElse(0L));
+      }
+    }
+    return revisions;
   }
 
   private void deleteKeys(QuorateClient client) {
@@ -68,9 +91,18 @@ final class TestNode {
 
   /// Starts the node again if a test has stopped it.
   ///
-  /// @return whether the cluster is one running node that needs no login
+  /// @return whether the cluster is one running node that needs no login, and no running machine
+  ///   has changed. Only a new context gives the application a copy in its first state
   synchronized boolean repair() {
-    return cluster.nodes().equals(List.of(NODE)) && (isUsable() || (restart() && isUsable()));
+    return cluster.nodes().equals(List.of(NODE))
+        && (isUsable() || (restart() && isUsable()))
+        && areMachinesUnchanged();
+  }
+
+  private boolean areMachinesUnchanged() {
+    try (var client = cluster.connect()) {
+      return runningMachines(client).equals(machines);
+    }
   }
 
   private boolean isUsable() {
