@@ -38,7 +38,8 @@ final class CodeScan {
     CLOCK(
         "reads a clock",
         "Use context.time().",
-        "java.lang.System.(currentTimeMillis|nanoTime)|java.time.*\\.now|java.time.Clock.system.*"),
+        "java.lang.System.(currentTimeMillis|nanoTime)|java.time.*\\.now|java.time.Clock.system.*"
+            + "|java.util.Calendar.getInstance"),
     RANDOM(
         "draws a random number",
         "Draw it in the caller, and put it into the command.",
@@ -128,6 +129,9 @@ final class CodeScan {
         place = "%s.%s(%s:%s)".formatted(type.getName(), method, file, line.line());
       } else if (element instanceof InvokeInstruction call) {
         onCall(place, call.owner().asSymbol(), call.name().stringValue());
+        if (isNewDate(call)) {
+          findings.add(new Finding(Kind.CLOCK, place, "new Date()"));
+        }
       } else if (element instanceof InvokeDynamicInstruction lambda) {
         for (var argument : lambda.bootstrapArgs()) {
           if (argument instanceof DirectMethodHandleDesc target) {
@@ -138,6 +142,12 @@ final class CodeScan {
         onField(place, access);
       }
     }
+  }
+
+  private static boolean isNewDate(InvokeInstruction call) {
+    return call.owner().name().equalsString("java/util/Date")
+        && call.name().equalsString("<init>")
+        && call.typeSymbol().parameterCount() == 0;
   }
 
   private void onCall(String place, ClassDesc owner, String method) {
@@ -181,7 +191,7 @@ final class CodeScan {
     }
   }
 
-  private static Optional<ClassModel> parse(Class<?> type) {
+  static Optional<ClassModel> parse(Class<?> type) {
     try (var in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
       return in == null ? Optional.empty() : Optional.of(ClassFile.of().parse(in.readAllBytes()));
     } catch (IOException | IllegalArgumentException e) {

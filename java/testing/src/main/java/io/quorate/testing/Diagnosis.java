@@ -13,36 +13,43 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the likely cause of a difference, by experiments on the log. Each experiment changes one
-/// thing, and compares the machine's fields: it reads, it runs twice, or it saves and loads.
+/// thing: it runs twice, it reads, or it saves and loads. Only a change of the results counts,
+/// because a field may be a harmless cache. The fields then show where the change lies.
 final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
   /// Longer than a tick of the clock, so that a second run sees another time.
   private static final long PAUSE_NANOS = 20_000_000;
 
   private final MachineHistory<M, C, A> history;
   private final Subject<M, C, A> subject;
+  private final Class<?> machineClass;
   private final Values values;
   private final CodeScan code;
 
   Diagnosis(MachineHistory<M, C, A> history, Class<?> machineClass) {
     this.history = history;
     this.subject = history.subject();
+    this.machineClass = machineClass;
     this.values = new Values(machineClass);
     this.code = new CodeScan(machineClass);
   }
 
   String causeOf(Observation observed) {
     try {
-      return readChangesState(observed.position())
-          .or(() -> twoRunsDiffer(observed.position()))
+      return twoRunsDiffer(observed.position())
+          .or(() -> readChangesResults(observed.position()))
+          .or(() -> saveChangesResults(observed.position()))
           .or(() -> observed.loadedAt() == 0 ? Optional.empty() : snapshotDiffers(observed))
           .orElseGet(() -> outsideInfluence(List.of()));
     } catch (RuntimeException e) {
@@ -57,7 +64,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   String causeInOtherJvm() {
     var suspects = code.describe(Kind.CLOCK, Kind.ENVIRONMENT, Kind.RANDOM, Kind.HASH_ORDER);
-    return "The machine depends on its JVM. The second one has another date, time zone, locale and"
+    return "The machine depends on its JVM. The second one has another clock, time zone, locale and"
         + " charset,\nand another order in Set.of, Map.of and hash sets of enums."
         + suspects;
   }
@@ -68,21 +75,51 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     return reference;
   }
 
-  private Optional<String> readChangesState(long position) {
+  /// The answers to some commands, and then the results of all reads.
+  ///
+  /// @param between runs before each command and before the reads
+  private List<String> resultsOf(
+      Reference<M, C, A> reference, long from, long to, Consumer<M> between) {
+    var results = new ArrayList<String>();
+    for (var entry : history.log().subList((int) from, (int) to)) {
+      between.accept(reference.machine());
+      results.add(Subject.resultOf(() -> reference.apply(entry), values::describe));
+    }
+    between.accept(reference.machine());
+    IntStream.range(0, subject.reads().size())
+        .forEach(read -> results.add(subject.read(read, reference.machine())));
+    return results;
+  }
+
+  private List<String> resultsUpTo(long position, Consumer<M> between) {
+    try (var reference = machineAfter(0)) {
+      return resultsOf(reference, 0, position, between);
+    }
+  }
+
+  private Optional<String> readChangesResults(long position) {
+    var undisturbed = resultsUpTo(position, _ -> {});
+    return IntStream.range(0, subject.reads().size())
+        .filter(read ->
+            !resultsUpTo(position, machine -> subject.read(read, machine)).equals(undisturbed))
+        .boxed()
+        .flatMap(read -> changeByRead(read, position).stream())
+        .findFirst();
+  }
+
+  private Optional<String> changeByRead(int read, long position) {
     try (var reference = machineAfter(0)) {
       for (int applied = 0; applied <= position; applied++) {
         if (applied > 0) {
           reference.apply(history.log().get(applied - 1));
         }
-        for (int read = 0; read < subject.reads().size(); read++) {
-          var before = values.fieldsOf(reference.machine());
-          subject.read(read, reference.machine());
-          var changed = before.changeTo(values.fieldsOf(reference.machine()));
-          if (changed.isPresent()) {
-            return Optional.of(
-                "Read %s changes %s.\nOnly one copy runs a read, so it must change nothing."
-                    .formatted(read + 1, changed.get()));
-          }
+        var before = values.fieldsOf(reference.machine());
+        subject.read(read, reference.machine());
+        var changed = before.changeTo(values.fieldsOf(reference.machine()));
+        if (changed.isPresent()) {
+          return Optional.of(
+              "Read %s changes %s.\nOnly one copy runs a read, so it must change nothing."
+                  .formatted(read + 1, changed.get()));
         }
       }
     }
@@ -116,14 +153,14 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     return Optional.empty();
   }
 
-  /// Applies a command, and sums up its answer and the state afterwards.
+  /// Applies a command, and sums up its answer and the reads afterwards.
   private int fingerprint(Reference<M, C, A> reference, LogEntry entry) {
     var answer = values.describe(reference.apply(entry));
     var reads =
         IntStream.range(0, subject.reads().size())
             .mapToObj(read -> subject.read(read, reference.machine()))
             .toList();
-    return Objects.hash(answer, reads, values.describe(reference.machine()));
+    return Objects.hash(answer, reads);
   }
 
   private String outsideInfluence(List<String> changedStatics) {
@@ -144,14 +181,11 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
     try (var original = machineAfter(observed.loadedAt());
         var loaded = new Reference<>(subject.type(), original.version())) {
       var before = values.fieldsOf(original.machine());
-      var bytes = new ByteArrayOutputStream();
-      original.machine().save(new DataOutputStream(bytes));
-      var changedBySave = before.changeTo(values.fieldsOf(original.machine()));
-      if (changedBySave.isPresent()) {
-        return Optional.of("save changes %s.".formatted(changedBySave.get()));
-      }
-      loaded.machine().load(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
-      var changed = before.changeTo(values.fieldsOf(loaded.machine()));
+      var bytes = save(original.machine());
+      load(loaded.machine(), bytes);
+      var culprit = fieldThatMatters(observed, original.version(), bytes);
+      var suspects = culprit.map(before::only).orElse(before);
+      var changed = suspects.changeTo(values.fieldsOf(loaded.machine()));
       if (changed.isPresent()) {
         var when =
             subject.firstVersion() == subject.type().version()
@@ -159,7 +193,65 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
                 : " in version " + original.version();
         return Optional.of("save and load%s do not keep %s.".formatted(when, changed.get()));
       }
-      return driftAfterLoad(original, loaded, observed).or(() -> Optional.of(incompleteSnapshot()));
+      return driftAfterLoad(original, loaded, observed, culprit)
+          .or(() -> Optional.of(incompleteSnapshot()));
+    }
+  }
+
+  /// Finds a field whose loaded value alone changes the results.
+  private Optional<String> fieldThatMatters(Observation observed, int version, byte[] snapshot) {
+    Function<Consumer<M>, List<String>> resultsAfter =
+        change -> {
+          try (var reference = machineAfter(observed.loadedAt())) {
+            change.accept(reference.machine());
+            return resultsOf(reference, observed.loadedAt(), observed.position(), _ -> {});
+          }
+        };
+    var expected = resultsAfter.apply(_ -> {});
+    for (var field : Values.instanceFields(machineClass)) {
+      try (var loaded = new Reference<>(subject.type(), version)) {
+        load(loaded.machine(), snapshot);
+        if (!resultsAfter.apply(into -> copy(field, loaded.machine(), into)).equals(expected)) {
+          return Optional.of(Values.nameOf(field));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static void copy(Field field, Object from, Object into) {
+    try {
+      field.set(into, Values.valueOf(field, from));
+    } catch (IllegalAccessException e) {
+      // This field stays a suspect only if no other one explains the difference.
+    }
+  }
+
+  private Optional<String> saveChangesResults(long position) {
+    if (resultsUpTo(position, this::save).equals(resultsUpTo(position, _ -> {}))) {
+      return Optional.empty();
+    }
+    try (var reference = machineAfter(position)) {
+      var before = values.fieldsOf(reference.machine());
+      save(reference.machine());
+      var changed = before.changeTo(values.fieldsOf(reference.machine()));
+      return Optional.of("save changes %s.".formatted(changed.orElse("the machine")));
+    }
+  }
+
+  private byte[] save(M machine) {
+    var bytes = new ByteArrayOutputStream();
+    try {
+      machine.save(new DataOutputStream(bytes));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private void load(M machine, byte[] snapshot) {
+    try {
+      machine.load(new DataInputStream(new ByteArrayInputStream(snapshot)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -167,11 +259,16 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
 
   /// A loaded hash table may have another capacity, and so get another order later.
   private Optional<String> driftAfterLoad(
-      Reference<M, C, A> original, Reference<M, C, A> loaded, Observation observed) {
+      Reference<M, C, A> original,
+      Reference<M, C, A> loaded,
+      Observation observed,
+      Optional<String> culprit) {
     for (var entry : history.log().subList((int) observed.loadedAt(), (int) observed.position())) {
       original.apply(entry);
       loaded.apply(entry);
-      var changed = values.fieldsOf(original.machine()).changeTo(values.fieldsOf(loaded.machine()));
+      var expected = values.fieldsOf(original.machine());
+      var changed =
+          culprit.map(expected::only).orElse(expected).changeTo(values.fieldsOf(loaded.machine()));
       if (changed.isPresent()) {
         return Optional.of(
             "After command %s, a loaded machine differs in %s."

@@ -62,6 +62,23 @@ final class FailureReport<M extends Machine<C, A>, C, A extends @Nullable Object
     return error(null);
   }
 
+  AssertionError ofUncomparable(String what) {
+    line("cannot compare", what);
+    line(
+        "what to do",
+        "Let commands, answers and reads hold only data: collect a stream, or return a summary.");
+    return error(null);
+  }
+
+  AssertionError ofThrowingRead(long position, int read, Throwable thrown) {
+    line("exception", thrown);
+    line("thrown by", "read %s, after command %s".formatted(read + 1, position));
+    if (position > 0) {
+      line("command " + position, command(position));
+    }
+    return error(thrown);
+  }
+
   private Optional<Reference.Difference> firstDifference() {
     try {
       return Reference.firstDifference(history);

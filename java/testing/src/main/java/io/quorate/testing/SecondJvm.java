@@ -19,28 +19,36 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TimeZone;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies a log in another JVM. All copies of a simulation share one JVM, which hides their
-/// dependence on its date, time zone, locale, charset and hash codes.
+/// dependence on its clock, time zone, locale, charset and hash codes.
+///
+/// The other JVM applies the log twice. Its clock is first long before all commands, and then long
+/// after them.
 final class SecondJvm {
   private static final int READ_EVERY = 10;
   private static final int PATIENCE_SECONDS = 120;
+
+  /// Also changes the day of the week and the hour.
+  private static final Duration FAR = Duration.ofDays(11_000).plusHours(7);
 
   /// @param read as in [Observation]
   record Difference(long position, int read, String here, String there) {}
@@ -87,7 +95,10 @@ final class SecondJvm {
             log,
             sent);
     try {
-      return firstDifference(run(history.subject().type(), job), runInChild(job));
+      var here = run(history.subject().type(), job);
+      return runInChild(job).stream()
+          .flatMap(there -> firstDifference(here, there).stream())
+          .findFirst();
     } catch (IOException | ClassNotFoundException e) {
       notes.accept("no check in a second JVM: " + e.getMessage());
       return Optional.empty();
@@ -127,13 +138,15 @@ final class SecondJvm {
   }
 
   @SuppressWarnings("unchecked")
-  private static List<Result> runInChild(Job job) throws IOException, ClassNotFoundException {
+  private static List<List<Result>> runInChild(Job job) throws IOException, ClassNotFoundException {
     var file = Files.createTempFile("quorate-simulation-", ".log");
     var output = Files.createTempFile("quorate-simulation-", ".txt");
+    var agent = Files.createTempFile("quorate-simulation-", ".jar");
     try {
+      ShiftedClock.writeAgent(agent);
       write(file, job);
       var child =
-          new ProcessBuilder(command(file))
+          new ProcessBuilder(command(file, agent))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile());
       child.environment().put("CLASSPATH", System.getProperty("java.class.path"));
@@ -142,34 +155,47 @@ final class SecondJvm {
       if (process.destroyForcibly().onExit().join().exitValue() != 0) {
         throw new IOException("it has failed\n" + new String(Files.readAllBytes(output), UTF_8));
       }
-      return (List<Result>) read(file);
+      return (List<List<Result>>) read(file);
     } finally {
       Files.delete(file);
       Files.delete(output);
+      Files.delete(agent);
     }
   }
 
-  /// One of the two zones has another date than ours at any time.
-  private static List<String> command(Path file) {
-    var east = ZoneId.of("GMT+14");
-    boolean isEastToday = LocalDate.now(east).equals(LocalDate.now(ZoneId.systemDefault()));
+  /// A machine may keep the first zone in a constant, so that one is far from ours.
+  private static List<String> command(Path file, Path agent) {
+    boolean isEast = TimeZone.getDefault().getRawOffset() > 0;
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
-        "-Duser.timezone=" + (isEastToday ? "GMT-12" : east),
+        "-javaagent:" + agent,
+        "-Duser.timezone=" + (isEast ? "GMT-11:30" : "GMT+13:45"),
         "-Duser.language=" + (Locale.getDefault().getLanguage().equals("tr") ? "en" : "tr"),
         "-Dfile.encoding=ISO-8859-1",
         SecondJvm.class.getName(),
         file.toString());
   }
 
+  /// The entry of the Java agent.
+  public static void premain(@Nullable String options, Instrumentation jvm)
+      throws UnmodifiableClassException {
+    ShiftedClock.install(jvm);
+  }
+
   /// Replaces the job in a file by its results.
   public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
     var file = Path.of(arguments[0]);
     var job = (Job) read(file);
-    var type = Values.valueOf(job.holder.getDeclaredField(job.field), null);
-    write(file, run((MachineType<?, ?, ?>) requireNonNull(type), job));
+    ShiftedClock.setTo(Instant.ofEpochMilli(job.log.getFirst().millis).minus(FAR));
+    var type =
+        (MachineType<?, ?, ?>)
+            requireNonNull(Values.valueOf(job.holder.getDeclaredField(job.field), null));
+    var early = run(type, job);
+    ShiftedClock.setTo(Instant.ofEpochMilli(job.log.getLast().millis).plus(FAR));
+    TimeZone.setDefault(TimeZone.getTimeZone("America/St_Johns"));
+    write(file, List.of(early, run(type, job)));
     System.exit(0); // the machine's libraries may have threads
   }
 

@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
   private static final int CHUNK_BYTES = 16 << 10;
 
-  private final Subject<M, C, A> subject;
+  private final MachineType<M, C, A> type;
+  private final Values values;
+  private final LongFunction<Subject<M, C, A>> subjects;
   private final List<Read<M>> reads;
   private final Class<?> machineClass;
   private final PrintStream out;
@@ -36,15 +39,19 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
     var functions = new ArrayList<Function<? super M, ? extends @Nullable Object>>();
     reads.forEach(read -> functions.add(read::from));
     this.machineClass = sample.getClass();
-    this.subject =
-        new Subject<>(
-            type,
-            start.from(),
-            (random, version) ->
-                (version < type.version() ? start.commands() : commands).apply(random),
-            functions,
-            new Values(machineClass)::describe,
-            CHUNK_BYTES);
+    this.type = type;
+    this.values = new Values(machineClass);
+    this.subjects =
+        seed ->
+            new Subject<>(
+                type,
+                start.from(),
+                (random, version) ->
+                    (version < type.version() ? start.commands() : commands).apply(random),
+                functions,
+                values::describe,
+                CHUNK_BYTES,
+                new TimeJumps(seed)::addedAt);
     this.reads = reads;
     this.out = out;
   }
@@ -52,13 +59,18 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
   void run(long first, int count) {
     for (int done = 0; done < count; done++) {
       long seed = first + done;
-      var history = new MachineHistory<>(subject);
+      var history = new MachineHistory<>(subjects.apply(seed));
       var report = Simulation.run(Plan.of(seed, Plan.protocolOf(seed)), history);
       var violation = report.violation();
       var failures = new FailureReport<>(history, machineClass, seed);
-      if (violation != null) {
+      var uncomparable = values.uncomparable();
+      if (uncomparable.isPresent()) {
+        throw failures.ofUncomparable(uncomparable.get());
+      } else if (violation != null) {
         throw failures.of(violation);
-      } else if (done == 0) {
+      }
+      requireReadsToReturn(history, failures);
+      if (done == 0) {
         var difference = SecondJvm.compare(history, reads, machineClass, this::print);
         if (difference.isPresent()) {
           throw failures.of(difference.get());
@@ -75,7 +87,26 @@ final class Trial<M extends Machine<C, A>, C, A extends @Nullable Object> {
     }
   }
 
+  /// A read that throws in all copies alike is no difference, but it may be a check of the test.
+  private void requireReadsToReturn(
+      MachineHistory<M, C, A> history, FailureReport<M, C, A> failures) {
+    try (var reference = new Reference<>(type, history.subject().firstVersion())) {
+      for (int position = 0; position <= history.log().size(); position++) {
+        if (position > 0) {
+          reference.apply(history.log().get(position - 1));
+        }
+        for (int read = 0; read < reads.size(); read++) {
+          try {
+            reads.get(read).from(reference.machine());
+          } catch (RuntimeException | AssertionError e) {
+            throw failures.ofThrowingRead(position, read, e);
+          }
+        }
+      }
+    }
+  }
+
   private void print(String line) {
-    out.println(subject.type().name() + ": " + line);
+    out.println(type.name() + ": " + line);
   }
 }

@@ -9,14 +9,17 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,17 +29,30 @@ import org.jspecify.annotations.Nullable;
 /// Turns values into texts that can be compared, kept and shown. A user's class needs neither
 /// `equals` nor `toString`, because its fields are read.
 final class Values {
-  private static final int MAX_DEPTH = 100;
-  private static final int MAX_OBJECTS = 100_000;
+  private static final int MAX_DEPTH = 200;
+  private static final int MAX_OBJECTS = 1_000_000;
   private static final int EXCERPT = 100;
 
   private final Class<?> machineClass;
+  private @Nullable String uncomparable;
 
   Values(Class<?> machineClass) {
     this.machineClass = machineClass;
   }
 
-  /// Like `equals`, it ignores the order in sets and maps.
+  /// The first thing whose text does not show its content; empty if all texts so far do.
+  Optional<String> uncomparable() {
+    return Optional.ofNullable(uncomparable);
+  }
+
+  private String cannotCompare(String what) {
+    if (uncomparable == null) {
+      uncomparable = what;
+    }
+    return "(" + what + ")";
+  }
+
+  /// It ignores the order in containers that promise none.
   String describe(@Nullable Object value) {
     return new Writer(false).write(value);
   }
@@ -48,6 +64,10 @@ final class Values {
 
   /// The fields of a machine at one moment, by their names.
   record State(Map<String, FieldValue> fields) {
+
+    State only(String name) {
+      return new State(Map.of(name, requireNonNull(fields.get(name))));
+    }
 
     /// Names the first field that differs. Another content comes before another order.
     Optional<String> changeTo(State other) {
@@ -104,7 +124,7 @@ final class Values {
       field.setAccessible(true);
       return field.get(owner);
     } catch (IllegalAccessException | InaccessibleObjectException e) {
-      return owner != null && overrides(owner.getClass(), "toString") ? owner.toString() : "?";
+      return "?";
     }
   }
 
@@ -127,7 +147,8 @@ final class Values {
   }
 
   private static boolean isOfJdk(Class<?> type) {
-    return type.getName().startsWith("java.");
+    var loader = type.getClassLoader();
+    return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
   }
 
   private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
@@ -138,7 +159,7 @@ final class Values {
     }
   }
 
-  private static List<Field> instanceFields(Class<?> type) {
+  static List<Field> instanceFields(Class<?> type) {
     var fields = new ArrayList<Field>();
     for (var each = type; !isOfJdk(each); each = each.getSuperclass()) {
       Stream.of(each.getDeclaredFields())
@@ -150,7 +171,7 @@ final class Values {
 
   private final class Writer {
     private final boolean keepsOrder;
-    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Object, Integer> path = new IdentityHashMap<>();
     private int objects;
     boolean hasHashTable;
 
@@ -159,12 +180,20 @@ final class Values {
     }
 
     String write(@Nullable Object value) {
-      if (value == null || value instanceof Number || value instanceof Enum<?>) {
+      if (value == null || (value instanceof Number && isOfJdk(value.getClass()))) {
         return String.valueOf(value);
+      } else if (value instanceof Enum<?> constant) {
+        return constant.name();
       } else if (value instanceof CharSequence) {
-        return "\"" + value + "\"";
-      } else if (path.size() > MAX_DEPTH || ++objects > MAX_OBJECTS || !path.add(value)) {
-        return "...";
+        return "\"" + value.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+      } else if (path.size() > MAX_DEPTH) {
+        return cannotCompare("a value with more than %s levels".formatted(MAX_DEPTH));
+      } else if (++objects > MAX_OBJECTS) {
+        return cannotCompare("a value with more than %s objects".formatted(MAX_OBJECTS));
+      }
+      var level = path.putIfAbsent(value, path.size());
+      if (level != null) {
+        return "(the object at level %s)".formatted(level);
       }
       var text = writeObject(value);
       path.remove(value);
@@ -174,36 +203,54 @@ final class Values {
     private String writeObject(Object value) {
       var type = value.getClass();
       hasHashTable |= type.getSimpleName().matches("(Concurrent|Identity)?Hash(Map|Set)");
-      if (type.isArray()) {
+      var meaning = Meanings.of(value);
+      if (meaning != null) {
+        return write(meaning);
+      } else if (type.isArray()) {
         return writeAll(
             IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)), true);
       } else if (value instanceof Map<?, ?> map) {
-        return writeAll(map.entrySet().stream(), keepsOrder);
+        return writeAll(map.entrySet().stream(), keepsOrder || map instanceof SequencedMap<?, ?>);
       } else if (value instanceof Collection<?> all) {
-        return writeAll(all.stream(), keepsOrder || !(all instanceof Set<?>));
+        return writeAll(all.stream(), keepsOrder || isOrdered(all));
       } else if (value instanceof Map.Entry<?, ?> entry) {
         return write(entry.getKey()) + "=" + write(entry.getValue());
       } else if (value instanceof Optional<?> optional) {
         return "Optional" + writeAll(optional.stream(), true);
       } else if (isOfJdk(type)) {
-        return overrides(type, "toString") ? value.toString() : type.getSimpleName();
+        return isShownValue(type) ? value.toString() : cannotCompare("a " + type.getName());
       }
       return writeOwn(value, type);
     }
 
-    /// An object of a library that has no `equals`, such as a connection, shows only its class.
+    /// A priority queue iterates in the order of its heap, which depends on its past.
+    private static boolean isOrdered(Collection<?> all) {
+      return all instanceof SequencedCollection<?>
+          || (all instanceof Queue<?>
+              && !(all instanceof PriorityQueue<?> || all instanceof PriorityBlockingQueue<?>));
+    }
+
+    private static boolean isShownValue(Class<?> type) {
+      return overrides(type, "equals", Object.class) && overrides(type, "toString");
+    }
+
+    /// The fields of a library's value may be caches, so its own text counts.
     private String writeOwn(Object value, Class<?> type) {
-      boolean isValue = overrides(type, "equals", Object.class);
       if (type.isHidden()) {
-        return "a function";
-      } else if (type.isRecord()
-          || isBeside(machineClass, type)
-          || (isValue && !overrides(type, "toString"))) {
-        return instanceFields(type).stream()
-            .map(field -> field.getName() + "=" + write(valueOf(field, value)))
-            .collect(Collectors.joining(", ", type.getSimpleName() + "[", "]"));
+        return cannotCompare("a function");
+      } else if (!type.isRecord() && !isBeside(machineClass, type) && isShownValue(type)) {
+        return value.toString();
       }
-      return isValue ? value.toString() : type.getSimpleName();
+      return instanceFields(type).stream()
+          .filter(field -> !MemoFields.contains(field))
+          .map(field -> field.getName() + "=" + writeField(field, value))
+          .collect(Collectors.joining(", ", type.getSimpleName() + "[", "]"));
+    }
+
+    private String writeField(Field field, Object owner) {
+      return field.trySetAccessible()
+          ? write(valueOf(field, owner))
+          : cannotCompare("the field %s, whose module is closed".formatted(nameOf(field)));
     }
 
     private String writeAll(Stream<?> elements, boolean isOrdered) {

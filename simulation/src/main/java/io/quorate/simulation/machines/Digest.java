@@ -23,7 +23,8 @@ public final class Digest implements Machine<Long, Long> {
           (random, _) -> random.nextLong(),
           List.of(Digest::value),
           String::valueOf,
-          64);
+          64,
+          _ -> 0);
 
   private final long[] cells = new long[20];
   private int version;

@@ -56,7 +56,9 @@ public final class Recorded<M extends Machine<C, A>, C, A extends @Nullable Obje
   }
 
   @Override
-  public Long apply(byte[] command, Context context) {
+  public Long apply(byte[] command, Context given) {
+    var time = given.time().plusMillis(subject.addedMillis().applyAsLong(given.position()));
+    var context = new Context(given.position(), time, given.version());
     ViolationException.check(
         context.position() == position + 1,
         "Y1",

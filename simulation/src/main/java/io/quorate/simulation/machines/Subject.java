@@ -5,6 +5,7 @@ import io.quorate.client.MachineType;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// @param commands draws a command for the version that the machine has
 /// @param describe turns an answer or the result of a read into a text, the same for equal values
 /// @param chunkBytes the size of a snapshot's chunks
+/// @param addedMillis by position, what is added to the time that the machine sees. It never falls
 public record Subject<M extends Machine<C, A>, C, A extends @Nullable Object>(
     MachineType<M, C, A> type,
     int firstVersion,
     BiFunction<RandomGenerator, Integer, C> commands,
     List<Function<? super M, ? extends @Nullable Object>> reads,
     Function<@Nullable Object, String> describe,
-    int chunkBytes) {
+    int chunkBytes,
+    LongUnaryOperator addedMillis) {
 
   /// All copies decode alike, so no comparison of copies would notice a codec that changes
   /// commands.
@@ -55,7 +58,7 @@ public record Subject<M extends Machine<C, A>, C, A extends @Nullable Object>(
       Supplier<@Nullable Object> code, Function<@Nullable Object, String> describe) {
     try {
       return describe.apply(code.get());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | AssertionError e) {
       return "throws " + e.getClass().getName();
     }
   }

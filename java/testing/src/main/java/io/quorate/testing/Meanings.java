@@ -1,0 +1,94 @@
+package io.quorate.testing;
+
+import java.lang.reflect.InvocationTargetException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TimeZone;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Replaces values of the JDK and of protobuf by what they mean. Their fields hold caches, and
+/// their texts depend on the time zone or leave the content out.
+final class Meanings {
+  private Meanings() {}
+
+  /// Null if there is nothing simpler than the value itself.
+  @SuppressWarnings("JavaUtilDate") // users' machines may use it
+  static @Nullable Object of(Object value) {
+    return switch (value) {
+      case Date date -> Instant.ofEpochMilli(date.getTime());
+      case Calendar calendar -> calendar.toInstant().atZone(calendar.getTimeZone().toZoneId());
+      case TimeZone zone -> zone.getID();
+      case ByteBuffer buffer -> remainingOf(buffer);
+      case AtomicReference<?> reference -> Optional.ofNullable(reference.get());
+      case AtomicBoolean flag -> flag.get();
+      case AtomicIntegerArray _, AtomicLongArray _, Pattern _ -> value.toString();
+      case Class<?> type -> type.getName();
+      case Throwable thrown -> thrown.toString();
+      default -> ofProtobuf(value);
+    };
+  }
+
+  private static byte[] remainingOf(ByteBuffer buffer) {
+    var bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
+
+  /// The user's protobuf is not the one in this jar, so it is called by reflection.
+  private static @Nullable Object ofProtobuf(Object value) {
+    for (var type = value.getClass(); type != null; type = type.getSuperclass()) {
+      if (!type.getPackageName().endsWith(".protobuf")) {
+        continue;
+      }
+      switch (type.getSimpleName()) {
+        case "AbstractMessage" -> {
+          return Map.entry(value.getClass().getSimpleName(), fieldsOf(type, value));
+        }
+        case "AbstractMessageLite", "ByteString" -> {
+          return call(type, "toByteArray", value);
+        }
+        case "EnumValueDescriptor" -> {
+          return call(type, "getNumber", value);
+        }
+        default -> {}
+      }
+    }
+    return null;
+  }
+
+  private static Map<String, Object> fieldsOf(Class<?> messageType, Object message) {
+    var fields = new TreeMap<String, Object>();
+    ((Map<?, ?>) call(messageType, "getAllFields", message))
+        .forEach((field, content) ->
+            fields.put(
+                (String) call(field.getClass(), "getName", field),
+                (Boolean) call(field.getClass(), "isMapField", field)
+                    ? new HashSet<>((List<?>) content)
+                    : content));
+    var unknown = call(messageType, "getUnknownFields", message).toString();
+    if (!unknown.isEmpty()) {
+      fields.put("(unknown)", unknown);
+    }
+    return fields;
+  }
+
+  private static Object call(Class<?> type, String method, Object target) {
+    try {
+      return type.getMethod(method).invoke(target);
+    } catch (NoSuchMethodException | IllegalAccessException | InvocationTargetException e) {
+      throw new IllegalStateException("cannot read a %s of protobuf".formatted(type.getName()), e);
+    }
+  }
+}
