@@ -21,8 +21,12 @@ import io.quorate.client.core.View;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.workloads.ClientNetwork;
 import io.quorate.simulation.workloads.SimulatedClient;
+import io.quorate.simulation.world.SimulatedHost;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scenarios for the shared cache of the real Java client.
 class ClientCacheTest extends ClientScenario {
@@ -73,6 +77,27 @@ class ClientCacheTest extends ClientScenario {
     assertThat(result(north.store(miss, 3))).isFalse();
     assertThat(result(north.store(result(north.lookup("tea")), 4))).isTrue();
     assertThat(get(south, "tea")).isEqualTo(4);
+  }
+
+  /// @param others further keys whose eviction fails. Beyond 1,000, the cache is cleared
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20, 1_001})
+  void failedEvictionIsAMissUntilItIsRepeated(int others) {
+    copy(north, "tea", 3);
+    result(south.put("rum", 5));
+    scenario.world.hosts().forEach(SimulatedHost::switchOff);
+    IntStream.range(0, others).forEach(i -> north.evict("other" + i));
+    var eviction = north.evict("tea");
+    run(40 * SECOND);
+    assertThat(failure(eviction).isTransient()).isTrue();
+
+    scenario.world.hosts().forEach(SimulatedHost::switchOn);
+
+    assertThat(get(north, "tea")).isNull();
+    run(10 * SECOND);
+    assertThat(get(south, "tea")).isNull();
+    assertThat(get(south, "rum")).isEqualTo(others > 1_000 ? null : Long.valueOf(5));
+    copy(north, "tea", 4);
   }
 
   @Test

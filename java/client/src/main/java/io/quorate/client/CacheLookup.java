@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 /// [#store].
 public final class CacheLookup<V> {
   private final SharedCache<V> cache;
+  private final String key;
   private final @Nullable Reading<V> reading;
   private final @Nullable V value;
 
   /// @param reading null if no node has answered
-  CacheLookup(SharedCache<V> cache, @Nullable Reading<V> reading, @Nullable V value) {
+  CacheLookup(SharedCache<V> cache, String key, @Nullable Reading<V> reading, @Nullable V value) {
     this.cache = cache;
+    this.key = key;
     this.reading = reading;
     this.value = value;
   }
@@ -33,5 +35,17 @@ public final class CacheLookup<V> {
   /// @return whether the value is known to be stored; false also if the cluster is unavailable
   public boolean store(V loaded) {
     return reading != null && cache.store(reading, loaded);
+  }
+
+  /// Writes a value that may be the result of a load, but may also replace a value whose source has
+  /// changed. If the key was written since this lookup, it is evicted instead.
+  ///
+  /// @throws QuorateException as [SharedCache#put] does
+  public void storeOrEvict(V newValue) {
+    if (reading == null) {
+      cache.evict(key);
+    } else {
+      cache.storeOrEvict(key, reading, newValue);
+    }
   }
 }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///   level, a lookup is a miss, or [fails][CacheBuilder#failingWhenUnavailable].
 /// - A value that was loaded before an eviction is never stored after it. So change the source
 ///   first, and then call [#evict].
-/// - A program always sees its own evictions and puts.
+/// - A program always sees its own evictions and puts. If one of them fails, the cache misses that
+///   key and repeats the eviction, until the cluster confirms it or the cache is closed.
 ///
 /// Hits of a local copy return the same object, so the program must not change values.
 ///
@@ -135,7 +136,7 @@ public final class SharedCache<V> implements AutoCloseable {
       return counted(read(key));
     }
     counters.localHits.increment();
-    return new CacheLookup<>(this, copy, value);
+    return new CacheLookup<>(this, key, copy, value);
   }
 
   private @Nullable Reading<V> copy(String key) {
@@ -156,7 +157,7 @@ public final class SharedCache<V> implements AutoCloseable {
     try {
       var found =
           unlessUnavailable(() -> lookups.run(task -> protocol.read(task, key))).orElse(null);
-      return new CacheLookup<>(this, found, decode(found));
+      return new CacheLookup<>(this, key, found, decode(found));
     } catch (QuorateException e) {
       counters.misses.increment();
       throw e;
@@ -194,7 +195,7 @@ public final class SharedCache<V> implements AutoCloseable {
 
   /// A failure is never thrown, because the caller has its value.
   boolean store(Reading<V> miss, V value) {
-    var bytes = ByteString.copyFrom(codec.encode(value));
+    var bytes = encode(value);
     try {
       boolean isStored = lookups.run(task -> protocol.store(task, miss, bytes));
       (isStored ? counters.puts : counters.rejectedLoads).increment();
@@ -209,25 +210,64 @@ public final class SharedCache<V> implements AutoCloseable {
   /// Replaces the value of a key, after its source has changed. Of two concurrent puts, the older
   /// value may stay. So prefer [#evict] if several threads can change the same source.
   ///
-  /// @throws QuorateException if the old value may still be cached, or the new one is refused
+  /// @throws QuorateException if other programs may still get the old value, or the new one is
+  ///   refused
   public void put(String key, V value) {
     requireValid(key);
-    ByteString bytes;
-    try {
-      bytes =
-          ByteString.copyFrom(
-              codec.encode(Objects.requireNonNull(value, "the value is null: use evict")));
-    } catch (RuntimeException e) {
-      evict(key); // the old value is outdated all the same
-      throw e;
-    }
+    var bytes = encodeOrEvict(key, value);
     write(task -> protocol.put(task, key, bytes));
     counters.puts.increment();
   }
 
+  void storeOrEvict(String key, Reading<V> miss, V value) {
+    var bytes = encodeOrEvict(key, value);
+    write(task -> protocol.storeOrEvict(task, miss, bytes));
+    counters.puts.increment();
+  }
+
+  private ByteString encodeOrEvict(String key, V value) {
+    try {
+      return encode(Objects.requireNonNull(value, "the value is null: use evict"));
+    } catch (RuntimeException e) {
+      evict(key); // the old value is outdated all the same
+      throw e;
+    }
+  }
+
+  private ByteString encode(V value) {
+    try {
+      return ByteString.copyFrom(codec.encode(value));
+    } catch (RuntimeException e) {
+      counters.failures.increment();
+      throw e;
+    }
+  }
+
+  /// Stores a value unless the key has one. It is linearizable at each level. Like [#put], it
+  /// ignores earlier evictions, so it does not suit the result of a load.
+  ///
+  /// @return the value that the key has; empty if the given one was stored
+  /// @throws QuorateException if the outcome is not known
+  public Optional<V> putIfAbsent(String key, V value) {
+    requireOpen();
+    requireValid(key);
+    var bytes = encode(Objects.requireNonNull(value, "the value is null"));
+    while (true) {
+      var found = writes.run(task -> protocol.readLatest(task, key));
+      var present = decode(found);
+      if (present != null) {
+        return Optional.of(present);
+      } else if (writes.run(task -> protocol.storeOnce(task, found, bytes))) {
+        counters.puts.increment();
+        return Optional.empty();
+      }
+      // Another client was faster, or has evicted a key with the same marker.
+    }
+  }
+
   /// Removes the value of a key, after its source has changed.
   ///
-  /// @throws QuorateException if the old value may still be cached. The call can be repeated
+  /// @throws QuorateException if other programs may still get the old value
   public void evict(String key) {
     requireValid(key);
     write(task -> protocol.evict(task, key));
@@ -236,7 +276,7 @@ public final class SharedCache<V> implements AutoCloseable {
 
   /// Evicts all keys at once.
   ///
-  /// @throws QuorateException if old values may still be cached. The call can be repeated
+  /// @throws QuorateException if other programs may still get old values
   public void clear() {
     write(protocol::clear);
     counters.evictions.increment();

@@ -83,6 +83,22 @@ final class CacheKeys {
         .build();
   }
 
+  /// Like [#store], but always writes the marker. If the key has changed, only an entry with the
+  /// same value stays.
+  TxnRequest storeOrEvict(String key, ByteString value, long lease, long revision) {
+    var hasValue =
+        Compare.newBuilder()
+            .setKey(entry(key).key())
+            .setTarget(Compare.CompareTarget.VALUE)
+            .setValue(value);
+    var unlessEqual = TxnRequest.newBuilder().addCompare(hasValue).addFailure(delete(entry(key)));
+    return store(key, value, lease, revision).toBuilder()
+        .addSuccess(mark(marker(key)))
+        .addFailure(RequestOp.newBuilder().setRequestTxn(unlessEqual))
+        .addFailure(mark(marker(key)))
+        .build();
+  }
+
   /// Writes the marker too, because the entry may expire before a slow load ends.
   TxnRequest replace(String key, ByteString value, long lease) {
     return TxnRequest.newBuilder()

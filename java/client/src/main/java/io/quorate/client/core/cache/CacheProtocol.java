@@ -18,6 +18,8 @@ import io.quorate.client.core.recipes.Hold;
 import io.quorate.client.core.recipes.Keys;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ public final class CacheProtocol<V> {
   private final CacheKeys keys;
   private final EntryLeases leases;
   private final Invalidator<V> invalidator;
+  private final OwedEvictions owed = new OwedEvictions(this::evictOnce, this::clearOnce);
   private final boolean keepsCopies;
   private final ReadLevel levelOfReads;
 
@@ -49,10 +52,12 @@ public final class CacheProtocol<V> {
     levelOfReads = keepsCopies ? ReadLevel.LINEARIZABLE : level;
   }
 
-  /// Keeps local copies until the task is cancelled, if the level allows them.
+  /// Until the task is cancelled, repeats failed evictions, and keeps local copies if the level
+  /// allows them.
   ///
   /// @param onFailure receives the failure that has ended a watch. Another one follows
   public void begin(Task life, Consumer<CallError> onFailure) {
+    owed.begin(life.with(life.view().inBackground()));
     if (keepsCopies) {
       invalidator.begin(life.with(life.view().inBackground()), onFailure);
     }
@@ -63,17 +68,26 @@ public final class CacheProtocol<V> {
     return invalidator.copy(key);
   }
 
-  /// Reads a key from a node.
+  /// Reads a key from a node. It is a miss while this client owes an eviction of the key.
   public Promise<Reading<V>> read(Task task, String key) {
+    return read(task, key, levelOfReads);
+  }
+
+  /// The same, but linearizable at each level.
+  public Promise<Reading<V>> readLatest(Task task, String key) {
+    return read(task, key, ReadLevel.LINEARIZABLE);
+  }
+
+  private Promise<Reading<V>> read(Task task, String key, ReadLevel level) {
+    boolean isOutdated = owed.covers(key);
     var result =
-        KeyValueCalls.range(
-                task.with(task.view().reading(levelOfReads)), keys.entry(key).range().build())
+        KeyValueCalls.range(task.with(task.view().reading(level)), keys.entry(key).range().build())
             .map(found ->
                 new Reading<V>(
                     key,
                     task.group().history(),
                     found.getHeader().getRevision(),
-                    found.getKvsCount() == 0 ? null : found.getKvs(0).getValue()));
+                    isOutdated || found.getKvsCount() == 0 ? null : found.getKvs(0).getValue()));
     invalidator.keep(key, result);
     return result;
   }
@@ -82,13 +96,26 @@ public final class CacheProtocol<V> {
   ///
   /// @return false if the value may be outdated, or another client has stored one first
   public Promise<Boolean> store(Task task, Reading<V> miss, ByteString value) {
+    return store(task, miss, value, request -> repeatable(task, request));
+  }
+
+  /// The same, but false means that it has had no effect.
+  public Promise<Boolean> storeOnce(Task task, Reading<V> miss, ByteString value) {
+    return store(task, miss, value, request -> once(task, request));
+  }
+
+  private Promise<Boolean> store(
+      Task task,
+      Reading<V> miss,
+      ByteString value,
+      Function<TxnRequest, Promise<TxnResponse>> send) {
     return leases.write(
         task,
         lease -> {
           if (!miss.history.equals(task.group().history())) {
             return Promise.of(false);
           }
-          return repeatable(task, keys.store(miss.key, value, lease, miss.revision))
+          return send.apply(keys.store(miss.key, value, lease, miss.revision))
               .map(response -> {
                 invalidator.invalidate(miss.key, response.getHeader().getRevision());
                 return response.getSucceeded();
@@ -99,23 +126,56 @@ public final class CacheProtocol<V> {
   /// Replaces a value. The write takes effect once, because a late repetition could undo an
   /// eviction. If the store refuses the value, the old one is evicted.
   public Promise<Done> put(Task task, String key, ByteString value) {
-    var written =
-        leases.write(
-            task,
-            lease ->
-                NumberedWrite.once(
-                    task,
-                    KVGrpc.getTxnMethod(),
-                    keys.replace(key, value, lease),
-                    NumberedWrite.Needs.SUMMARY));
+    return replace(task, key, lease -> once(task, keys.replace(key, value, lease)));
+  }
+
+  /// Writes a value that is either the result of a load after a miss, or a replacement. If the key
+  /// has changed since the miss, only an eviction is right for both.
+  public Promise<Done> storeOrEvict(Task task, Reading<V> miss, ByteString value) {
+    if (!miss.history.equals(task.group().history())) {
+      return evict(task, miss.key);
+    }
+    return replace(
+        task,
+        miss.key,
+        lease -> repeatable(task, keys.storeOrEvict(miss.key, value, lease, miss.revision)));
+  }
+
+  private Promise<Done> replace(Task task, String key, LongFunction<Promise<TxnResponse>> write) {
+    var written = leases.write(task, write::apply);
+    written.handle(
+        response -> {},
+        why -> {
+          if (why.isTransient()) {
+            owed.add(key);
+          }
+        });
     return discarding(key, ifRefused(written, () -> evict(task, key)));
   }
 
+  private static Promise<TxnResponse> once(Task task, TxnRequest request) {
+    return NumberedWrite.once(task, KVGrpc.getTxnMethod(), request, NumberedWrite.Needs.SUMMARY);
+  }
+
+  /// If it fails, it is repeated in the background.
   public Promise<Done> evict(Task task, String key) {
+    var result = evictOnce(task, key);
+    result.handle(done -> {}, why -> owed.add(key));
+    return result;
+  }
+
+  /// If it fails, it is repeated in the background.
+  public Promise<Done> clear(Task task) {
+    var result = clearOnce(task);
+    result.handle(done -> {}, why -> owed.addClear());
+    return result;
+  }
+
+  private Promise<Done> evictOnce(Task task, String key) {
     return discarding(key, remove(task, keys.evict(key), keys.entry(key)));
   }
 
-  public Promise<Done> clear(Task task) {
+  private Promise<Done> clearOnce(Task task) {
     var result = remove(task, keys.clear(), keys.entries());
     result.whenEnded(invalidator::invalidateAll);
     return result;
