@@ -107,6 +107,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Brings the cache manager that waits for a commit. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-cache</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- ShedLock's test kit for providers. Later versions of it are not published. -->
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>

@@ -3,44 +3,35 @@ package io.quorate.spring;
 import io.quorate.client.AsyncClient;
 import io.quorate.client.CacheLookup;
 import io.quorate.client.SharedCache;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
-import org.springframework.cache.support.SimpleValueWrapper;
 
 /// Spring's view of a [SharedCache].
 ///
-/// Spring calls [#put] both for the result of a load and for `@CachePut`. Only the second may
-/// overwrite an eviction. Spring asks the manager for a cache once per annotation and call, and
-/// gets a new handle each time. So a put is the result of a load if its handle has had a miss for
-/// the key.
-final class CacheHandle implements Cache {
-  /// An application can keep a handle, and need not put anything after a miss.
-  private static final int MAX_MISSES = 4096;
-
-  /// @param thread null if the put may come from any thread
-  private record Load(String key, @Nullable Thread thread) {}
-
-  /// @param lookup null if it has thrown. An error handler may turn that into a miss
-  private record Miss(@Nullable CacheLookup<ValueWrapper> lookup) {}
-
-  private final SharedCache<ValueWrapper> cache;
-  private final AsyncClient threads;
-  private final Map<Load, Miss> misses = new LinkedHashMap<>();
-  private volatile boolean hasMissed;
-
-  /// Whether a miss was dropped for lack of room. Any put may then be the result of its load.
-  private volatile boolean hasForgotten;
+/// Spring calls `put` both for the result of a load and for a replacement. Only the second may
+/// overwrite an eviction. An [AnnotationHandle] knows which one it serves, and a [ManualHandle]
+/// does what is right for both.
+abstract sealed class CacheHandle implements Cache permits AnnotationHandle, ManualHandle {
+  final SharedCache<ValueWrapper> cache;
+  final AsyncClient threads;
 
   CacheHandle(SharedCache<ValueWrapper> cache, AsyncClient threads) {
     this.cache = cache;
     this.threads = threads;
   }
+
+  /// Whether the caller can use a cached value.
+  abstract boolean accepts(ValueWrapper found);
+
+  abstract ValueWrapper wrap(@Nullable Object value);
+
+  /// @param lookup null if it has thrown. An error handler may turn that into a miss
+  /// @param isAsync whether the put may come from any thread
+  abstract void onMiss(String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync);
 
   @Override
   public String getName() {
@@ -54,7 +45,7 @@ final class CacheHandle implements Cache {
 
   @Override
   public @Nullable ValueWrapper get(Object key) {
-    return lookUp(KeyTexts.of(key), Thread.currentThread());
+    return lookUp(KeyTexts.of(key), false);
   }
 
   @Override
@@ -72,77 +63,38 @@ final class CacheHandle implements Cache {
   @Override
   public CompletableFuture<?> retrieve(Object key) {
     var text = KeyTexts.of(key);
-    return threads
-        .call(client -> Optional.ofNullable(lookUp(text, null)))
-        .thenApply(found -> found.orElse(null));
+    return threads.<@Nullable ValueWrapper>call(client -> lookUp(text, true));
   }
 
-  private @Nullable ValueWrapper lookUp(String key, @Nullable Thread thread) {
+  private @Nullable ValueWrapper lookUp(String key, boolean isAsync) {
     CacheLookup<ValueWrapper> lookup;
     try {
       lookup = cache.lookup(key);
     } catch (RuntimeException e) {
-      remember(new Load(key, thread), new Miss(null));
+      onMiss(key, null, isAsync);
       throw e;
     }
     var value = lookup.value().orElse(null);
-    if (value == null) {
-      remember(new Load(key, thread), new Miss(lookup));
-    } else if (hasMissed) {
-      forget(new Load(key, thread));
+    if (value != null && accepts(value)) {
+      return value;
     }
-    return value;
-  }
-
-  private synchronized void remember(Load load, Miss miss) {
-    hasMissed = true;
-    misses.put(load, miss);
-    if (misses.size() > MAX_MISSES) {
-      hasForgotten = true;
-      misses.remove(misses.keySet().iterator().next());
-    }
-  }
-
-  private synchronized @Nullable Miss forget(Load load) {
-    return misses.remove(load);
-  }
-
-  private @Nullable Miss takeMiss(String key) {
-    var own = forget(new Load(key, Thread.currentThread()));
-    return own != null ? own : forget(new Load(key, null));
-  }
-
-  @Override
-  public void put(Object key, @Nullable Object value) {
-    var text = KeyTexts.of(key);
-    var miss = takeMiss(text);
-    if (miss == null && hasForgotten) {
-      cache.evict(text); // right for both a load and a replacement
-    } else if (miss == null) {
-      cache.put(text, new SimpleValueWrapper(value));
-    } else if (miss.lookup != null) {
-      miss.lookup.store(new SimpleValueWrapper(value));
-    }
+    onMiss(key, lookup, isAsync);
+    return null;
   }
 
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-    var text = KeyTexts.of(key);
-    var lookup = cache.lookup(text);
-    if (lookup.value().isPresent()) {
-      return lookup.value().get();
-    }
-    return lookup.store(new SimpleValueWrapper(value)) ? null : cache.get(text).orElse(null);
+    return cache.putIfAbsent(KeyTexts.of(key), wrap(value)).orElse(null);
   }
 
   @Override
   public <T> @Nullable T get(Object key, Callable<T> loader) {
     var found =
-        cache.getLoadingOnce(
+        getLoadingOnce(
             KeyTexts.of(key),
-            text -> {
+            () -> {
               try {
-                return new SimpleValueWrapper(loader.call());
+                return wrap(loader.call());
               } catch (Exception e) {
                 throw new ValueRetrievalException(key, loader, e);
               }
@@ -154,23 +106,48 @@ final class CacheHandle implements Cache {
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
     var text = KeyTexts.of(key);
     return threads
-        .call(client ->
-            cache.getLoadingOnce(text, each -> new SimpleValueWrapper(loader.get().join())))
+        .call(client -> getLoadingOnce(text, () -> wrap(loader.get().join())))
         .thenApply(found -> cast(found.get(), null));
+  }
+
+  private ValueWrapper getLoadingOnce(String key, Supplier<ValueWrapper> loader) {
+    var loaded = new AtomicReference<@Nullable ValueWrapper>();
+    Supplier<ValueWrapper> load =
+        () -> {
+          var value = loader.get();
+          loaded.set(value);
+          return value;
+        };
+    try {
+      var found = cache.getLoadingOnce(key, text -> load.get());
+      if (loaded.get() != null || accepts(found)) {
+        return found;
+      }
+      // Another version of the application has stored another type.
+      var lookup = cache.lookup(key);
+      var value = load.get();
+      lookup.store(value);
+      return value;
+    } catch (RefusedValueException e) {
+      var value = loaded.get();
+      if (value == null) {
+        throw e; // the loader's own, from another cache
+      }
+      return value;
+    }
+  }
+
+  /// A value that the codec refuses is not cached. The codec has logged why.
+  static void unlessRefused(Runnable write) {
+    try {
+      write.run();
+    } catch (RefusedValueException e) {
+      // The next call loads the value again.
+    }
   }
 
   @SuppressWarnings("unchecked") // Spring's interface leaves the type of a value to its caller
   private static <T> @Nullable T cast(@Nullable Object value, @Nullable Class<T> type) {
     return type == null ? (T) value : type.cast(value);
-  }
-
-  @Override
-  public void evict(Object key) {
-    cache.evict(KeyTexts.of(key));
-  }
-
-  @Override
-  public void clear() {
-    cache.clear();
   }
 }

@@ -21,11 +21,12 @@ import org.springframework.util.ReflectionUtils;
 /// Collects the return types of `@Cacheable` and `@CachePut` methods, by cache. Spring does not
 /// tell a cache which type it expects, and a class name from the store must never be loaded.
 final class CachedTypes implements BeanPostProcessor {
-  private static final String MONO = "reactor.core.publisher.Mono";
-  private static final String FLUX = "reactor.core.publisher.Flux";
+  private record Source(Class<?> bean, Method method, String cache) {}
 
   private final Set<Class<?>> inspected = ConcurrentHashMap.newKeySet();
   private final Map<String, Map<String, ResolvableType>> byCache = new ConcurrentHashMap<>();
+
+  private final Map<Source, ResolvableType> bySource = new ConcurrentHashMap<>();
 
   /// The names of all caches that the annotations of existing beans use.
   Set<String> caches() {
@@ -37,8 +38,22 @@ final class CachedTypes implements BeanPostProcessor {
     return byCache.computeIfAbsent(cache, name -> new ConcurrentHashMap<>());
   }
 
-  void add(String cache, ResolvableType type) {
-    of(cache).put(type.toString(), type);
+  /// @return the instance that stands for this type
+  ResolvableType add(String cache, ResolvableType type) {
+    return of(cache).computeIfAbsent(type.toString(), name -> type);
+  }
+
+  /// The type that a method puts into a cache. A resolver may have chosen that cache only now.
+  ResolvableType returnedBy(AnnotatedCall.Use use, String cache) {
+    if (use.operation() instanceof CacheEvictOperation) {
+      return ResolvableType.NONE;
+    }
+    return bySource.computeIfAbsent(
+        new Source(use.bean(), use.method(), cache),
+        source -> {
+          var bean = ClassUtils.getUserClass(source.bean);
+          return add(cache, cached(bean, AopUtils.getMostSpecificMethod(source.method, bean)));
+        });
   }
 
   @Override
@@ -78,7 +93,7 @@ final class CachedTypes implements BeanPostProcessor {
         if (operation instanceof CacheEvictOperation) {
           of(cache);
         } else {
-          add(cache, cached(ResolvableType.forMethodReturnType(declaration(bean, method), bean)));
+          add(cache, cached(bean, method));
         }
       }
     }
@@ -99,14 +114,21 @@ final class CachedTypes implements BeanPostProcessor {
   }
 
   /// Spring caches the content of these containers.
-  private static ResolvableType cached(ResolvableType returned) {
+  static ResolvableType cached(Class<?> bean, Method method) {
+    var declared = declaration(bean, method);
+    if (Publishers.isSuspending(declared)) {
+      int last = declared.getParameterCount() - 1;
+      return resolved(ResolvableType.forMethodParameter(declared, last, bean).getGeneric(0));
+    }
+    var returned = ResolvableType.forMethodReturnType(declared, bean);
     Class<?> raw = returned.toClass();
-    if (raw == Optional.class
-        || CompletionStage.class.isAssignableFrom(raw)
-        || raw.getName().equals(MONO)) {
-      return resolved(returned.getGeneric(0));
-    } else if (raw.getName().equals(FLUX)) {
+    var adapter = Publishers.adapterOf(raw);
+    if (adapter != null && adapter.isMultiValue()) {
       return ResolvableType.forClassWithGenerics(List.class, resolved(returned.getGeneric(0)));
+    } else if (adapter != null
+        || raw == Optional.class
+        || CompletionStage.class.isAssignableFrom(raw)) {
+      return resolved(returned.getGeneric(0));
     }
     return resolved(returned);
   }

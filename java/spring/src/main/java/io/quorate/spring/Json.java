@@ -3,6 +3,8 @@ package io.quorate.spring;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
@@ -26,11 +28,14 @@ interface Json {
             + " or define a bean of the type CacheCodecs");
   }
 
-  /// Unknown fields are ignored, so that two versions of an application can share a cache.
+  /// Unknown fields are ignored, because a getter may have no field. Sets keep their order.
   final class Jackson2 implements Json {
     private final com.fasterxml.jackson.databind.ObjectMapper mapper =
         com.fasterxml.jackson.databind.json.JsonMapper.builder()
             .findAndAddModules()
+            .addModule(
+                new com.fasterxml.jackson.databind.module.SimpleModule()
+                    .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .disable(
                 com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 com.fasterxml.jackson.databind.DeserializationFeature
@@ -63,6 +68,9 @@ interface Json {
     private final tools.jackson.databind.ObjectMapper mapper =
         tools.jackson.databind.json.JsonMapper.builder()
             .findAndAddModules()
+            .addModule(
+                new tools.jackson.databind.module.SimpleModule()
+                    .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .disable(tools.jackson.databind.cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(tools.jackson.databind.cfg.DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .build();

@@ -4,22 +4,28 @@ import io.quorate.client.Codec;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.core.ResolvableType;
 
-/// The values of one cache as a line with the name of their type, followed by JSON. That name only
-/// selects one of the types that the application has declared for this cache.
-final class JsonValues implements Codec<Object> {
+/// The values of one cache as a line with the name and the [shape][Shapes] of their type, followed
+/// by JSON. That name only selects one of the types that the application has declared for this
+/// cache. Each value is read back before it is stored, so a hit equals what was loaded.
+final class JsonValues implements Codec<ValueWrapper> {
+  private static final String SHAPE = " #";
+  private static final int MAX_REPORTS = 100;
+
   /// These need no declaration.
   private static final Map<String, ResolvableType> PLAIN =
       Stream.of(
@@ -37,6 +43,10 @@ final class JsonValues implements Codec<Object> {
   private final String cache;
   private final Map<String, ResolvableType> declared;
   private final Json json;
+  private final Map<ResolvableType, String> shapes = new ConcurrentHashMap<>();
+
+  /// Each kind of refusal is logged once.
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
   JsonValues(String cache, Map<String, ResolvableType> declared, Json json) {
     this.cache = cache;
@@ -44,70 +54,75 @@ final class JsonValues implements Codec<Object> {
     this.json = json;
   }
 
-  /// Reads the value back, so that a class that does not fit JSON fails at its first use.
   @Override
-  public byte[] encode(Object value) {
-    var type = typeOf(value);
+  public byte[] encode(ValueWrapper wrapper) {
+    var value = Objects.requireNonNull(wrapper.get());
+    var type = typeOf(value, wrapper instanceof TypedValue typed ? typed.type() : null);
     byte[] text;
     Object copy;
     try {
       text = json.write(value, type.getType());
       copy = json.read(text, 0, type.getType());
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException(unfit(value, String.valueOf(e.getMessage())), e);
-    }
-    if (!classesIn(value).equals(classesIn(copy))) {
       throw new IllegalArgumentException(
-          unfit(value, "read as " + type + ", it or its elements would have another class"));
+          ("cache \"%s\" cannot keep a %s as JSON: %s. Return a record or another class that"
+                  + " Jackson can read, or define a bean of the type CacheCodecs")
+              .formatted(cache, value.getClass().getName(), e.getMessage()),
+          e);
     }
-    var head = (type + "\n").getBytes(StandardCharsets.UTF_8);
+    var difference = ValueComparison.differenceOf(value, copy);
+    if (difference != null) {
+      throw refusal(type, difference);
+    }
+    var head = (type + shapeOf(type) + "\n").getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(head.length + text.length).put(head).put(text).array();
   }
 
-  private String unfit(Object value, String why) {
-    return ("cache \"%s\" cannot keep a %s as JSON: %s. Return a record or another class that"
-            + " Jackson can read, or define a bean of the type CacheCodecs")
-        .formatted(cache, value.getClass().getName(), why);
-  }
-
-  /// The classes of a value, or of all that it contains. Containers may change their own class.
-  private static Set<Class<?>> classesIn(@Nullable Object value) {
-    return leaves(value).map(Object::getClass).collect(Collectors.toSet());
-  }
-
-  private static Stream<Object> leaves(@Nullable Object value) {
-    if (value instanceof Collection<?> all) {
-      return all.stream().flatMap(JsonValues::leaves);
-    } else if (value instanceof Map<?, ?> map) {
-      return Stream.concat(leaves(map.keySet()), leaves(map.values()));
+  private RefusedValueException refusal(ResolvableType type, String difference) {
+    var message =
+        ("cache \"%s\" refuses a value, because at a hit %s%s. Let Jackson write and read it as it"
+                + " is, return a class without it, or define a bean of the type CacheCodecs")
+            .formatted(cache, type.toClass().getSimpleName(), difference);
+    if (reported.size() < MAX_REPORTS && reported.add(message.replaceAll("\\d+", ""))) {
+      LogFactory.getLog(QuorateCacheManager.class).warn(message);
     }
-    return Stream.ofNullable(value);
+    return new RefusedValueException(message);
+  }
+
+  private String shapeOf(ResolvableType type) {
+    var shape = shapes.computeIfAbsent(type, each -> Shapes.fingerprintOf(each.getType()));
+    return shape.isEmpty() ? "" : SHAPE + shape;
   }
 
   /// The most specific of the declared types that the value has.
-  private ResolvableType typeOf(Object value) {
+  ///
+  /// @param returned what the method declares; null if that is not known
+  private ResolvableType typeOf(Object value, @Nullable ResolvableType returned) {
     var plain = PLAIN.get(value.getClass().getTypeName());
     if (plain != null) {
       return plain;
     }
     var fitting =
-        declared.values().stream().filter(each -> each.toClass().isInstance(value)).toList();
+        declared.values().stream()
+            .filter(each -> each.toClass().isInstance(value))
+            .filter(each -> returned == null || returned.isAssignableFrom(each))
+            .toList();
     var best = fitting.stream().filter(each -> isMostSpecific(each, fitting)).toList();
-    if (fitting.isEmpty()) {
+    if (best.size() == 1) {
+      return best.get(0);
+    } else if (returned != null) {
+      return returned;
+    } else if (fitting.isEmpty()) {
       throw new IllegalArgumentException(
           ("cache \"%s\" does not know the class %s: return it from an annotated method, or add it"
                   + " to spring.cache.quorate.caches.%s.types")
               .formatted(cache, value.getClass().getName(), cache));
-    } else if (best.size() != 1) {
-      throw new IllegalArgumentException(
-          "cache \"%s\" cannot tell these types apart: %s. Give each of them a cache of its own"
-              .formatted(
-                  cache,
-                  fitting.stream()
-                      .sorted(Comparator.comparing(ResolvableType::toString))
-                      .toList()));
     }
-    return best.get(0);
+    throw new IllegalArgumentException(
+        "cache \"%s\" cannot tell these types apart: %s. Give each of them a cache of its own"
+            .formatted(
+                cache,
+                fitting.stream().sorted(Comparator.comparing(ResolvableType::toString)).toList()));
   }
 
   private static boolean isMostSpecific(ResolvableType type, List<ResolvableType> all) {
@@ -115,16 +130,20 @@ final class JsonValues implements Codec<Object> {
   }
 
   @Override
-  public Object decode(byte[] bytes) {
+  public ValueWrapper decode(byte[] bytes) {
     int end = 0;
     while (end < bytes.length && bytes[end] != '\n') {
       end++;
     }
-    var name = new String(bytes, 0, end, StandardCharsets.UTF_8);
+    var head = new String(bytes, 0, end, StandardCharsets.UTF_8);
+    var name = head.contains(SHAPE) ? head.substring(0, head.indexOf(SHAPE)) : head;
     var type = declared.getOrDefault(name, PLAIN.get(name));
     if (type == null || end == bytes.length) {
       throw new IllegalArgumentException("the value has none of the types " + declared.keySet());
+    } else if (!head.equals(name + shapeOf(type))) {
+      throw new IllegalArgumentException("another version of " + name + " has written the value");
     }
-    return Objects.requireNonNull(json.read(bytes, end + 1, type.getType()), "the JSON is null");
+    var value = json.read(bytes, end + 1, type.getType());
+    return new TypedValue(Objects.requireNonNull(value, "the JSON is null"), type);
   }
 }

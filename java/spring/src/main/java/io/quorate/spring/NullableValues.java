@@ -3,22 +3,30 @@ package io.quorate.spring;
 import io.quorate.client.Codec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
 /// Adds `null` to the values of a codec, because Spring caches that result too. It is stored as no
 /// bytes. Any other value follows an equals sign.
-record NullableValues<V>(Codec<V> codec) implements Codec<ValueWrapper> {
+record NullableValues(Codec<ValueWrapper> codec) implements Codec<ValueWrapper> {
   private static final byte PRESENT = '=';
 
-  @Override
+  /// With a codec of the application.
   @SuppressWarnings("unchecked") // the application has promised that the codec takes all values
+  static <V> NullableValues of(Codec<V> own) {
+    return new NullableValues(
+        Codec.of(
+            wrapper -> own.encode((V) Objects.requireNonNull(wrapper.get())),
+            bytes -> new SimpleValueWrapper(own.decode(bytes))));
+  }
+
+  @Override
   public byte[] encode(ValueWrapper wrapper) {
-    var value = wrapper.get();
-    if (value == null) {
+    if (wrapper.get() == null) {
       return new byte[0];
     }
-    var bytes = codec.encode((V) value);
+    var bytes = codec.encode(wrapper);
     return ByteBuffer.allocate(1 + bytes.length).put(PRESENT).put(bytes).array();
   }
 
@@ -29,6 +37,6 @@ record NullableValues<V>(Codec<V> codec) implements Codec<ValueWrapper> {
     } else if (bytes[0] != PRESENT) {
       throw new IllegalArgumentException("the value was not written by Spring's cache manager");
     }
-    return new SimpleValueWrapper(codec.decode(Arrays.copyOfRange(bytes, 1, bytes.length)));
+    return codec.decode(Arrays.copyOfRange(bytes, 1, bytes.length));
   }
 }

@@ -42,6 +42,11 @@ public final class QuorateCacheAutoConfiguration {
   }
 
   @Bean
+  static BindingInterceptor.Installer quorateCacheInterceptorInstaller() {
+    return new BindingInterceptor.Installer();
+  }
+
+  @Bean
   QuorateCacheManager quorateCacheManager(
       QuorateClient client,
       CacheProperties properties,

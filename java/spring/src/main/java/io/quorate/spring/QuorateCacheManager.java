@@ -1,6 +1,5 @@
 package io.quorate.spring;
 
-import io.quorate.client.Codec;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.SharedCache;
 import java.util.ArrayList;
@@ -19,8 +18,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /// Spring's `CacheManager` for [shared caches][SharedCache]. It creates a cache for any name.
 ///
-/// A `put` that follows a miss of the same key, on the same `Cache` object and thread, counts as
-/// the result of a load. It is dropped if the key was evicted or replaced meanwhile.
+/// A `put` that follows a miss of the same key, on the same `Cache` object and thread, may be the
+/// result of a load. It becomes an eviction if the key was evicted or replaced meanwhile.
 public final class QuorateCacheManager implements CacheManager, SmartInitializingSingleton {
   private final QuorateClient client;
   private final CacheProperties properties;
@@ -47,7 +46,13 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
   @Override
   public Cache getCache(String name) {
     var known = caches.get(name);
-    return new CacheHandle(known != null ? known : open(name), client.async());
+    var cache = known != null ? known : open(name);
+    var use = BindingInterceptor.currentUse();
+    if (use == null) {
+      return new ManualHandle(cache, client.async());
+    }
+    use.call().onHandleCreated();
+    return new AnnotationHandle(cache, client.async(), use, types.returnedBy(use, name));
   }
 
   /// The caches that annotations or properties name, and those that were asked for.
@@ -64,7 +69,7 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
     if (known != null) {
       return known;
     }
-    var builder = SharedCache.builder(client, name, new NullableValues<>(codecOf(name)));
+    var builder = SharedCache.builder(client, name, codecOf(name));
     properties.applyTo(builder, name);
     var cache = builder.build();
     caches.put(name, cache);
@@ -72,13 +77,13 @@ public final class QuorateCacheManager implements CacheManager, SmartInitializin
     return cache;
   }
 
-  private Codec<?> codecOf(String name) {
+  private NullableValues codecOf(String name) {
     var own = codecs.codecOf(name);
     if (own != null) {
-      return own;
+      return NullableValues.of(own);
     }
     properties.of(name).types().forEach(each -> types.add(name, ResolvableType.forClass(each)));
-    return new JsonValues(name, types.of(name), json.obtain());
+    return new NullableValues(new JsonValues(name, types.of(name), json.obtain()));
   }
 
   /// Shows each cache to an observer, including those that are opened later.

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
@@ -58,7 +59,7 @@ class CacheFormatsTest {
     var values = values(json, ResolvableType.forClass(Item.class), listOf(Item.class), byName);
     for (var each :
         List.of(item, List.of(item), Map.of(1L, List.of(item)), 7L, 7, "a\nb", new byte[] {1})) {
-      assertThat(values.decode(values.encode(each))).isEqualTo(each);
+      assertThat(values.decode(values.encode(new SimpleValueWrapper(each))).get()).isEqualTo(each);
     }
   }
 
@@ -69,11 +70,13 @@ class CacheFormatsTest {
     var values = values(json, ResolvableType.forClass(Object.class));
     for (var each : List.of(item, List.of(item), Map.of("a", List.of(item)), List.of(7L))) {
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> values.encode(each))
+          .isThrownBy(() -> values.encode(new SimpleValueWrapper(each)))
           .withMessageContaining("another class");
     }
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> values(json, listOf(Item.class), listOf(Long.class)).encode(List.of()))
+        .isThrownBy(() ->
+            values(json, listOf(Item.class), listOf(Long.class))
+                .encode(new SimpleValueWrapper(List.of())))
         .withMessageContaining("a cache of its own");
   }
 
@@ -82,7 +85,7 @@ class CacheFormatsTest {
   void annotatedSubclassReturnsAsItself(Json json) {
     var values = values(json, ResolvableType.forClass(Offer.class), listOf(Offer.class));
     for (var each : List.of(new Discount(5), List.of(new Discount(5)))) {
-      assertThat(values.decode(values.encode(each))).isEqualTo(each);
+      assertThat(values.decode(values.encode(new SimpleValueWrapper(each))).get()).isEqualTo(each);
     }
   }
 

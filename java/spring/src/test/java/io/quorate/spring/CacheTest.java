@@ -247,8 +247,9 @@ class CacheTest extends Applications {
         .isEqualTo(south.offers().collectList().block());
     assertThat(QUERIES).hasValue(6);
     assertThat(south.both("a", "b,c").get(0).product()).isEqualTo("a");
-    assertThat(other.get(entry("offers", "tea")).orElseThrow().value())
-        .hasToString("=" + Price.class.getName() + "\n{\"product\":\"tea\",\"cents\":3}");
+    assertThat(other.get(entry("offers", "tea")).orElseThrow().value().toString())
+        .startsWith("=" + Price.class.getName() + " #")
+        .endsWith("\n{\"product\":\"tea\",\"cents\":3}");
   }
 
   @Test

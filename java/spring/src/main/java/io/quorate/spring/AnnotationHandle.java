@@ -1,0 +1,87 @@
+package io.quorate.spring;
+
+import io.quorate.client.AsyncClient;
+import io.quorate.client.CacheLookup;
+import io.quorate.client.SharedCache;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+
+/// A cache as one annotation uses it in one call.
+final class AnnotationHandle extends CacheHandle {
+  private final AnnotatedCall.Use use;
+  private final ResolvableType type;
+  private volatile @Nullable CacheLookup<ValueWrapper> miss;
+
+  /// @param type that of the values which the method returns
+  AnnotationHandle(
+      SharedCache<ValueWrapper> cache,
+      AsyncClient threads,
+      AnnotatedCall.Use use,
+      ResolvableType type) {
+    super(cache, threads);
+    this.use = use;
+    this.type = type;
+  }
+
+  @Override
+  boolean accepts(ValueWrapper found) {
+    var value = found.get();
+    if (value == null) {
+      return !use.method().getReturnType().isPrimitive();
+    }
+    var stored = found instanceof TypedValue typed ? typed.type() : null;
+    return stored == null
+        ? type.toClass().isInstance(value)
+        : stored.equals(type) || type.isAssignableFrom(stored);
+  }
+
+  @Override
+  ValueWrapper wrap(@Nullable Object value) {
+    return new TypedValue(value, type);
+  }
+
+  @Override
+  void onMiss(String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync) {
+    miss = lookup;
+  }
+
+  /// Follows the evictions that the method makes before its invocation.
+  @Override
+  public CompletableFuture<?> retrieve(Object key) {
+    return use.call().afterWrites(() -> super.retrieve(key));
+  }
+
+  /// Spring also puts a loaded value into caches that it has not asked. They do not store it,
+  /// because nothing shows whether the load began before an eviction.
+  @Override
+  public void put(Object key, @Nullable Object value) {
+    var text = KeyTexts.of(key);
+    var lookup = miss;
+    if (use.isLoad() && lookup == null) {
+      return;
+    }
+    Runnable write =
+        lookup == null ? () -> cache.put(text, wrap(value)) : () -> lookup.store(wrap(value));
+    use.call()
+        .write(
+            threads,
+            () -> unlessRefused(write),
+            (handler, e) -> handler.handleCachePutError(e, this, key, value));
+  }
+
+  @Override
+  public void evict(Object key) {
+    var text = KeyTexts.of(key);
+    use.call()
+        .write(
+            threads,
+            () -> cache.evict(text),
+            (handler, e) -> handler.handleCacheEvictError(e, this, key));
+  }
+
+  @Override
+  public void clear() {
+    use.call().write(threads, cache::clear, (handler, e) -> handler.handleCacheClearError(e, this));
+  }
+}

@@ -1,0 +1,98 @@
+package io.quorate.spring;
+
+import io.quorate.client.AsyncClient;
+import io.quorate.client.CacheLookup;
+import io.quorate.client.SharedCache;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A cache that the application calls by itself, and may keep. A put after a miss of the same
+/// thread may be a load or a replacement. Any other put is a replacement.
+final class ManualHandle extends CacheHandle {
+  /// An application need not put anything after a miss.
+  private static final int MAX_MISSES = 4096;
+
+  private static final int FORGOTTEN_BITS = 1 << 22;
+  private static final long ANY_THREAD = -1;
+
+  private record Load(String key, long thread) {
+    int bit() {
+      return Math.floorMod(
+          31 * key.hashCode() + Long.hashCode(thread) * 0x9E3779B9, FORGOTTEN_BITS);
+    }
+  }
+
+  /// @param lookup null if it has thrown, or was forgotten
+  private record Miss(@Nullable CacheLookup<ValueWrapper> lookup) {}
+
+  private final Map<Load, Miss> misses = new LinkedHashMap<>();
+
+  /// The hashes of the misses that were dropped for lack of room.
+  private final BitSet forgotten = new BitSet(0);
+
+  ManualHandle(SharedCache<ValueWrapper> cache, AsyncClient threads) {
+    super(cache, threads);
+  }
+
+  @Override
+  boolean accepts(ValueWrapper found) {
+    return true;
+  }
+
+  @Override
+  ValueWrapper wrap(@Nullable Object value) {
+    return new TypedValue(value, null);
+  }
+
+  @SuppressWarnings("deprecation") // threadId() needs Java 19
+  private static long thisThread() {
+    return Thread.currentThread().getId();
+  }
+
+  /// The load may follow the first miss, so a further one does not replace it.
+  @Override
+  synchronized void onMiss(
+      String key, @Nullable CacheLookup<ValueWrapper> lookup, boolean isAsync) {
+    misses.putIfAbsent(new Load(key, isAsync ? ANY_THREAD : thisThread()), new Miss(lookup));
+    if (misses.size() > MAX_MISSES) {
+      var oldest = misses.keySet().iterator().next();
+      misses.remove(oldest);
+      forgotten.set(oldest.bit());
+    }
+  }
+
+  private synchronized @Nullable Miss takeMiss(String key) {
+    var own = new Load(key, thisThread());
+    var async = new Load(key, ANY_THREAD);
+    var miss = misses.containsKey(own) ? misses.remove(own) : misses.remove(async);
+    boolean isForgotten = forgotten.get(own.bit()) || forgotten.get(async.bit());
+    return miss == null && isForgotten ? new Miss(null) : miss;
+  }
+
+  @Override
+  public void put(Object key, @Nullable Object value) {
+    var text = KeyTexts.of(key);
+    var miss = takeMiss(text);
+    unlessRefused(() -> {
+      if (miss == null) {
+        cache.put(text, wrap(value));
+      } else if (miss.lookup == null) {
+        cache.evict(text);
+      } else {
+        miss.lookup.storeOrEvict(wrap(value));
+      }
+    });
+  }
+
+  @Override
+  public void evict(Object key) {
+    cache.evict(KeyTexts.of(key));
+  }
+
+  @Override
+  public void clear() {
+    cache.clear();
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.spring;
+
+import java.lang.reflect.Method;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/// The reactive types whose content Spring caches. It does that only if Reactor is present.
+final class Publishers {
+  private static final boolean HAS_REACTOR =
+      ClassUtils.isPresent("reactor.core.publisher.Mono", Publishers.class.getClassLoader());
+
+  private Publishers() {}
+
+  /// Null if the class is no publisher.
+  static @Nullable ReactiveAdapter adapterOf(Class<?> type) {
+    return HAS_REACTOR && !CompletionStage.class.isAssignableFrom(type)
+        ? ReactiveAdapterRegistry.getSharedInstance().getAdapter(type)
+        : null;
+  }
+
+  /// Whether it is a `suspend` function of Kotlin, whose result Spring turns into a `Mono`.
+  static boolean isSuspending(Method method) {
+    int count = method.getParameterCount();
+    return count > 0
+        && method.getParameterTypes()[count - 1].getName().equals("kotlin.coroutines.Continuation");
+  }
+
+  /// Returns a publisher of the same kind that ends only after a future.
+  static Object delayed(Object publisher, Supplier<CompletableFuture<?>> future) {
+    var adapter = adapterOf(publisher.getClass());
+    return adapter == null ? publisher : WithReactor.delayed(adapter, publisher, future);
+  }
+
+  /// The JVM loads this class only if there is an adapter.
+  private static final class WithReactor {
+    static Object delayed(
+        ReactiveAdapter adapter, Object publisher, Supplier<CompletableFuture<?>> future) {
+      Mono<Object> end = Mono.defer(() -> Mono.fromFuture(future.get(), true)).then(Mono.empty());
+      var source = adapter.<Object>toPublisher(publisher);
+      return adapter.fromPublisher(
+          adapter.isMultiValue()
+              ? Flux.from(source).concatWith(end)
+              : Mono.from(source).delayUntil(value -> end).switchIfEmpty(end));
+    }
+  }
+}
