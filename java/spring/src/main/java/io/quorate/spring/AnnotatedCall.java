@@ -76,6 +76,7 @@ final class AnnotatedCall {
   }
 
   /// Returns a result that completes only when the cluster has confirmed the writes.
+  @SuppressWarnings("FutureReturnValueIgnored") // the method has declared a future
   @Nullable Object delayed(@Nullable Object result) {
     if (mayBlock || !usesQuorate || result == null) {
       return result;

@@ -3,6 +3,7 @@ package io.quorate.spring;
 import io.quorate.client.AsyncClient;
 import io.quorate.client.CacheLookup;
 import io.quorate.client.SharedCache;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,7 +64,9 @@ abstract sealed class CacheHandle implements Cache permits AnnotationHandle, Man
   @Override
   public CompletableFuture<?> retrieve(Object key) {
     var text = KeyTexts.of(key);
-    return threads.<@Nullable ValueWrapper>call(client -> lookUp(text, true));
+    return threads
+        .call(client -> Optional.ofNullable(lookUp(text, true)))
+        .thenApply(found -> found.orElse(null));
   }
 
   private @Nullable ValueWrapper lookUp(String key, boolean isAsync) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// kind or its order.
 final class ValueComparison {
   /// The copy with which each object is being compared. This ends cycles.
-  private final Map<Object, Object> open = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Object> open = new IdentityHashMap<>();
 
   private ValueComparison() {}
 
@@ -101,7 +101,7 @@ final class ValueComparison {
   }
 
   private @Nullable String compareContainers(Object value, Object copy) {
-    if (value instanceof Set != copy instanceof Set) {
+    if ((value instanceof Set) != (copy instanceof Set)) {
       return " would be a %s".formatted(copy instanceof Set ? "set" : "list");
     }
     var order = comparatorOf(value);

@@ -253,7 +253,7 @@ class CacheContractTest extends Applications {
     cache.put("tea", 100);
     duringOutage(() -> {
       assertThat(cache.get("tea")).isNull();
-      assertThat(cache.retrieve("tea").join()).isNull();
+      assertThat(Objects.requireNonNull(cache.retrieve("tea")).join()).isNull();
       assertThat(cache.get("tea", () -> 200)).isEqualTo(200);
       assertThatThrownBy(() -> cache.putIfAbsent("order", 1)).isInstanceOf(QuorateException.class);
       assertThatThrownBy(() -> cache.put("rum", 1)).isInstanceOf(QuorateException.class);

@@ -258,7 +258,7 @@ class CacheModelTest extends Applications {
     steps.add(
         "change %d at %d for %s: %s".formatted(way, instances.indexOf(changer), key, !hasFailed));
     for (var instance : instances) {
-      if (instance == changer || (!hasFailed && instance.level.equals("linearizable"))) {
+      if (instance.equals(changer) || (!hasFailed && instance.level.equals("linearizable"))) {
         instance.oldest.put(key, DATABASE.get(key));
       }
     }

@@ -98,7 +98,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
   }
 
   private Optional<String> readChangesResults(long position) {
-    var undisturbed = resultsUpTo(position, _ -> {});
+    var undisturbed = resultsUpTo(position, unchanged -> {});
     return IntStream.range(0, subject.reads().size())
         .filter(read ->
             !resultsUpTo(position, machine -> subject.read(read, machine)).equals(undisturbed))
@@ -204,10 +204,10 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
         change -> {
           try (var reference = machineAfter(observed.loadedAt())) {
             change.accept(reference.machine());
-            return resultsOf(reference, observed.loadedAt(), observed.position(), _ -> {});
+            return resultsOf(reference, observed.loadedAt(), observed.position(), unchanged -> {});
           }
         };
-    var expected = resultsAfter.apply(_ -> {});
+    var expected = resultsAfter.apply(unchanged -> {});
     for (var field : Values.instanceFields(machineClass)) {
       try (var loaded = new Reference<>(subject.type(), version)) {
         load(loaded.machine(), snapshot);
@@ -228,7 +228,7 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
   }
 
   private Optional<String> saveChangesResults(long position) {
-    if (resultsUpTo(position, this::save).equals(resultsUpTo(position, _ -> {}))) {
+    if (resultsUpTo(position, this::save).equals(resultsUpTo(position, unchanged -> {}))) {
       return Optional.empty();
     }
     try (var reference = machineAfter(position)) {

@@ -21,23 +21,35 @@ import org.jspecify.annotations.Nullable;
 /// Replaces values of the JDK and of protobuf by what they mean. Their fields hold caches, and
 /// their texts depend on the time zone or leave the content out.
 final class Meanings {
+  /// These have no `equals`, but their texts show their content.
+  private static final List<Class<?>> SHOWN_BY_TEXT =
+      List.of(
+          AtomicBoolean.class,
+          AtomicIntegerArray.class,
+          AtomicLongArray.class,
+          Pattern.class,
+          Class.class,
+          Throwable.class);
+
   private Meanings() {}
 
   /// Null if there is nothing simpler than the value itself.
   @SuppressWarnings("JavaUtilDate") // users' machines may use it
   static @Nullable Object of(Object value) {
-    return switch (value) {
-      case Date date -> Instant.ofEpochMilli(date.getTime());
-      case Calendar calendar -> calendar.toInstant().atZone(calendar.getTimeZone().toZoneId());
-      case TimeZone zone -> zone.getID();
-      case ByteBuffer buffer -> remainingOf(buffer);
-      case AtomicReference<?> reference -> Optional.ofNullable(reference.get());
-      case AtomicBoolean flag -> flag.get();
-      case AtomicIntegerArray _, AtomicLongArray _, Pattern _ -> value.toString();
-      case Class<?> type -> type.getName();
-      case Throwable thrown -> thrown.toString();
-      default -> ofProtobuf(value);
-    };
+    if (value instanceof Date date) {
+      return Instant.ofEpochMilli(date.getTime());
+    } else if (value instanceof Calendar calendar) {
+      return calendar.toInstant().atZone(calendar.getTimeZone().toZoneId());
+    } else if (value instanceof TimeZone zone) {
+      return zone.getID();
+    } else if (value instanceof ByteBuffer buffer) {
+      return remainingOf(buffer);
+    } else if (value instanceof AtomicReference<?> reference) {
+      return Optional.ofNullable(reference.get());
+    } else if (SHOWN_BY_TEXT.stream().anyMatch(type -> type.isInstance(value))) {
+      return value.toString();
+    }
+    return ofProtobuf(value);
   }
 
   private static byte[] remainingOf(ByteBuffer buffer) {

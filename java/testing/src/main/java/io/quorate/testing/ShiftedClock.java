@@ -61,7 +61,7 @@ final class ShiftedClock implements ClassFileTransformer {
   static void install(Instrumentation jvm) throws UnmodifiableClassException {
     System.setProperty(OFFSET, "0");
     // The JVM does not transform a class that the transformer itself is first to need.
-    var _ = List.of(Instant.now(), Calendar.getInstance().getTime());
+    var unused = List.of(Instant.now(), Calendar.getInstance().toInstant());
     jvm.addTransformer(new ShiftedClock(), true);
     jvm.retransformClasses(
         Stream.of(jvm.getAllLoadedClasses())

@@ -171,7 +171,7 @@ final class Values {
 
   private final class Writer {
     private final boolean keepsOrder;
-    private final Map<Object, Integer> path = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> path = new IdentityHashMap<>();
     private int objects;
     boolean hasHashTable;
 

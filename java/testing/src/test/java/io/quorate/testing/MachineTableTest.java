@@ -63,6 +63,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("variants")
 @SuppressWarnings({
+  "FutureReturnValueIgnored",
   "JavaUtilDate",
   "JavaTimeDefaultTimeZone",
   "StringCaseLocaleUsage",

@@ -103,7 +103,7 @@ public final class SimulatedNetwork {
       if (bandwidth.now() == 0) {
         return 0;
       }
-      busyUntil = Math.max(busyUntil, now) + bytes * 1_000 * MILLISECOND / bandwidth.now();
+      busyUntil = Math.max(busyUntil, now) + bytes * 1_000L * MILLISECOND / bandwidth.now();
       return busyUntil - now;
     }
   }

@@ -94,7 +94,7 @@ record Balance(NodeLoads loads, Disks disks) {
     return group != ClusterPlan.DEFAULT_GROUP
         && size > 0
         && disks.isKnown(to)
-        && disks.shareOf(from, size) - disks.shareOf(to, 0) > margin
+        && disks.shareOf(from, (double) size) - disks.shareOf(to, 0) > margin
         && gainOf(group, from, to) > margin / 4;
   }
 
@@ -106,7 +106,7 @@ record Balance(NodeLoads loads, Disks disks) {
   }
 
   private boolean keepsDisksEven(int group, long from, long to) {
-    double after = disks.shareOf(to, disks.sizeOf(group));
+    double after = disks.shareOf(to, (double) disks.sizeOf(group));
     return gainOf(group, from, to) >= 0
         || loads.eligible().stream()
             .filter(disks::isKnown)

@@ -22,9 +22,7 @@ public interface Caller {
 
   /// The name by which the caller has a share of memory; empty without a user. Null if the caller
   /// has all rights.
-  default @Nullable String restrictedName() {
-    return null;
-  }
+  @Nullable String restrictedName();
 
   /// Whether this node's policy has changed since the last check.
   boolean isOutdated();

@@ -6,6 +6,7 @@ import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
 import io.quorate.store.request.Failure;
+import org.jspecify.annotations.Nullable;
 
 /// A caller whose rights do not depend on the policy.
 record FixedCaller(Authority authority) implements Caller {
@@ -32,5 +33,10 @@ record FixedCaller(Authority authority) implements Caller {
   @Override
   public Authority authority(int group, Command command) {
     return authority;
+  }
+
+  @Override
+  public @Nullable String restrictedName() {
+    return null;
   }
 }

@@ -47,11 +47,11 @@ public final class GrpcTransport implements Transport {
 
   private final TlsFailures tlsFailures = new TlsFailures();
 
-  /// @param lookups resolves host names, and reads files
-  /// @param tls null if no endpoint can use TLS The connections so far to each name that gRPC does
-  ///   not resolve. Its addresses take turns.
+  /// The connections so far to each name that gRPC does not resolve. Its addresses take turns.
   private final Map<String, Integer> turns = new ConcurrentHashMap<>();
 
+  /// @param lookups resolves host names, and reads files
+  /// @param tls null if no endpoint can use TLS
   public GrpcTransport(NettyLoop loop, Executor lookups, @Nullable Tls tls) {
     this.tls = tls;
     this.loop = loop;

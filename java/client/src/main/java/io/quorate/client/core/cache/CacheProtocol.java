@@ -142,7 +142,7 @@ public final class CacheProtocol<V> {
   }
 
   private Promise<Done> replace(Task task, String key, LongFunction<Promise<TxnResponse>> write) {
-    var written = leases.write(task, write::apply);
+    var written = leases.write(task, write);
     written.handle(
         response -> {},
         why -> {
