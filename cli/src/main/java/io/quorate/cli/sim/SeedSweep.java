@@ -26,6 +26,9 @@ final class SeedSweep {
   private final AtomicLong next = new AtomicLong();
   private final AtomicReference<@Nullable Report> failed = new AtomicReference<>();
 
+  /// What has ended a run without a report, such as a lack of memory.
+  private final AtomicReference<@Nullable RuntimeException> broken = new AtomicReference<>();
+
   SeedSweep(LongFunction<Plan> plans, long first, long count, int threads) {
     this.plans = plans;
     this.first = first;
@@ -38,6 +41,7 @@ final class SeedSweep {
   }
 
   /// @return the run that failed, or null
+  /// @throws IllegalStateException if a seed could not be run
   @Nullable Report run(PrintWriter display) throws InterruptedException {
     var running = new ArrayList<Thread>();
     for (int i = 0; i < threads; i++) {
@@ -56,19 +60,28 @@ final class SeedSweep {
       display.print("\r\u001b[2K");
       display.flush();
     }
+    var unfinished = broken.get();
+    if (unfinished != null && failed.get() == null) {
+      throw unfinished;
+    }
     return failed.get();
   }
 
   private void work() {
-    while (failed.get() == null) {
+    while (failed.get() == null && broken.get() == null) {
       long number = next.getAndIncrement();
       if (number >= count) {
         return;
       }
-      var report = Simulation.run(plans.apply(first + number), Trace.NONE);
-      totals.add(report);
-      if (report.violation() != null) {
-        failed.compareAndSet(null, report);
+      try {
+        var report = Simulation.run(plans.apply(first + number), Trace.NONE);
+        totals.add(report);
+        if (report.violation() != null) {
+          failed.compareAndSet(null, report);
+        }
+      } catch (RuntimeException | Error e) {
+        var why = "seed %s could not be run: %s".formatted(first + number, e);
+        broken.compareAndSet(null, new IllegalStateException(why, e));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.cli.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,5 +75,20 @@ class SimCommandTest {
   void wrongUsageGetsASentence(String arguments, String sentence) {
     assertThat(run(arguments.split(" ", -1))).isEqualTo(2);
     assertThat(err.toString()).contains(sentence);
+  }
+
+  @Test
+  void seedThatCannotBeRunFailsTheSweep() {
+    var sweep =
+        new SeedSweep(
+            _ -> {
+              throw new StackOverflowError();
+            },
+            7,
+            3,
+            1);
+
+    assertThatThrownBy(() -> sweep.run(new PrintWriter(new StringWriter())))
+        .hasMessageContaining("seed 7 could not be run");
   }
 }

@@ -49,6 +49,6 @@ public record Reason(Kind kind, long node) {
   }
 
   public String describe(Members members) {
-    return node == 0 ? kind.text : kind.text.formatted(members.label(node));
+    return node == 0 ? kind.text : kind.text.replace("%s", members.label(node));
   }
 }
