@@ -119,7 +119,12 @@ final class PlacementMap {
     var lines = new ArrayList<>(neededZones());
     lines.addAll(doubtfulZones());
     var lost = groups.stream().filter(this::lacksMajority).map(Placement.Group::name).toList();
-    if (!lost.isEmpty()) {
+    if (placement.groups().stream().anyMatch(group -> isDefault(group) && lacksMajority(group))) {
+      // No single group can be recovered then, and this map may be outdated.
+      lines.add(
+          "too many voters of default are down: start them, or see \"A lost quorum\" in"
+              + " docs/operations.md if their data are lost");
+    } else if (!lost.isEmpty()) {
       lines.add(
           "too many voters are down in %s %s: start them, or see quorate group recover if their data are lost"
               .formatted(lost.size() == 1 ? "group" : "groups", GroupHealth.names(lost)));
@@ -127,13 +132,16 @@ final class PlacementMap {
     return lines;
   }
 
-  /// `default` has a procedure of its own, and this map may be outdated without its quorum.
+  private static boolean isDefault(Placement.Group group) {
+    return group.name().equals(GroupEntry.DEFAULT);
+  }
+
   private boolean lacksMajority(Placement.Group group) {
     var down =
         group.voters().stream()
             .flatMap(voter -> placement.changes().node(voter).stream())
             .filter(node -> !node.isUp());
-    return !group.name().equals(GroupEntry.DEFAULT) && 2 * down.count() >= group.voters().size();
+    return 2 * down.count() >= group.voters().size();
   }
 
   /// Zones that are probably mistakes in the flags of nodes.

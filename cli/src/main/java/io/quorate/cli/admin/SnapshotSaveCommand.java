@@ -154,7 +154,10 @@ final class SnapshotSaveCommand extends ClusterCommand {
         } else if (e.code().equals("UNAVAILABLE")) {
           otherGroups(client.inGroup(GroupEntry.DEFAULT)); // fails if the node itself is gone
           missing.add(group.name());
-          output.note("The group %s is not saved: %s".formatted(group.name(), e.getMessage()));
+          output.note(
+              ("The group %s is not saved, because no replica of it answers. Start its nodes and"
+                   + " save again, or take it from an earlier backup with quorate group restore.")
+                  .formatted(group.name()));
         } else {
           throw e;
         }

@@ -24,6 +24,9 @@ import org.springframework.core.ResolvableType;
 /// cache. Each value is read back before it is stored, so a hit equals what was loaded.
 final class JsonValues implements Codec<ValueWrapper> {
   private static final String SHAPE = " #";
+  private static final String ADVICE =
+      "Return records or other classes that Jackson can read, and give each interface among them"
+          + " @JsonTypeInfo";
   private static final int MAX_REPORTS = 100;
 
   /// These need no declaration.
@@ -65,9 +68,9 @@ final class JsonValues implements Codec<ValueWrapper> {
       copy = json.read(text, 0, type.getType());
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(
-          ("cache \"%s\" cannot keep a %s as JSON: %s. Return a record or another class that"
-                  + " Jackson can read, or define a bean of the type CacheCodecs")
-              .formatted(cache, value.getClass().getName(), e.getMessage()),
+          ("cache \"%s\" cannot keep a %s as JSON: %s. %s, or define a bean of the type"
+                  + " CacheCodecs")
+              .formatted(cache, value.getClass().getName(), e.getMessage(), ADVICE),
           e);
     }
     var difference = ValueComparison.differenceOf(value, copy);

@@ -290,6 +290,14 @@ class CacheContractTest extends Applications {
     });
   }
 
+  /// Spring evaluates the annotations once for each call of the method.
+  @Test
+  void deferredMonoCanBeRetried() {
+    var catalog = catalog();
+    var flaky = Mono.fromSupplier(() -> 320 / QUERIES.getAndIncrement());
+    assertThat(Mono.defer(() -> catalog.loadLater("tea", flaky)).retry(1).block()).isEqualTo(320);
+  }
+
   @Test
   void errorHandlerGetsAFailedEvictionWhichIsRepeated() {
     var catalog = instance(Forgiving.class, IMPATIENT).getBean(Catalog.class);

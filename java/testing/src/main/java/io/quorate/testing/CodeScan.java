@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds suspect lines in the code that a machine runs. It follows calls into the classes beside
 /// the machine, but not into libraries. A finding explains a difference; alone it proves nothing.
 final class CodeScan {
-  private static final int MAX_SHOWN = 3;
+  private static final int MAX_SHOWN = 6;
   private static final List<String> ENTRIES =
       List.of("<init>", "onVersion", "apply", "save", "load");
 
@@ -128,7 +128,9 @@ final class CodeScan {
       if (element instanceof LineNumber line) {
         place = "%s.%s(%s:%s)".formatted(type.getName(), method, file, line.line());
       } else if (element instanceof InvokeInstruction call) {
-        onCall(place, call.owner().asSymbol(), call.name().stringValue());
+        if (!namesItsSettings(call)) {
+          onCall(place, call.owner().asSymbol(), call.name().stringValue());
+        }
         if (isNewDate(call)) {
           findings.add(new Finding(Kind.CLOCK, place, "new Date()"));
         }
@@ -142,6 +144,13 @@ final class CodeScan {
         onField(place, access);
       }
     }
+  }
+
+  /// Such as `getBytes(UTF_8)`, which is the same in each JVM.
+  private static boolean namesItsSettings(InvokeInstruction call) {
+    return call.owner().name().equalsString("java/lang/String")
+        && call.typeSymbol().parameterList().stream()
+            .anyMatch(type -> List.of("Locale", "Charset").contains(type.displayName()));
   }
 
   private static boolean isNewDate(InvokeInstruction call) {

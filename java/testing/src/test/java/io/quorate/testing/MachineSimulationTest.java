@@ -284,6 +284,7 @@ class MachineSimulationTest {
     @Override
     public Long apply(Long step, Context context) {
       var date = LocalDate.ofInstant(context.time(), ZoneId.systemDefault());
+      count += "harmless".getBytes(UTF_8).length;
       return super.apply(date.atStartOfDay(ZoneId.systemDefault()).toEpochSecond(), context);
     }
   }
@@ -291,7 +292,8 @@ class MachineSimulationTest {
   @Test
   void theTimeZoneOfTheJvm() {
     failureOf(simulation(WithDate.TYPE))
-        .hasMessageContainingAll("a second JVM", "ZoneId.systemDefault");
+        .hasMessageContainingAll("a second JVM", "ZoneId.systemDefault")
+        .hasMessageNotContaining("getBytes");
   }
 
   @Tag("slow")

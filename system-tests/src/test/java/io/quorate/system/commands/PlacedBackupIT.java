@@ -80,6 +80,10 @@ class PlacedBackupIT {
                   "--endpoints=" + cluster.endpoint(1)));
 
       assertThat(saved.exit()).as("%s", saved).isEqualTo(3);
+      assertThat(cluster.command("status").err()).contains("A lost quorum");
+      for (var group : groups) {
+        assertThat(cluster.command("status", "--group=" + group).err()).doesNotContain("in time");
+      }
     }
     try (var cluster = Cluster.of(1, "placed-found")) {
       var restored = cluster.restore(1, backup, "--bump-revision=1000000", "--mark-compacted");

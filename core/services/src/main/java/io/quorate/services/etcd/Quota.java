@@ -158,9 +158,9 @@ public final class Quota {
   private void raiseAlarm() {
     var option = GroupEntry.option(served.groupName());
     served.log(
-        ("storage takes up %s bytes of a quota of %s: the alarm NOSPACE is raised, and writes are"
-                + " refused; delete keys, then run quorate compact REVISION%s and"
-                + " quorate alarm disarm%s")
+        ("storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is"
+             + " raised, and writes are refused; delete keys, then run quorate compact REVISION%s"
+             + " and quorate alarm disarm%s")
             .formatted(served.store().bytesInUse(), limitBytes, option, option));
     var raise =
         new Request.ChangeAlarm(

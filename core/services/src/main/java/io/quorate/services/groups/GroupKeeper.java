@@ -493,7 +493,8 @@ public final class GroupKeeper {
                         then.accept(found);
                       }
                     }),
-                failed));
+                // Without a quorum of `default`, the last known directory still explains more.
+                why -> failed.accept(listed.get().isPresent() ? CallFailure.NO_REPLICA : why)));
   }
 
   /// Waits until the replica of a restored group has caught up. Fails if there is no such replica.
