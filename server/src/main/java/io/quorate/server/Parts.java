@@ -123,7 +123,7 @@ final class Parts {
             stores);
     var connections = new ClientLoops(loops, clientLoops);
     // Netty may use as much direct memory as the maximum heap size.
-    unread = new Unread(Runtime.getRuntime().maxMemory() / 4, connections.node());
+    unread = new Unread(Runtime.getRuntime().maxMemory() / 4, connections.node()::execute);
     listeners = new ClientListeners(config, tls.clients(), connections, loop);
   }
 

@@ -134,7 +134,7 @@ class GatewayConnectionTest {
             counters,
             Runnable::run,
             loops.clients(),
-            new Unread(8 * MEBIBYTE, loops.clients().node()),
+            new Unread(8 * MEBIBYTE, loops.clients().node()::execute),
             true);
     gateway = new Gateway(services, MAX_REQUEST);
     var pages = new HttpPages(Map.of()).with(gateway);

@@ -68,7 +68,7 @@ class ClientLoopsTest {
             new RpcCounters(),
             this::onNode,
             loops.clients(),
-            new Unread(2 * MEBIBYTE, loops.clients().node()),
+            new Unread(2 * MEBIBYTE, loops.clients().node()::execute),
             false);
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     var keepalive =

@@ -160,7 +160,7 @@ class GrpcProtocolTest {
             new RpcCounters(),
             Runnable::run,
             loops.clients(),
-            new Unread(3 * MEBIBYTE, loops.clients().node()),
+            new Unread(3 * MEBIBYTE, loops.clients().node()::execute),
             true);
     port =
         new ClientPort(

@@ -77,7 +77,7 @@ class UnreadTest {
                     new RpcCounters(),
                     Runnable::run,
                     loops.clients(),
-                    new Unread(LIMIT, loops.clients().node()),
+                    new Unread(LIMIT, loops.clients().node()::execute),
                     false),
                 List::of));
     port.start();

@@ -8,6 +8,7 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
+import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -121,8 +122,11 @@ public final class OutageTrial {
     world.runUntil(
         () -> probes.stream().allMatch(each -> each.call.isOver()), SECOND / 20, CALL_NANOS);
     for (var probe : probes) {
+      // The trial's own puts may fill a small quota.
+      boolean isAnswered =
+          probe.call.isDone() || probe.call.error().equals(Failure.NO_SPACE.text());
       check(
-          probe.site == victim ? probe.call.isOver() : probe.call.isDone(),
+          probe.site == victim ? probe.call.isOver() : isAnswered,
           "F1",
           "with %s at %s, a call for group %s at %s ends with: %s",
           outage,

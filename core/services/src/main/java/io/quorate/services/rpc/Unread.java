@@ -7,7 +7,7 @@ import io.quorate.store.request.Code;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /// The one account of a node for responses that clients have not read: of gRPC and JSON, local and
 /// forwarded. Used only on the node's loop.
@@ -35,14 +35,14 @@ public final class Unread {
   }
 
   private final long limit;
-  private final Executor later;
+  private final Consumer<Runnable> later;
   private final Map<Waiter, Integer> waiting = new LinkedHashMap<>();
   private final Map<Integer, Long> bytesOfHomes = new TreeMap<>();
   private long bytes;
 
   /// @param limit number of unread bytes from which large responses are refused
   /// @param later runs tasks on the loop after the current call
-  public Unread(long limit, Executor later) {
+  public Unread(long limit, Consumer<Runnable> later) {
     this.limit = limit;
     this.later = later;
   }
@@ -76,7 +76,7 @@ public final class Unread {
               .toList();
       if (!ready.isEmpty()) {
         ready.forEach(waiting::remove);
-        later.execute(() -> ready.forEach(Waiter::roomAgain));
+        later.accept(() -> ready.forEach(Waiter::roomAgain));
       }
     }
   }
