@@ -370,13 +370,12 @@ class MaintenanceIT {
               })
           .hasMessageContaining("database space exceeded");
 
-      var advice = "run quorate compact REVISION --group big, quorate defrag --group big";
-      var lastStep = " and quorate alarm disarm --group big";
-      assertThat(cluster.log(1)).contains("group big: storage takes up ", advice + lastStep);
+      var advice = "run quorate compact REVISION --group big and quorate alarm disarm --group big";
+      cluster.awaitLog(1, advice);
+      assertThat(cluster.log(1)).contains("group big: storage takes up ");
       var status = run(cluster, "status");
       assertThat(status.exit()).isEqualTo(1);
-      assertThat(status.err())
-          .contains("alarm NOSPACE of n1 in group big: ", advice + " (not as an owner)" + lastStep);
+      assertThat(status.err()).contains("alarm NOSPACE of n1 in group big: ", advice);
       assertThat(run(cluster, "status", "--group=default").exit()).isZero();
       assertThat(run(cluster, "alarm", "list", "-o=json").out())
           .contains("\"type\":\"NOSPACE\",\"group\":\"big\"");

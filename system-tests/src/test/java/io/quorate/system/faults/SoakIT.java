@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /// drained and a disk hangs. Each node writes more than its disk holds.
 ///
 /// `-Dsoak.minutes=N` sets the duration, and `-Dsoak.seed=N` repeats the random choices.
+@Tag(Suite.FULL)
 @Tag(Suite.SOAK)
 class SoakIT {
   private static final Duration DURATION = Duration.ofMinutes(Long.getLong("soak.minutes", 20));

@@ -478,6 +478,9 @@ public final class GroupKeeper {
     if (known != null) {
       then.accept(known);
       return;
+    } else if (ofDefault.group().fitness() != Fitness.FIT && listed.get().isPresent()) {
+      failed.accept(CallFailure.NO_REPLICA); // no barrier would pass
+      return;
     }
     ofDefault
         .group()
@@ -493,8 +496,7 @@ public final class GroupKeeper {
                         then.accept(found);
                       }
                     }),
-                // Without a quorum of `default`, the last known directory still explains more.
-                why -> failed.accept(listed.get().isPresent() ? CallFailure.NO_REPLICA : why)));
+                failed));
   }
 
   /// Waits until the replica of a restored group has caught up. Fails if there is no such replica.
