@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
 
@@ -15,11 +16,18 @@ import org.springframework.cache.interceptor.CacheableOperation;
 /// If the method returns a future or a publisher, Spring writes to the cache on the thread that
 /// completes it, which may be an event loop. So the writes run on other threads, and the result
 /// waits for them without blocking.
+///
+/// Spring would skip all writes after one that throws, and leave old values in those caches. So the
+/// call throws a failure only at its end.
 final class AnnotatedCall {
   /// One annotation of the method.
   record Use(AnnotatedCall call, Class<?> bean, Method method, CacheOperation operation) {
     boolean isLoad() {
       return operation instanceof CacheableOperation;
+    }
+
+    boolean isBeforeInvocation() {
+      return operation instanceof CacheEvictOperation evict && evict.isBeforeInvocation();
     }
   }
 
@@ -27,6 +35,8 @@ final class AnnotatedCall {
   private CompletableFuture<?> writes = CompletableFuture.completedFuture(null);
   private volatile boolean mayBlock;
   private volatile boolean usesQuorate;
+  private volatile boolean hasReturned;
+  private volatile @Nullable RuntimeException failure;
 
   AnnotatedCall(boolean mayBlock, Supplier<CacheErrorHandler> errors) {
     this.mayBlock = mayBlock;
@@ -39,23 +49,46 @@ final class AnnotatedCall {
 
   /// Runs a write, at once or after the earlier ones of this call.
   ///
-  /// @param onFailure passes a failure in the background to the application's handler
+  /// @param onFailure passes a failure to the application's handler
   void write(
+      Use use,
       AsyncClient threads,
       Runnable write,
       BiConsumer<CacheErrorHandler, RuntimeException> onFailure) {
-    if (mayBlock) {
-      write.run();
-      return;
+    Runnable handled =
+        () -> {
+          try {
+            write.run();
+          } catch (RuntimeException e) {
+            onFailure.accept(errors.get(), e);
+          }
+        };
+    if (mayBlock && use.isBeforeInvocation()) {
+      write.run(); // its failure prevents the change of the source
+    } else if (mayBlock) {
+      writeNow(handled);
+    } else {
+      writeLater(threads, handled);
     }
+  }
+
+  private void writeNow(Runnable write) {
+    try {
+      write.run();
+    } catch (RuntimeException e) {
+      if (hasReturned) {
+        throw e; // at the end of a transaction
+      } else if (failure == null) {
+        failure = e;
+      }
+    }
+  }
+
+  private void writeLater(AsyncClient threads, Runnable write) {
     Supplier<CompletableFuture<Boolean>> start =
         () ->
             threads.call(client -> {
-              try {
-                write.run();
-              } catch (RuntimeException e) {
-                onFailure.accept(errors.get(), e);
-              }
+              write.run();
               return true;
             });
     synchronized (this) {
@@ -65,20 +98,24 @@ final class AnnotatedCall {
   }
 
   synchronized CompletableFuture<?> afterWrites(Supplier<CompletableFuture<?>> step) {
-    return writes.handle((result, failure) -> true).thenCompose(ended -> step.get());
+    return writes.handle((result, thrown) -> true).thenCompose(ended -> step.get());
   }
 
   /// Returns the writes so far. A publisher that is subscribed to again begins without them.
   private synchronized CompletableFuture<?> takeWrites() {
     var taken = writes;
-    writes = taken.handle((result, failure) -> true);
+    writes = taken.handle((result, thrown) -> true);
     return taken;
   }
 
   /// Returns a result that completes only when the cluster has confirmed the writes.
   @SuppressWarnings("FutureReturnValueIgnored") // the method has declared a future
   @Nullable Object delayed(@Nullable Object result) {
-    if (mayBlock || !usesQuorate || result == null) {
+    hasReturned = true;
+    var first = failure;
+    if (first != null) {
+      throw first;
+    } else if (mayBlock || !usesQuorate || result == null) {
       return result;
     } else if (result instanceof CompletableFuture<?> future) {
       return future.thenCompose(value -> {

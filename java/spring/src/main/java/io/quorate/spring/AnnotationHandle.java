@@ -65,6 +65,7 @@ final class AnnotationHandle extends CacheHandle {
         lookup == null ? () -> cache.put(text, wrap(value)) : () -> lookup.store(wrap(value));
     use.call()
         .write(
+            use,
             threads,
             () -> unlessRefused(write),
             (handler, e) -> handler.handleCachePutError(e, this, key, value));
@@ -75,6 +76,7 @@ final class AnnotationHandle extends CacheHandle {
     var text = KeyTexts.of(key);
     use.call()
         .write(
+            use,
             threads,
             () -> cache.evict(text),
             (handler, e) -> handler.handleCacheEvictError(e, this, key));
@@ -82,6 +84,7 @@ final class AnnotationHandle extends CacheHandle {
 
   @Override
   public void clear() {
-    use.call().write(threads, cache::clear, (handler, e) -> handler.handleCacheClearError(e, this));
+    use.call()
+        .write(use, threads, cache::clear, (handler, e) -> handler.handleCacheClearError(e, this));
   }
 }

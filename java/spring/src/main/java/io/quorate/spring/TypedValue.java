@@ -13,7 +13,7 @@ final class TypedValue extends SimpleValueWrapper {
     this.type = type;
   }
 
-  /// What the method has declared, or as what the value was read; null if that is not known.
+  /// The method's return type, or the type of the stored entry; null if it is not known.
   @Nullable ResolvableType type() {
     return type;
   }

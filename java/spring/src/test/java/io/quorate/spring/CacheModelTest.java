@@ -233,7 +233,10 @@ class CacheModelTest extends Applications {
       case 0, 1 -> change(instance, key);
       case 2 -> {
         steps.add("look at %d for %s".formatted(instances.indexOf(instance), key));
-        instance.kept.get(key); // and put nothing
+        instance.kept.get(key); // the next put of this thread is no load
+        load(any(instances), key, random.nextInt(LOADS.size()));
+        change(instance, key, CHANGES.size() - 1);
+        load(instance, key, 0);
       }
       case 3, 4 -> {
         DURING_LOAD.set(() -> change(any(instances), key));
@@ -253,7 +256,10 @@ class CacheModelTest extends Applications {
   }
 
   private void change(Instance changer, String key) {
-    int way = random.nextInt(CHANGES.size());
+    change(changer, key, random.nextInt(CHANGES.size()));
+  }
+
+  private void change(Instance changer, String key, int way) {
     boolean hasFailed = fails(() -> CHANGES.get(way).accept(changer, key));
     steps.add(
         "change %d at %d for %s: %s".formatted(way, instances.indexOf(changer), key, !hasFailed));
