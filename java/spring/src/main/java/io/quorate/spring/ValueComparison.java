@@ -86,7 +86,7 @@ final class ValueComparison {
     } else if (value instanceof Collection) {
       return Collection.class;
     }
-    return value instanceof Map.Entry && isOfJdk(value) ? Map.Entry.class : value.getClass();
+    return (value instanceof Map.Entry && isOfJdk(value)) ? Map.Entry.class : value.getClass();
   }
 
   private static boolean isOfJdk(Object value) {
@@ -95,7 +95,7 @@ final class ValueComparison {
 
   /// Builders and atomic numbers have no `equals`, and that of a URL asks DNS.
   private static boolean areEqual(Object value, Object copy) {
-    return value instanceof CharSequence || value instanceof Number || value instanceof URL
+    return (value instanceof CharSequence || value instanceof Number || value instanceof URL)
         ? value.toString().equals(copy.toString())
         : value.equals(copy);
   }
