@@ -1,10 +1,10 @@
 package io.quorate.bench;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.bench.GrowthTable.Series;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.experiment.Growth;
 import io.quorate.simulation.experiment.Growth.Load;
-import io.quorate.store.request.WriteLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

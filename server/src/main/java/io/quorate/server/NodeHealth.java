@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
@@ -85,9 +86,7 @@ final class NodeHealth implements Health {
     @Override
     public void onFailure(CallFailure why) {
       result.onResult(
-          why == CallFailure.STOPPED
-              ? "etcdserver: server stopped"
-              : "etcdserver: request timed out");
+          why == CallFailure.STOPPED ? Failure.STOPPED.text() : Failure.TIMED_OUT.text());
     }
   }
 }

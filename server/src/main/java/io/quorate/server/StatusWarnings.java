@@ -5,6 +5,7 @@ import io.quorate.api.quorate.InspectGrpc;
 import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import java.util.List;
 import java.util.TreeMap;
@@ -50,8 +51,8 @@ final class StatusWarnings {
     }
 
     @Override
-    public void fail(int code, String text) {
-      reply.fail(code, text);
+    public void fail(RpcError why) {
+      reply.fail(why);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
@@ -22,7 +23,7 @@ class AutoCompactionTest {
         public void complete(Bytes response) {}
 
         @Override
-        public void fail(int code, String text) {}
+        public void fail(RpcError why) {}
       };
 
   private final Scenario scenario = Scenario.ofThree(Raft.PROTOCOL);

@@ -5,7 +5,6 @@ import static io.quorate.simulation.Scenario.SECOND;
 import static io.quorate.simulation.workloads.ClientProgram.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.KVGrpc;
@@ -32,7 +31,6 @@ import io.quorate.client.core.recipes.LockQueue;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -86,30 +84,6 @@ class ClientTest extends ClientScenario {
                 task.write(
                     GroupsGrpc.getDeleteMethod(),
                     DeleteGroupRequest.newBuilder().setName("orders").build())));
-  }
-
-  @Test
-  void everyFailureOfTheStoreIsClassified() {
-    for (var failure : Failure.values()) {
-      var error =
-          CallError.of(
-              Status.fromCodeValue(failure.code().number()).withDescription(failure.text()));
-      var effect =
-          switch (failure) {
-            case WRITTEN_BUT_RESPONSE_TOO_LARGE -> Effect.APPLIED;
-            case SESSION_ENDED, ACKNOWLEDGED, REPLICA_MOVED -> Effect.UNKNOWN;
-            default -> Effect.NONE;
-          };
-      boolean isTransient =
-          switch (failure) {
-            case TOO_MANY_REQUESTS, TOO_MANY_ANSWERS, TOO_MANY_TRANSACTIONS -> true;
-            case UNHEALTHY -> false;
-            default -> error.is(Status.Code.UNAVAILABLE);
-          };
-      assertThat(error)
-          .as("%s", failure)
-          .isEqualTo(new CallError(error.status(), effect, isTransient));
-    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
@@ -29,7 +30,7 @@ class CorruptionCheckTest {
         public void complete(Bytes response) {}
 
         @Override
-        public void fail(int code, String text) {}
+        public void fail(RpcError why) {}
       };
 
   /// Without invariant checks, which would stop a replica whose data differ.

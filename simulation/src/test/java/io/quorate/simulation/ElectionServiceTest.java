@@ -21,6 +21,7 @@ import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -117,8 +118,8 @@ class ElectionServiceTest {
     }
 
     @Override
-    public void fail(int code, String text) {
-      seen.add(code + " " + text);
+    public void fail(RpcError why) {
+      seen.add(why.code().number() + " " + why.text());
     }
   }
 

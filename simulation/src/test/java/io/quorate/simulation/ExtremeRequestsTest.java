@@ -33,6 +33,7 @@ import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.ExtremeRequest.Change;
@@ -333,8 +334,8 @@ class ExtremeRequestsTest {
     public void complete() {}
 
     @Override
-    public void fail(int code, String text) {
-      error = text;
+    public void fail(RpcError why) {
+      error = why.text();
     }
   }
 }

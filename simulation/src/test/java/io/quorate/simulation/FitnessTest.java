@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Fitness;
 import io.quorate.node.Node;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.StalledReader;
 import io.quorate.simulation.world.Draw;
@@ -105,7 +105,7 @@ class FitnessTest {
     scenario.world.run(8 * SECOND);
 
     assertThat(scenario.errorOf(scenario.calls.put(at, "a", "k", "")))
-        .isEqualTo(RpcError.NO_LEADER.text());
+        .isEqualTo(Failure.NO_LEADER.text());
     var weak =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key1")).setSerializable(true);
     var read = scenario.calls.call(at, "a", "etcdserverpb.KV/Range", weak, RangeResponse.parser());

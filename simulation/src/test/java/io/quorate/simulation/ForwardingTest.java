@@ -21,6 +21,7 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
+import io.quorate.api.errors.Code;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.LockResponse;
 import io.quorate.api.mvcc.KeyValue;
@@ -140,12 +141,12 @@ class ForwardingTest {
 
     @Override
     public void complete() {
-      end = new RpcError(0, "");
+      end = new RpcError(Code.OK, "");
     }
 
     @Override
-    public void fail(int code, String text) {
-      end = new RpcError(code, text);
+    public void fail(RpcError why) {
+      end = why;
     }
   }
 
@@ -243,7 +244,7 @@ class ForwardingTest {
     assertThat(scenario.keys(joined, "a")).doesNotContain("leased");
     joined.host.onLoop(() -> requireNonNull(stream.requests).onEnd());
     scenario.world.run(SECOND);
-    assertThat(stream.end).isEqualTo(new RpcError(0, ""));
+    assertThat(stream.end).isEqualTo(new RpcError(Code.OK, ""));
     assertStillWithoutAReplica();
   }
 
@@ -318,7 +319,7 @@ class ForwardingTest {
           "quorate.v1.Transactions/Commit",
           new Rpc.Metadata(false, null, sequence, null),
           commit,
-          Rpc.Reply.of(bytes -> answers.add(parse(CommitResponse.parser(), bytes)), (_, _) -> {}));
+          Rpc.Reply.of(bytes -> answers.add(parse(CommitResponse.parser(), bytes)), _ -> {}));
       scenario.world.run(SECOND);
     }
 

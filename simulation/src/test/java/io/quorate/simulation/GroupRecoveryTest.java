@@ -40,6 +40,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.world.AdminCall;
@@ -449,7 +450,7 @@ class GroupRecoveryTest {
     }
 
     @Override
-    public void fail(int code, String text) {
+    public void fail(RpcError why) {
       outcome = "failed";
     }
   }

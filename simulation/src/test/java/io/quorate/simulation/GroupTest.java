@@ -23,6 +23,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.replica.Replica;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
@@ -300,7 +301,7 @@ class GroupTest extends GroupFixture {
     public void complete() {}
 
     @Override
-    public void fail(int code, String text) {}
+    public void fail(RpcError why) {}
   }
 
   /// A node crashes at any moment of a deletion. Afterwards the group is gone, and a new one with

@@ -9,6 +9,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,7 +47,7 @@ class HangTest {
           }
 
           @Override
-          public void fail(int code, String text) {}
+          public void fail(RpcError why) {}
         });
   }
 

@@ -22,6 +22,7 @@ import io.quorate.api.SnapshotRequest;
 import io.quorate.api.StatusRequest;
 import io.quorate.api.StatusResponse;
 import io.quorate.api.WatchRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.DeleteGroupRequest;
@@ -33,7 +34,6 @@ import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.workloads.ServedCall;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,7 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.journal.Journal;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -61,7 +62,7 @@ class LaggingFollowerTest {
             public void complete(Bytes response) {}
 
             @Override
-            public void fail(int code, String text) {}
+            public void fail(RpcError why) {}
           });
       world.run(PUT_INTERVAL);
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.LeaseGrantRequest;
 import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.api.quorate.OpenSessionResponse;
 import io.quorate.base.MalformedException;
@@ -24,7 +25,6 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.commit.TransactionRecord.Participant;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.List;

@@ -15,6 +15,7 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -95,8 +96,8 @@ class LessorTest {
           }
 
           @Override
-          public void fail(int code, String text) {
-            failures.append(text);
+          public void fail(RpcError why) {
+            failures.append(why.text());
           }
         });
     scenario.until(failures::isEmpty, SECOND);

@@ -7,6 +7,7 @@ import io.quorate.api.MoveLeaderRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
@@ -40,8 +41,8 @@ class MoveLeaderTest {
           }
 
           @Override
-          public void fail(int code, String text) {
-            answers.add(code + " " + text);
+          public void fail(RpcError why) {
+            answers.add(why.code().number() + " " + why.text());
           }
         });
   }

@@ -8,6 +8,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedHost;
 import org.jspecify.annotations.Nullable;
 
@@ -67,9 +68,9 @@ final class PendingCall<T> implements Rpc.Reply {
   }
 
   @Override
-  public void fail(int code, String text) {
+  public void fail(RpcError why) {
     assertThat(isAnswered()).as("answered before").isFalse();
-    error = code + " " + text;
+    error = why.code().number() + " " + why.text();
     whenAnswered.run();
   }
 

@@ -14,6 +14,7 @@ import io.quorate.api.quorate.GroupSettings;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.workloads.BackupCall;
 import io.quorate.simulation.world.SimulatedDisk;
@@ -116,8 +117,8 @@ class PlacedBackupTest {
     }
 
     @Override
-    public void fail(int code, String text) {
-      call.fail(code, text);
+    public void fail(RpcError why) {
+      call.fail(why);
     }
   }
 

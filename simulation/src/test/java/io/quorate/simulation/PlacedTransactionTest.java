@@ -74,7 +74,7 @@ class PlacedTransactionTest {
             .addParts(TransactionScenario.writing("a", "both", ""))
             .addParts(TransactionScenario.writing("b", "both", ""))
             .build(),
-        Rpc.Reply.of(_ -> answers.add("answered"), (_, text) -> answers.add(text)));
+        Rpc.Reply.of(_ -> answers.add("answered"), error -> answers.add(error.text())));
   }
 
   private Transactions transactionsAt(Site site, int group) {

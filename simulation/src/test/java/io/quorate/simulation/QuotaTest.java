@@ -18,6 +18,7 @@ import io.quorate.api.StatusResponse;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
@@ -54,8 +55,8 @@ class QuotaTest {
           }
 
           @Override
-          public void fail(int code, String text) {
-            answers.add(code + " " + text);
+          public void fail(RpcError why) {
+            answers.add(why.code().number() + " " + why.text());
           }
         });
     scenario.until(() -> !answers.isEmpty(), 10 * SECOND);

@@ -14,6 +14,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -56,8 +57,8 @@ class RegressionTest {
           }
 
           @Override
-          public void fail(int code, String text) {
-            answers.add(text);
+          public void fail(RpcError why) {
+            answers.add(why.text());
           }
         });
   }

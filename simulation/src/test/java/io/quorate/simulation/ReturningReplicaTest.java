@@ -5,6 +5,7 @@ import static io.quorate.simulation.ChangeScenario.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.ConfigureGroupResponse;
 import io.quorate.api.quorate.GroupSettings;
@@ -15,7 +16,6 @@ import io.quorate.simulation.world.Site;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.snapshot.StoreSnapshot;
 import java.util.ArrayList;

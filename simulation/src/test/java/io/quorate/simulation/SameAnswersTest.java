@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvRequest;
 import io.quorate.simulation.workloads.KvRequests;
@@ -85,8 +86,8 @@ class SameAnswersTest {
             }
 
             @Override
-            public void fail(int code, String text) {
-              throw new AssertionError(text);
+            public void fail(RpcError why) {
+              throw new AssertionError(why.text());
             }
           });
       for (int i = 0; answers.isEmpty() && i < 1_000; i++) {

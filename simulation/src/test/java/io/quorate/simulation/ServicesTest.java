@@ -17,6 +17,7 @@ import io.quorate.api.SnapshotRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -50,8 +51,8 @@ class ServicesTest {
           }
 
           @Override
-          public void fail(int code, String text) {
-            answers.add(code + " " + text);
+          public void fail(RpcError why) {
+            answers.add(why.code().number() + " " + why.text());
           }
         });
   }
@@ -160,8 +161,8 @@ class ServicesTest {
     }
 
     @Override
-    public void fail(int code, String text) {
-      answers.add(code + " " + text);
+    public void fail(RpcError why) {
+      answers.add(why.code().number() + " " + why.text());
     }
   }
 

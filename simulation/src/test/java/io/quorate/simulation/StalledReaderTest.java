@@ -10,7 +10,7 @@ import io.quorate.api.CompactionRequest;
 import io.quorate.api.CompactionResponse;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.DeleteRangeResponse;
-import io.quorate.services.rpc.Unread;
+import io.quorate.api.errors.Failure;
 import io.quorate.simulation.trials.StalledReader;
 import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.Site;
@@ -94,7 +94,7 @@ class StalledReaderTest {
     var lists =
         IntStream.range(0, 12).mapToObj(_ -> scenario.calls.readAll(forwarding, "a")).toList();
 
-    assertThat(lists).map(scenario::errorOf).containsOnly("", Unread.TOO_MUCH.text());
+    assertThat(lists).map(scenario::errorOf).containsOnly("", Failure.TOO_MUCH_UNREAD.text());
     scenario.world.run(SECOND);
     assertThat(scenario.cluster.sites(Site.Use.MEMBER)).allMatch(site -> unreadAt(site) == 0);
   }

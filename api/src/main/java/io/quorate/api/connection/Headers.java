@@ -43,6 +43,9 @@ public final class Headers {
   /// Present if the answer to a write in a session was too long to be stored completely.
   public static final String CUT = "quorate-cut";
 
+  /// The name of the call's [io.quorate.api.errors.Failure], if its error is one of them.
+  public static final String ERROR = "quorate-error";
+
   /// Why a change of members was refused.
   public static final String REASON = "quorate-reason";
 

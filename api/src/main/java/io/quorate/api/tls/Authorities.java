@@ -68,7 +68,7 @@ public final class Authorities {
     }
     var paths = named.stream().filter(this::isSigned).toList();
     if (paths.isEmpty()) {
-      throw new Refusal(
+      throw new Refusal.UnknownAuthority(
           "%s is from an unknown CA, \"%s\"%s: %s",
           describe(own),
           printable(last.getIssuerX500Principal()),

@@ -4,10 +4,19 @@ import java.security.cert.CertificateException;
 import java.util.Locale;
 
 /// A certificate is not accepted. The message names it and the cause, and fits one line of a log.
-public final class Refusal extends CertificateException {
+public sealed class Refusal extends CertificateException {
   private static final long serialVersionUID = 1;
 
   Refusal(String format, Object... arguments) {
     super(String.format(Locale.ROOT, format, arguments));
+  }
+
+  /// No trusted CA has issued the certificate.
+  public static final class UnknownAuthority extends Refusal {
+    private static final long serialVersionUID = 1;
+
+    UnknownAuthority(String format, Object... arguments) {
+      super(format, arguments);
+    }
   }
 }

@@ -2,7 +2,9 @@ package io.quorate.cli.admin;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.quorate.api.errors.Failure;
 import io.quorate.cli.options.ClusterCommand;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Auth;
@@ -17,7 +19,6 @@ import picocli.CommandLine.Command;
 /// A subcommand of `user`, `role` or `auth`.
 @Command(exitCodeList = {"0:done", "1:failed, or not permitted", "2:wrong usage"})
 abstract class AuthCall extends ClusterCommand {
-  private static final String INVALID_MANAGEMENT = "etcdserver: invalid auth management";
 
   abstract void run(Auth auth) throws IOException;
 
@@ -38,8 +39,9 @@ abstract class AuthCall extends ClusterCommand {
       run(client.auth());
       return 0;
     } catch (QuorateException e) {
-      if (String.valueOf(e.getMessage()).contains(INVALID_MANAGEMENT)) {
-        throw new UsageException("%s: %s".formatted(INVALID_MANAGEMENT, whyInvalid()));
+      if (Failures.is(e, Failure.INVALID_AUTH_MANAGEMENT)) {
+        throw new UsageException(
+            "%s: %s".formatted(Failure.INVALID_AUTH_MANAGEMENT.text(), whyInvalid()));
       }
       throw e;
     }

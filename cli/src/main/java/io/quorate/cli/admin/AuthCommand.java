@@ -1,7 +1,9 @@
 package io.quorate.cli.admin;
 
 import com.google.gson.JsonObject;
+import io.quorate.api.errors.Failure;
 import io.quorate.cli.options.CommandGroup;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.output.Json;
 import io.quorate.client.Auth;
 import io.quorate.client.QuorateException;
@@ -30,7 +32,7 @@ public final class AuthCommand extends CommandGroup {
       try {
         auth.enable();
       } catch (QuorateException.Refused e) {
-        if (!String.valueOf(e.getMessage()).contains("root user does not have root role")) {
+        if (!Failures.is(e, Failure.NO_ROOT_ROLE)) {
           throw e;
         }
         if (!auth.roles().contains(ROOT)) {

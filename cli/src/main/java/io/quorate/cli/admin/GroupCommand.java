@@ -1,5 +1,6 @@
 package io.quorate.cli.admin;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.options.ProtocolNames;
@@ -35,7 +36,7 @@ public final class GroupCommand extends CommandGroup {
   static void requireName(String name) {
     if (!GroupEntry.isName(name)) {
       throw new UsageException(
-          "\"%s\" is not a valid name: %s".formatted(name, GroupEntry.NAME_RULE));
+          "\"%s\" is not a valid name: %s".formatted(name, Failure.INVALID_GROUP_NAME.text()));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.cli.admin;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.cli.output.Output;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Changes;
@@ -12,7 +13,6 @@ import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Quantities;
 import io.quorate.server.config.UsageException;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.WriteLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.quorate.cli.admin;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.cli.output.Failures;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.node.CallFailure;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.store.command.GroupEntry;
 import java.util.List;
 
 /// Serves a command that asks each node about one group. With placement, it is no problem that a
 /// node has no replica of that group.
 final class MissingReplicas {
-  private static final String NO_REPLICA = RpcError.of(CallFailure.NO_REPLICA).text();
 
   private final String group;
   private int excused;
@@ -22,7 +21,7 @@ final class MissingReplicas {
   /// Whether a node has failed only because the group is placed on other nodes.
   boolean excuses(QuorateClient node, QuorateException failure) {
     boolean isExcused =
-        String.valueOf(failure.getMessage()).contains(NO_REPLICA)
+        Failures.is(failure, Failure.NO_REPLICA)
             && (excused > 0 || usesPlacement(node.inGroup(GroupEntry.DEFAULT)));
     excused += isExcused ? 1 : 0;
     return isExcused;

@@ -1,5 +1,6 @@
 package io.quorate.cli.output;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.client.QuorateException;
 
 /// Describes a failed call, and what the user can do next.
@@ -9,35 +10,32 @@ public final class Failures {
   private Failures() {}
 
   /// Where to look further. `quorate status` covers all groups.
-  private static String remedy(String message) {
-    if (message.startsWith("cannot connect to ")) {
-      return ". Is a node running there? See --endpoints.";
-    } else if (message.contains(" did not answer in time")) {
-      return ". Does the cluster have a leader? See quorate status.";
-    } else if (message.startsWith("no secure connection to ")) {
-      return message.contains("unknown CA")
-          ? ". See --cacert."
-          : message.contains("client certificate") ? ". See --cert and --key." : "";
-    } else if (message.equals("etcdserver: user name is empty")) {
-      return ". Authentication is on: log in with --user.";
-    } else if (message.equals("etcdserver: permission denied")) {
-      return ". See the user's roles with quorate user get NAME --detail. An owner may use only its"
-          + " group, and only root may change, restore or defragment a group.";
-    } else if (message.startsWith("Method not found")) {
-      return ". The node may run an older version: see quorate status.";
-    } else if (message.endsWith("request is too large")
-        || message.contains("exceeds maximum size")) {
-      return ". The limit is the flag --max-request-bytes of quorate server.";
-    }
-    boolean isAlarm =
-        message.endsWith("database space exceeded") || message.endsWith("corrupt cluster");
-    return isAlarm ? ". What to do: see quorate status." : "";
+  private static String remedy(QuorateException failure) {
+    return switch (Failure.of(failure.reason(), "")) {
+      case UNREACHABLE -> ". Is a node running there? See --endpoints.";
+      case NO_ANSWER -> ". Does the cluster have a leader? See quorate status.";
+      case UNKNOWN_AUTHORITY -> ". See --cacert.";
+      case CERTIFICATE_REFUSED -> ". See --cert and --key.";
+      case USER_EMPTY -> ". Authentication is on: log in with --user.";
+      case PERMISSION_DENIED ->
+          ". See the user's roles with quorate user get NAME --detail. An owner may use only its"
+              + " group, and only root may change, restore or defragment a group.";
+      case UNKNOWN_METHOD -> ". The node may run an older version: see quorate status.";
+      case REQUEST_TOO_LARGE, MESSAGE_TOO_LARGE ->
+          ". The limit is the flag --max-request-bytes of quorate server.";
+      case NO_SPACE, CORRUPT -> ". What to do: see quorate status.";
+      case null, default -> "";
+    };
+  }
+
+  public static boolean is(QuorateException failure, Failure reason) {
+    return failure.reason().equals(reason.name());
   }
 
   public static String describe(QuorateException failure) {
     // Errors that etcd does not have begin with the name of the program already.
     var message = String.valueOf(failure.getMessage()).replaceFirst("^quorate: ", "");
-    return "quorate: " + message + remedy(message);
+    return "quorate: " + message + remedy(failure);
   }
 
   /// Prints why a command has stopped waiting for a change of members or protocols.

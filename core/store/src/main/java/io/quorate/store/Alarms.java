@@ -1,13 +1,13 @@
 package io.quorate.store;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.memtable.Memtable;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Request.ChangeAlarm;
-import io.quorate.store.request.WriteLimits;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

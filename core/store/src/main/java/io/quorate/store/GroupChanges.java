@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.command.GroupDeletion;
@@ -7,7 +8,6 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.RestoreStep;
 import io.quorate.store.directory.Directory;
-import io.quorate.store.request.Failure;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the commands that change the directory of groups and the users together. A method

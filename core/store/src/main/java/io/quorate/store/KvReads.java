@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.apply.Layers;
 import io.quorate.store.apply.ReadSet;
@@ -17,7 +18,6 @@ import io.quorate.store.query.RangePart;
 import io.quorate.store.query.RangeQuery;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;

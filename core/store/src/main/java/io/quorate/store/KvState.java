@@ -2,6 +2,8 @@ package io.quorate.store;
 
 import static io.quorate.base.InvariantException.require;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -48,13 +50,11 @@ import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.Validation;
-import io.quorate.store.request.WriteLimits;
 import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.StoreImage;

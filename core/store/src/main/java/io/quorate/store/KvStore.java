@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine;
@@ -25,7 +26,6 @@ import io.quorate.store.lease.Leases;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;

@@ -1,7 +1,9 @@
 package io.quorate.client;
 
 import io.grpc.Status;
+import io.quorate.api.errors.Failure;
 import io.quorate.client.core.CallError;
+import org.jspecify.annotations.Nullable;
 
 /// A failed call. The subclass says whether the call may have taken effect. If a node explains one
 /// of etcd's errors in the trailer `quorate-reason`, the message has that reason. If the cluster
@@ -11,18 +13,20 @@ public abstract class QuorateException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final String code;
+  private final String reason;
 
-  private QuorateException(Status status) {
+  private QuorateException(Status status, @Nullable Failure reason) {
     super(
         status.getDescription() == null ? status.getCode().name() : status.getDescription(),
         status.getCause());
     this.code = status.getCode().name();
+    this.reason = reason == null ? "" : reason.name();
   }
 
   static QuorateException of(CallError why) {
     return why.effect() == CallError.Effect.NONE
-        ? new Refused(why.explained())
-        : new Unknown(why.explained(), why.effect() == CallError.Effect.APPLIED);
+        ? new Refused(why.explained(), why.reason())
+        : new Unknown(why.explained(), why.reason(), why.effect() == CallError.Effect.APPLIED);
   }
 
   /// The name of the gRPC status code, such as `UNAVAILABLE`.
@@ -30,12 +34,22 @@ public abstract class QuorateException extends RuntimeException {
     return code;
   }
 
+  /// The name of the error, such as `LEASE_NOT_FOUND` or `NO_SPACE`; empty if it has none. Unlike
+  /// the message, it is the same in all versions.
+  public String reason() {
+    return reason;
+  }
+
   /// Nothing happened: the request was refused, or never arrived.
   public static final class Refused extends QuorateException {
     private static final long serialVersionUID = 1;
 
     Refused(Status status) {
-      super(status);
+      this(status, null);
+    }
+
+    Refused(Status status, @Nullable Failure reason) {
+      super(status, reason);
     }
   }
 
@@ -45,8 +59,8 @@ public abstract class QuorateException extends RuntimeException {
 
     private final boolean tookEffect;
 
-    Unknown(Status status, boolean tookEffect) {
-      super(status);
+    Unknown(Status status, @Nullable Failure reason, boolean tookEffect) {
+      super(status, reason);
       this.tookEffect = tookEffect;
     }
 
@@ -66,9 +80,9 @@ public abstract class QuorateException extends RuntimeException {
     Compacted(long oldest) {
       super(
           Status.OUT_OF_RANGE.withDescription(
-              ("etcdserver: mvcc: required revision has been compacted; revision %s is the oldest"
-                      + " from which a watch can begin")
-                  .formatted(oldest)));
+              "%s; revision %s is the oldest from which a watch can begin"
+                  .formatted(Failure.COMPACTED.text(), oldest)),
+          Failure.COMPACTED);
       this.oldest = oldest;
     }
 
@@ -86,7 +100,8 @@ public abstract class QuorateException extends RuntimeException {
       super(
           Status.FAILED_PRECONDITION.withDescription(
               "lock \"%s\" is no longer held: its lease has expired, or somebody broke the lock"
-                  .formatted(name)));
+                  .formatted(name)),
+          null);
     }
   }
 }

@@ -62,9 +62,7 @@ final class JsonRequests {
     this.memory =
         unfinished
             .newShare()
-            .onRefusal(
-                exchange.channel().eventLoop(),
-                (code, text) -> receiver.onFailure(Statuses.of(code, text)));
+            .onRefusal(exchange.channel().eventLoop(), why -> receiver.onFailure(Statuses.of(why)));
   }
 
   void onContent(ByteBuf content) {

@@ -5,6 +5,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Code;
+import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,12 @@ record CallHead(
   }
 
   /// @return null if a header is not valid; then the call has been refused
-  Rpc.@Nullable Metadata metadataOr(UnfinishedRequests.Refusal refusal) {
+  Rpc.@Nullable Metadata metadataOr(Responder call) {
     if (metadata.hasValue()) {
       return metadata.getValue();
     }
     var status = metadata.getStatus();
-    refusal.fail(status.getCode().value(), String.valueOf(status.getDescription()));
+    call.fail(Code.of(status.getCode().value()), String.valueOf(status.getDescription()));
     return null;
   }
 

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.quorate.services.rpc.RpcError;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.function.Function;
@@ -194,9 +195,9 @@ final class CrossingCall {
       }
     }
 
-    private void refuse(int code, String text) {
+    private void refuse(RpcError why) {
       if (!isClosed) {
-        close(Statuses.of(code, text), new Metadata());
+        close(Statuses.of(why), new Metadata());
         onCancel();
       }
     }

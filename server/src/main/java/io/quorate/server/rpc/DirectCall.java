@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -62,7 +63,7 @@ public final class DirectCall {
   public void send(byte[] request) {
     if (request.length > maxMessageBytes) {
       var text =
-          "gRPC message exceeds maximum size %s: %s".formatted(maxMessageBytes, request.length);
+          "%s %s: %s".formatted(Failure.MESSAGE_TOO_LARGE.text(), maxMessageBytes, request.length);
       abort(Status.RESOURCE_EXHAUSTED.withDescription(text));
       return;
     }

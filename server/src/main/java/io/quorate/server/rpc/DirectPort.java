@@ -3,7 +3,9 @@ package io.quorate.server.rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.rpc.RpcError;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +25,7 @@ public final class DirectPort {
     void onClose(int code, String text, Map<String, String> trailers);
   }
 
-  static final Status STOPPED = Status.UNAVAILABLE.withDescription(OpenCalls.STOPPED);
+  static final Status STOPPED = Statuses.of(RpcError.of(Failure.STOPPED));
 
   private final Map<String, ServerMethodDefinition<InputStream, Response>> methods;
   private final Executor node;
@@ -53,7 +55,8 @@ public final class DirectPort {
       call.report(STOPPED, new Metadata());
     } else if (served == null) {
       call.report(
-          Status.UNIMPLEMENTED.withDescription("Method not found: " + method), new Metadata());
+          Status.UNIMPLEMENTED.withDescription(Failure.UNKNOWN_METHOD.text() + ": " + method),
+          new Metadata());
     } else {
       call.start(served, headers);
     }

@@ -1,5 +1,8 @@
 package io.quorate.server.rpc;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.services.rpc.Responder;
+import io.quorate.services.rpc.RpcError;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -7,8 +10,6 @@ import java.util.Set;
 /// The open streams, the unary calls that may wait for long, and whether new calls are accepted.
 /// Used only on the node's loop.
 final class OpenCalls {
-  private static final int UNAVAILABLE = 14;
-  static final String STOPPED = "etcdserver: server stopped";
 
   private final Set<StreamCall> streams = new LinkedHashSet<>();
   private final Set<UnaryCall> waiting = new LinkedHashSet<>();
@@ -53,9 +54,9 @@ final class OpenCalls {
   }
 
   /// Refuses a new call if the server is stopping.
-  boolean refuses(UnfinishedRequests.Refusal call) {
+  boolean refuses(Responder call) {
     if (over) {
-      call.fail(UNAVAILABLE, STOPPED);
+      call.fail(Failure.STOPPED);
     }
     return over;
   }
@@ -64,6 +65,6 @@ final class OpenCalls {
   /// position (etcd-140).
   void end() {
     over = true;
-    List.copyOf(streams).forEach(stream -> stream.end(UNAVAILABLE, STOPPED));
+    List.copyOf(streams).forEach(stream -> stream.end(RpcError.of(Failure.STOPPED)));
   }
 }

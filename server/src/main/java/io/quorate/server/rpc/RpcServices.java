@@ -10,6 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /// Exposes the node's calls as gRPC services. Messages stay byte strings: there are no generated
 /// stubs. The JSON gateway calls the same handlers, so both share counters and limits.
@@ -165,7 +167,7 @@ public final class RpcServices {
             unread,
             head.request(),
             (request, reply) -> {
-              var metadata = open.refuses(reply::fail) ? null : head.metadataOr(reply::fail);
+              var metadata = open.refuses(reply) ? null : head.metadataOr(reply);
               if (metadata != null) {
                 node.execute(() -> rpc.call(metadata, request, reply));
               }
@@ -182,12 +184,11 @@ public final class RpcServices {
       CallHead head) {
     var streamCall = new StreamCall(call, counter, node, loops.node(), open, unread);
     onStarted(counter, head, streamCall::end);
-    var metadata = head.metadataOr(streamCall::fail);
+    var metadata = head.metadataOr(streamCall);
     return metadata == null ? streamCall : streamCall.open(rpc, metadata);
   }
 
-  private void onStarted(
-      RpcCounters.Method counter, CallHead head, UnfinishedRequests.Refusal refusal) {
+  private void onStarted(RpcCounters.Method counter, CallHead head, Consumer<RpcError> refusal) {
     counter.countStarted();
     counters.countClient(counter.isUnary(), head.clientVersion());
     head.request().onRefusal(loops.node(), refusal);

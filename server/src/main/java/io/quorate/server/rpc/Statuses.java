@@ -3,6 +3,9 @@ package io.quorate.server.rpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
+import io.quorate.api.connection.Headers;
+import io.quorate.services.rpc.Responder;
+import io.quorate.services.rpc.RpcError;
 
 /// The statuses with which calls fail.
 public final class Statuses {
@@ -18,6 +21,18 @@ public final class Statuses {
   private static final int KEPT = 300;
 
   private Statuses() {}
+
+  public static Status of(RpcError why) {
+    return of(why.code().number(), why.text());
+  }
+
+  /// Also adds the name of the error to the metadata of its call.
+  static Status of(RpcError why, Responder call) {
+    if (why.reason() != null) {
+      call.metadata(Headers.ERROR, why.reason().name());
+    }
+    return of(why);
+  }
 
   /// A text can repeat a client's input. A long one loses its middle, because the end says what to
   /// do.

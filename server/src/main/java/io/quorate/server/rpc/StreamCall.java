@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
 import io.quorate.store.auth.User;
@@ -61,7 +62,7 @@ final class StreamCall extends ServerCall.Listener<InputStream>
 
   StreamCall open(StreamRpc rpc, Rpc.Metadata metadata) {
     call.setOnReadyThreshold(unread.perStream(open.streams()));
-    if (!open.refuses(this::fail)) {
+    if (!open.refuses(this)) {
       open.onOpened(this);
       node.execute(() -> requests = rpc.open(metadata, this));
       sendHeadersIfAccepted();
@@ -213,13 +214,16 @@ final class StreamCall extends ServerCall.Listener<InputStream>
   }
 
   @Override
-  public void fail(int code, String text) {
-    close(Statuses.of(code, text));
+  public void fail(RpcError why) {
+    if (!over) {
+      close(Statuses.of(why, this));
+    }
   }
 
   /// Ends the call from the server's side.
-  void end(int code, String text) {
-    end(Statuses.of(code, text));
+  void end(RpcError why) {
+    tellCancel();
+    fail(why);
   }
 
   private void end(Status status) {

@@ -4,8 +4,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Unread;
 import io.quorate.store.auth.User;
 import java.io.InputStream;
@@ -158,7 +160,7 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
     var response = new Response(head, body);
     if (!unread.add(home, response.length())) {
       trailers = null; // they belong to the response
-      fail(Unread.TOO_MUCH.code(), Unread.TOO_MUCH.text());
+      fail(Failure.TOO_MUCH_UNREAD);
       return;
     }
     unreadBytes = response.length();
@@ -169,9 +171,9 @@ final class UnaryCall extends ServerCall.Listener<InputStream> implements Rpc.Re
   }
 
   @Override
-  public void fail(int code, String text) {
+  public void fail(RpcError why) {
     if (!over) {
-      close(Statuses.of(code, text));
+      close(Statuses.of(why, this));
     }
   }
 

@@ -4,10 +4,13 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.quorate.api.errors.Code;
+import io.quorate.services.rpc.RpcError;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,14 +19,11 @@ import org.slf4j.LoggerFactory;
 public final class UnfinishedRequests extends ServerStreamTracer.Factory {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedRequests.class);
   private static final Context.Key<Tracer> TRACER = Context.key("quorate-incoming");
-  private static final String TOO_MANY =
-      "quorate: too many incomplete requests; nothing was done, try again";
+  private static final RpcError TOO_MANY =
+      new RpcError(
+          Code.RESOURCE_EXHAUSTED,
+          "quorate: too many incomplete requests; nothing was done, try again");
   private static final long WARNING_INTERVAL = TimeUnit.MINUTES.toNanos(1);
-
-  /// Ends a call whose request is refused.
-  public interface Refusal {
-    void fail(int code, String text);
-  }
 
   private final long limit;
   private final Set<Share> unfinished = new LinkedHashSet<>();
@@ -84,10 +84,9 @@ public final class UnfinishedRequests extends ServerStreamTracer.Factory {
     /// Sets how the call ends if its request is refused, or has been.
     ///
     /// @param loop that of the call; runs a task after the current one
-    public Share onRefusal(Executor loop, Refusal call) {
+    public Share onRefusal(Executor loop, Consumer<RpcError> call) {
       synchronized (UnfinishedRequests.this) {
-        refusal =
-            () -> loop.execute(() -> call.fail(Status.Code.RESOURCE_EXHAUSTED.value(), TOO_MANY));
+        refusal = () -> loop.execute(() -> call.accept(TOO_MANY));
         if (isRefused) {
           refusal.run();
         }

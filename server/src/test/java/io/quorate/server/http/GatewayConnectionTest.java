@@ -13,6 +13,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.WatchResponse;
+import io.quorate.api.errors.Code;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.base.Bytes;
 import io.quorate.server.gateway.Gateway;
@@ -257,7 +258,7 @@ class GatewayConnectionTest {
     assertThat(ask(counters::unanswered)).isOne();
     onLoop(() -> {
       call.reply.metadata("quorate-reason", "why");
-      call.reply.fail(16, "who \"are\" you");
+      call.reply.fail(Code.UNAUTHENTICATED, "who \"are\" you");
     });
 
     assertThat(response.get().statusCode()).isEqualTo(401);
@@ -380,7 +381,7 @@ class GatewayConnectionTest {
     send(socket, chunk("}") + chunk(""));
     onLoop(stream.responses::requestNext);
     assertThat(List.of(next(stream.events), next(stream.events))).containsExactly("request", "end");
-    onLoop(() -> stream.responses.fail(14, "gone"));
+    onLoop(() -> stream.responses.fail(Code.UNAVAILABLE, "gone"));
     assertThat(readUntil(socket, LAST_CHUNK)).contains("{\"error\":{\"code\":14,");
     assertThat(readUntil(send(socket, post("/v3/kv/put", "")), "{}")).startsWith("HTTP/1.1 200");
   }

@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
@@ -75,7 +76,7 @@ class GrpcProtocolTest {
               if (metadata.group() == null) {
                 reply.complete(Bytes.EMPTY);
               } else {
-                reply.fail(5, "no group " + metadata.group() + ": see the list");
+                reply.fail(Code.NOT_FOUND, "no group " + metadata.group() + ": see the list");
               }
             });
     for (var name : List.of(SNAPSHOT, WATCH)) {
@@ -85,7 +86,7 @@ class GrpcProtocolTest {
               (metadata, responses) -> {
                 responses.requestNext();
                 if (metadata.group() != null) {
-                  responses.fail(5, "no group " + metadata.group() + ": see the list");
+                  responses.fail(Code.NOT_FOUND, "no group " + metadata.group() + ": see the list");
                 }
                 return IgnoredRequests.INSTANCE;
               });

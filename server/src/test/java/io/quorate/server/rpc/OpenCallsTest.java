@@ -13,6 +13,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
@@ -166,7 +167,7 @@ class OpenCallsTest {
     onLoop(port::cancelWaiting);
     assertThat(cancelled.getCount()).isZero();
     onLoop(() -> assertThat(counters.unanswered()).isEqualTo(1));
-    onLoop(() -> reply.fail(Status.Code.UNAVAILABLE.value(), STOPPED));
+    onLoop(() -> reply.fail(Failure.STOPPED));
     wasStopped(call);
   }
 

@@ -27,8 +27,9 @@ class UnfinishedRequestsTest {
                 .ofThisCall()
                 .onRefusal(
                     Runnable::run,
-                    (code, text) -> {
-                      assertThat(code).isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
+                    why -> {
+                      assertThat(why.code().number())
+                          .isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
                       refused.add(name);
                     }));
     return tracer;
@@ -54,7 +55,7 @@ class UnfinishedRequestsTest {
   void callLearnsOfARefusalBeforeItsStart() {
     var share = requests.newShare();
     share.hold(101 * PIECE);
-    share.onRefusal(Runnable::run, (code, text) -> refused.add("late"));
+    share.onRefusal(Runnable::run, why -> refused.add("late"));
     assertThat(refused).containsExactly("late");
   }
 

@@ -135,8 +135,9 @@ public final class Growth {
     var reply =
         Rpc.Reply.of(
             _ -> unanswered--,
-            (_, text) -> {
-              throw new IllegalStateException("a call failed in a healthy cluster: " + text);
+            error -> {
+              throw new IllegalStateException(
+                  "a call failed in a healthy cluster: " + error.text());
             });
     var caller = cluster.caller.in(group);
     unanswered++;

@@ -123,7 +123,7 @@ public final class Testbed extends NumberedCluster {
         request,
         Rpc.Reply.of(
             _ -> answer.onAnswer(true, host.trueTime()),
-            (_, _) -> answer.onAnswer(false, host.trueTime())));
+            _ -> answer.onAnswer(false, host.trueTime())));
   }
 
   /// Reads a key as [#put] writes one. A read that fails has no result.
@@ -145,7 +145,7 @@ public final class Testbed extends NumberedCluster {
                 throw new IllegalStateException("the response to a read is malformed", e);
               }
             },
-            (_, _) -> {
+            _ -> {
               // The read has no result.
             }));
   }
@@ -167,7 +167,7 @@ public final class Testbed extends NumberedCluster {
         request,
         Rpc.Reply.of(
             response -> at(host.trueTime(), () -> then.accept(response)),
-            (_, _) -> at(host.trueTime(), () -> then.accept(null))));
+            _ -> at(host.trueTime(), () -> then.accept(null))));
   }
 
   // Measurements

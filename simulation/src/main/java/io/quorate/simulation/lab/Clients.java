@@ -14,6 +14,7 @@ import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Kind;
 import io.quorate.store.command.GroupEntry;
@@ -229,8 +230,8 @@ final class Clients {
     }
 
     @Override
-    public void fail(int code, String text) {
-      end(text, false);
+    public void fail(RpcError why) {
+      end(why.text(), false);
     }
 
     void end(String answer, boolean isOk) {

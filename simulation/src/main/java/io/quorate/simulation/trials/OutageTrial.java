@@ -2,13 +2,13 @@ package io.quorate.simulation.trials;
 
 import static io.quorate.simulation.watch.ViolationException.check;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
 

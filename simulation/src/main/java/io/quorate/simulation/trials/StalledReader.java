@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.SnapshotRequest;
 import io.quorate.api.WatchRequest;
+import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
@@ -58,7 +59,7 @@ public final class StalledReader implements StreamRpc.Responses {
   public void cancel() {
     site.host.onLoop(() -> {
       if (requests != null && end == null) {
-        end = new RpcError(1, "cancelled");
+        end = new RpcError(Code.CANCELLED, "cancelled");
         requests.onCancel();
       }
     });
@@ -90,11 +91,11 @@ public final class StalledReader implements StreamRpc.Responses {
 
   @Override
   public void complete() {
-    end = new RpcError(0, "");
+    end = new RpcError(Code.OK, "");
   }
 
   @Override
-  public void fail(int code, String text) {
-    end = new RpcError(code, text);
+  public void fail(RpcError why) {
+    end = why;
   }
 }

@@ -7,15 +7,16 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.AuthenticateResponse;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -91,8 +92,8 @@ public final class AuthCalls {
           }
 
           @Override
-          public void fail(int code, String text) {
-            answer(new Answer(code, text, Bytes.EMPTY));
+          public void fail(RpcError why) {
+            answer(new Answer(why.code().number(), why.text(), Bytes.EMPTY));
           }
 
           void answer(Answer answer) {

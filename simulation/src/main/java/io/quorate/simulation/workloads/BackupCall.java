@@ -9,6 +9,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.replica.Worker;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupDirectory;
@@ -74,8 +75,8 @@ public final class BackupCall implements StreamRpc.Responses {
   }
 
   @Override
-  public void fail(int code, String text) {
-    failed.accept(text);
+  public void fail(RpcError why) {
+    failed.accept(why.text());
   }
 
   private static KvStore restore(Bytes file) throws MalformedException {

@@ -5,7 +5,9 @@ import static io.quorate.simulation.watch.ViolationException.check;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.client.core.CallError;
 import io.quorate.client.core.Loop;
 import io.quorate.client.core.Transport;
 import io.quorate.node.Node;
@@ -126,7 +128,7 @@ public final class ClientNetwork implements Transport {
   }
 
   @Override
-  public Connection connect(String address, Runnable onReady, Consumer<Status> onFailure) {
+  public Connection connect(String address, Runnable onReady, Consumer<CallError> onFailure) {
     var host =
         world.hosts().stream()
             .filter(each -> each.toString().equals(address))
@@ -140,7 +142,7 @@ public final class ClientNetwork implements Transport {
 
   private final class Socket implements Connection {
     private final SimulatedHost host;
-    private final Consumer<Status> onRefusal;
+    private final Consumer<CallError> onRefusal;
     private final Set<OpenCall<?, ?>> calls = new LinkedHashSet<>();
     private final Deque<Runnable> unread = new ArrayDeque<>();
     private @Nullable Node<Outcome> node;
@@ -150,7 +152,7 @@ public final class ClientNetwork implements Transport {
     private boolean isClosed;
     private boolean isBroken;
 
-    Socket(SimulatedHost host, Consumer<Status> onRefusal) {
+    Socket(SimulatedHost host, Consumer<CallError> onRefusal) {
       this.host = host;
       this.onRefusal = onRefusal;
     }
@@ -209,11 +211,14 @@ public final class ClientNetwork implements Transport {
       sockets.remove(this);
       for (var call : List.copyOf(calls)) {
         call.cancel();
-        soon(() -> call.receiver.onClose(BROKEN, key -> false));
+        soon(() -> call.receiver.onClose(BROKEN, key -> null));
       }
       if (!isReady) {
         soon(() ->
-            onRefusal.accept(Status.UNAVAILABLE.withDescription("cannot connect to " + host)));
+            onRefusal.accept(
+                CallError.unavailable(
+                    Status.UNAVAILABLE.withDescription("cannot connect to " + host),
+                    Failure.UNREACHABLE)));
       }
     }
 
@@ -304,7 +309,7 @@ public final class ClientNetwork implements Transport {
             .trace()
             .line(() ->
                 "%s at %s ends: %s".formatted(method.getFullMethodName(), socket.host, status));
-        receiver.onClose(status, served::hasMetadata);
+        receiver.onClose(status, served::metadataOf);
       }
     }
 

@@ -4,6 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.CompactionResponse;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.history.AlarmHistory.Kind;
@@ -16,8 +18,6 @@ import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -267,17 +267,19 @@ public final class KvClients {
                     "api", "no answer to " + method + ": " + e.getMessage());
               }
             },
-            (code, text) -> {
+            error -> {
               if (waiting.end()) {
-                world.trace().line(() -> "node %s fails %s: %s".formatted(host, method, text));
-                if (text.equals(Failure.COMPACTED.text())) {
+                world
+                    .trace()
+                    .line(() -> "node %s fails %s: %s".formatted(host, method, error.text()));
+                if (error.text().equals(Failure.COMPACTED.text())) {
                   world.coverage().record("read of a compacted revision");
                 }
-                var alarm = alarmIn(text);
+                var alarm = alarmIn(error.text());
                 if (alarm != null) {
                   world.coverage().record("refused for the alarm " + alarm);
                 }
-                reply.onFailure(isCertain(code, text), alarm);
+                reply.onFailure(isCertain(error.code().number(), error.text()), alarm);
               }
             }));
   }

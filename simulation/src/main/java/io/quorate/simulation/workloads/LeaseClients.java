@@ -10,6 +10,7 @@ import io.quorate.api.LeaseKeepAliveResponse;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.world.Caller;
@@ -210,6 +211,6 @@ final class LeaseClients {
     public void complete() {}
 
     @Override
-    public void fail(int code, String text) {}
+    public void fail(RpcError why) {}
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.api.RangeResponse;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Credentials;
@@ -22,7 +23,6 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Failure;
 import java.util.function.Consumer;
 
 /// A user with a home, who calls as an unchanged etcd client does. Sometimes it names a group of

@@ -1,12 +1,14 @@
 package io.quorate.simulation.workloads;
 
 import io.grpc.Status;
+import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,7 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   private final Rpc.Metadata metadata;
   private final Consumer<Bytes> onResponse;
   private final Consumer<Status> onClose;
-  private final Set<String> responseMetadata = new TreeSet<>();
+  private final Map<String, String> responseMetadata = new TreeMap<>();
   private StreamRpc.@Nullable Requests requests;
   private Runnable whenCancelled = () -> {};
   private boolean isOver;
@@ -30,8 +32,8 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
     this.onClose = onClose;
   }
 
-  boolean hasMetadata(String key) {
-    return responseMetadata.contains(key);
+  @Nullable String metadataOf(String key) {
+    return responseMetadata.get(key);
   }
 
   public void onRequest(RpcMethods services, Bytes request) {
@@ -78,7 +80,7 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
 
   @Override
   public void metadata(String key, String value) {
-    responseMetadata.add(key);
+    responseMetadata.put(key, value);
   }
 
   @Override
@@ -108,8 +110,11 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   }
 
   @Override
-  public void fail(int code, String text) {
-    close(Status.fromCodeValue(code).withDescription(text));
+  public void fail(RpcError why) {
+    if (!isOver && why.reason() != null) {
+      metadata(Headers.ERROR, why.reason().name());
+    }
+    close(Status.fromCodeValue(why.code().number()).withDescription(why.text()));
   }
 
   private void close(Status status) {

@@ -8,6 +8,7 @@ import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
@@ -16,6 +17,7 @@ import io.quorate.api.quorate.SettleRequest;
 import io.quorate.api.quorate.SettleResponse;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.SessionHistory;
@@ -23,7 +25,6 @@ import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -322,8 +323,8 @@ final class SessionClients {
     }
 
     @Override
-    public void fail(int code, String text) {
-      onFailure(text);
+    public void fail(RpcError why) {
+      onFailure(why.text());
     }
   }
 }

@@ -16,7 +16,7 @@ import io.quorate.simulation.world.World;
 /// Watches the traffic of a client, and disturbs its transactions. It sends copies of commits to
 /// any node, ends sessions, and compacts revisions that were read.
 final class TransactionInterference implements ClientNetwork.Tap {
-  private static final Rpc.Reply IGNORED = Rpc.Reply.of(_ -> {}, (_, _) -> {});
+  private static final Rpc.Reply IGNORED = Rpc.Reply.of(_ -> {}, _ -> {});
 
   private final World world;
   private final Caller caller;

@@ -6,6 +6,7 @@ import io.quorate.api.WatchRequest;
 import io.quorate.api.WatchResponse;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Caller;
@@ -96,7 +97,7 @@ public abstract class WatchCall implements StreamRpc.Responses {
   }
 
   @Override
-  public void fail(int code, String text) {
+  public void fail(RpcError why) {
     over = true;
   }
 }

@@ -2,10 +2,11 @@ package io.quorate.simulation.world;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.simulation.watch.ViolationException;
-import io.quorate.store.request.Code;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +45,10 @@ public final class AdminCall<T> implements Rpc.Reply {
   }
 
   @Override
-  public void fail(int failure, String text) {
+  public void fail(RpcError why) {
     if (!isOver) {
-      code = failure;
-      error = text;
+      code = why.code().number();
+      error = why.text();
       end();
     }
   }

@@ -15,6 +15,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.ConfigureGroupRequest;
@@ -33,7 +34,6 @@ import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
 import java.util.function.Supplier;
 
 /// The calls with which an operator changes a cluster. Each goes to the node at one site.
@@ -164,7 +164,7 @@ public final class AdminCalls {
         () -> "%s {%s} at %s".formatted(method, message.toString().strip().replace('\n', ' '), at);
     world.trace().line(() -> "the operator calls " + what.get());
     call.whenOver(() -> world.trace().line(() -> "%s ends: %s".formatted(what.get(), call)));
-    Runnable broken = () -> call.fail(Code.UNAVAILABLE.number(), "no connection");
+    Runnable broken = () -> call.fail(Code.UNAVAILABLE, "no connection");
     if (!at.host.takesCalls()) {
       broken.run();
     } else {

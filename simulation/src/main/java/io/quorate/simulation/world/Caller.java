@@ -35,12 +35,7 @@ public record Caller(KvMachines machines, UnaryOperator<Rpc.Metadata> stamp) {
   ///
   /// @param method service and method, such as `KV/Put`
   public void call(SimulatedHost host, String method, MessageLite request, Consumer<Bytes> then) {
-    call(
-        host,
-        "etcdserverpb." + method,
-        Rpc.Metadata.NONE,
-        request,
-        Rpc.Reply.of(then, (_, _) -> {}));
+    call(host, "etcdserverpb." + method, Rpc.Metadata.NONE, request, Rpc.Reply.of(then, _ -> {}));
   }
 
   /// @param method the full name

@@ -17,6 +17,8 @@ import io.quorate.api.AuthUserGetResponse;
 import io.quorate.api.AuthUserListRequest;
 import io.quorate.api.AuthUserListResponse;
 import io.quorate.api.ResponseHeader;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -35,8 +37,6 @@ import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.PolicyChange;
 import io.quorate.store.auth.Role;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -174,7 +174,7 @@ final class AuthService {
     if (entry != null || name.equals(GroupEntry.DEFAULT)) {
       then.accept(call, entry == null ? Node.DEFAULT_GROUP : entry.number());
     } else {
-      GroupRouting.unknown(name).sendTo(call.reply);
+      call.reply.fail(GroupRouting.unknown(name));
     }
   }
 
@@ -260,8 +260,7 @@ final class AuthService {
     var hash = decoded(call.request.getHashedPassword());
     if (hash == null) {
       call.reply.fail(
-          Code.INVALID_ARGUMENT.number(),
-          "quorate: hashedPassword must be a bcrypt hash in base64");
+          Code.INVALID_ARGUMENT, "quorate: hashedPassword must be a bcrypt hash in base64");
     } else {
       propose(call, new PolicyChange.ChangePassword(name, hash));
     }
@@ -331,9 +330,7 @@ final class AuthService {
     var reply = call.reply;
     var answer =
         ServedGroup.replyTo(
-            reply,
-            outcome ->
-                floors.whenRaised(() -> served.answer(outcome, reply), why -> why.sendTo(reply)));
+            reply, outcome -> floors.whenRaised(() -> served.answer(outcome, reply), reply::fail));
     var encoded =
         command.by(call.metadata.caller().authority(Node.DEFAULT_GROUP, command)).encode();
     served.whenSupported(

@@ -3,7 +3,7 @@ package io.quorate.services.auth;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.quorate.consensus.Refusal;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Credentials;
@@ -19,7 +19,6 @@ import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Failure;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -128,8 +127,8 @@ final class CheckedCaller implements Caller {
   }
 
   @Override
-  public void checkAgain(Runnable allowed, Refusal refused) {
-    Consumer<RpcError> failed = error -> refused.fail(error.code(), error.text());
+  public void checkAgain(Runnable allowed, Consumer<RpcError> failed) {
+
     checkNewest(standing, allowed, denial -> failed.accept(method.errorOf(denial)), failed);
   }
 

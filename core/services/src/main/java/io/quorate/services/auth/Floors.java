@@ -1,5 +1,7 @@
 package io.quorate.services.auth;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
@@ -14,8 +16,6 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.store.auth.Floor;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +179,7 @@ public final class Floors {
 
   private static RpcError unfinished(String why) {
     return new RpcError(
-        Code.UNAVAILABLE.number(),
+        Code.UNAVAILABLE,
         "quorate: a change of users or roles may not be in force everywhere yet, because %s: see quorate status, and repeat the command"
             .formatted(why));
   }

@@ -1,12 +1,12 @@
 package io.quorate.services.auth;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import org.jspecify.annotations.Nullable;
 
 /// One unary call on its way through the [Gate], and its answer on the way back.
@@ -80,7 +80,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
     if (++retries > MAX_RETRIES) {
       refuse(RpcError.of(Failure.POLICY_CHANGED));
     } else {
-      caller.checkAgain(then, (code, text) -> refuse(new RpcError(code, text)));
+      caller.checkAgain(then, this::refuse);
     }
   }
 
@@ -136,9 +136,9 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
   }
 
   @Override
-  public void fail(int code, String text) {
+  public void fail(RpcError error) {
     cancel = null;
-    var error = new RpcError(code, text);
+
     if (isAnswered) {
       return;
     } else if (error.is(Failure.POLICY_CHANGED) || mayHaveUsedOldRights(error)) {
@@ -146,7 +146,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
     } else if (isAboutData(error)
         && !caller.isCurrent()
         && demand().answer() != Demand.Answer.UNCHECKED) {
-      retry(() -> fail(code, text));
+      retry(() -> fail(error));
     } else {
       refuse(error);
     }
@@ -154,8 +154,7 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
 
   /// An error such as "no leader of the election" also reveals a write.
   private static boolean isAboutData(RpcError error) {
-    return error.code() != Code.UNAVAILABLE.number()
-        && error.code() != Code.DEADLINE_EXCEEDED.number();
+    return error.code() != Code.UNAVAILABLE && error.code() != Code.DEADLINE_EXCEEDED;
   }
 
   /// Whether the service has denied the call before this node has caught up.
@@ -169,8 +168,8 @@ final class GuardedCall implements Rpc.Reply, Gate.Lasting {
     if (isAnswered) {
       return;
     }
-    end(error.code());
-    error.sendTo(reply);
+    end(error.code().number());
+    reply.fail(error);
     if (cancel != null) {
       cancel.run();
     }

@@ -2,6 +2,7 @@ package io.quorate.services.auth;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
@@ -9,7 +10,6 @@ import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -210,9 +210,9 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
 
   private void abort(RpcError error) {
     if (!isOver) {
-      gate.audit(method, metadata, Bytes.EMPTY, caller, error.code());
+      gate.audit(method, metadata, Bytes.EMPTY, caller, error.code().number());
       close();
-      client.fail(error.code(), error.text());
+      client.fail(error);
       onInterrupted();
     }
   }
@@ -322,12 +322,12 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
     }
 
     @Override
-    public void fail(int code, String text) {
+    public void fail(RpcError why) {
       if (!isOver) {
-        gate.audit(method, metadata, Bytes.EMPTY, caller, code);
+        gate.audit(method, metadata, Bytes.EMPTY, caller, why.code().number());
       }
       close();
-      client.fail(code, text);
+      client.fail(why);
     }
 
     private void inOrder(Runnable step) {

@@ -1,11 +1,11 @@
 package io.quorate.services.auth;
 
 import io.quorate.api.KVGrpc;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Shares;
-import io.quorate.store.request.Failure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,7 @@ package io.quorate.services.auth;
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.AuthenticateResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
@@ -11,7 +12,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.User;
-import io.quorate.store.request.Failure;
 
 /// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16).
 final class LoginService {

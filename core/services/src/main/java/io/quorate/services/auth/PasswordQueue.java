@@ -3,11 +3,11 @@ package io.quorate.services.auth;
 import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.replica.Worker;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.auth.User;
-import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
 package io.quorate.services.commit;
 
+import io.quorate.api.errors.Code;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.etcd.GroupServices;
@@ -10,7 +11,6 @@ import io.quorate.store.commit.TransactionRecord.Committed;
 import io.quorate.store.commit.TransactionRecord.Participant;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.Transactions;
-import io.quorate.store.request.Code;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
@@ -84,7 +84,7 @@ public final class LastTransactions {
     if (lost.apply(number) != null) {
       error =
           new RpcError(
-              Code.FAILED_PRECONDITION.number(),
+              Code.FAILED_PRECONDITION,
               "quorate: group %s has no quorum either, and may lack a transaction that group %s has committed: recover group %s first, or delete it by force"
                   .formatted(groups.nameOf(number), own.name(), groups.nameOf(number)));
       done.run();
@@ -161,7 +161,7 @@ public final class LastTransactions {
   private void onSilence(int group, Runnable done) {
     error =
         new RpcError(
-            Code.UNAVAILABLE.number(),
+            Code.UNAVAILABLE,
             "quorate: group %s shares a transaction with group %s, and has not ended it: see quorate status, and repeat the command"
                 .formatted(groups.nameOf(group), own.name()));
     done.run();

@@ -1,5 +1,6 @@
 package io.quorate.services.commit;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
@@ -14,7 +15,6 @@ import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.commit.TransactionRecord.Prepared;
 import io.quorate.store.commit.TransactionRecord.Reserved;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;

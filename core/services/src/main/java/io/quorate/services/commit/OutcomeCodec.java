@@ -1,10 +1,10 @@
 package io.quorate.services.commit;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 

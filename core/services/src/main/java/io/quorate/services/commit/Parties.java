@@ -1,5 +1,6 @@
 package io.quorate.services.commit;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -13,7 +14,6 @@ import io.quorate.services.groups.Whereabouts;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.function.BooleanSupplier;

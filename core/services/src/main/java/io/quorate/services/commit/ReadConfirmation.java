@@ -1,10 +1,10 @@
 package io.quorate.services.commit;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Result;
 import io.quorate.services.commit.TransactionCommit.Share;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;

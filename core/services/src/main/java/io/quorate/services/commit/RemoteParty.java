@@ -42,10 +42,7 @@ record RemoteParty(int number, String name, Forwarder forwarder) implements Part
         };
     var request = begin();
     Step.CODEC.write(step, request);
-    send(
-        Parties.STEP,
-        request,
-        Rpc.Reply.of(answered, (_, _) -> call.onFailure(CallFailure.UNKNOWN)));
+    send(Parties.STEP, request, Rpc.Reply.of(answered, _ -> call.onFailure(CallFailure.UNKNOWN)));
   }
 
   @Override

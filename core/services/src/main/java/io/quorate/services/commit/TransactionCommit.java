@@ -2,6 +2,7 @@ package io.quorate.services.commit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
@@ -16,7 +17,6 @@ import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.commit.TransactionRecord.Participant;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;

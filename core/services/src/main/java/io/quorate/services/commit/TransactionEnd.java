@@ -1,12 +1,12 @@
 package io.quorate.services.commit;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.rpc.Caller;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Finish;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 

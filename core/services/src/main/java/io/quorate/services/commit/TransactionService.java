@@ -2,6 +2,9 @@ package io.quorate.services.commit;
 
 import io.quorate.api.TxnRequest;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.CommitResponse;
 import io.quorate.api.quorate.GroupPart;
@@ -32,13 +35,10 @@ import io.quorate.store.command.TransactionCommands.Reserve;
 import io.quorate.store.commit.Footprint;
 import io.quorate.store.commit.SeenRange;
 import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.Validation;
-import io.quorate.store.request.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +95,7 @@ public final class TransactionService {
   }
 
   static void refuse(String why, Rpc.Reply reply) {
-    reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + why);
+    reply.fail(Code.INVALID_ARGUMENT, "quorate: " + why);
   }
 
   // Commit
@@ -181,7 +181,7 @@ public final class TransactionService {
         group -> {
           if (group == null) {
             // Another code than for the session, which this call has reached.
-            reply.fail(Code.FAILED_PRECONDITION.number(), GroupRouting.unknown(name).text());
+            reply.fail(Code.FAILED_PRECONDITION, GroupRouting.unknown(name).text());
           } else {
             then.run();
           }
@@ -279,8 +279,8 @@ public final class TransactionService {
           var refusal =
               Rpc.Reply.of(
                   _ -> {},
-                  (code, text) -> {
-                    refusals.add(new RpcError(code, text));
+                  error -> {
+                    refusals.add(error);
                     done.run();
                   });
           share
@@ -298,7 +298,7 @@ public final class TransactionService {
           if (refusals.isEmpty()) {
             then.accept(holds);
           } else {
-            refusals.getFirst().sendTo(reply);
+            reply.fail(refusals.getFirst());
           }
         });
   }

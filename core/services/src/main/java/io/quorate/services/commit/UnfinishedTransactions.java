@@ -1,6 +1,8 @@
 package io.quorate.services.commit;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ListTransactionsRequest;
 import io.quorate.api.quorate.ListTransactionsResponse;
 import io.quorate.api.quorate.PreparedPart;
@@ -22,8 +24,6 @@ import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
@@ -185,14 +185,14 @@ public final class UnfinishedTransactions {
       return;
     } else if (holding.isEmpty()) {
       reply.fail(
-          Code.NOT_FOUND.number(),
+          Code.NOT_FOUND,
           "quorate: transaction %s is not prepared in any group: see quorate txn list"
               .formatted(id));
       return;
     }
     groups.find(
         id.coordinator(),
-        why -> reply.fail(why),
+        reply::fail,
         coordinator -> {
           if (coordinator == null) {
             finish(id, null, holding, reply);

@@ -1,5 +1,6 @@
 package io.quorate.services.contention;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -13,7 +14,6 @@ import io.quorate.store.commit.Footprint;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;

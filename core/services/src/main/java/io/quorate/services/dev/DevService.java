@@ -1,12 +1,12 @@
 package io.quorate.services.dev;
 
+import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.DevGrpc;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.request.Code;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +33,12 @@ public final class DevService {
   /// @param action returns the reason for a refusal
   private void answer(Rpc.Reply reply, Function<NodeControl, Optional<String>> action) {
     if (control == null) {
-      reply.fail(Code.UNIMPLEMENTED.number(), "quorate: only quorate dev stops and starts nodes");
+      reply.fail(Code.UNIMPLEMENTED, "quorate: only quorate dev stops and starts nodes");
       return;
     }
     var refusal = action.apply(control);
     if (refusal.isPresent()) {
-      reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + refusal.get());
+      reply.fail(Code.FAILED_PRECONDITION, "quorate: " + refusal.get());
     } else {
       reply.complete(control.list().toBuilder());
     }

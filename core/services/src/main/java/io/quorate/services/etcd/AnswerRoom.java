@@ -2,12 +2,12 @@ package io.quorate.services.etcd;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.node.Callback;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.SessionId;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
-import io.quorate.store.request.WriteLimits;
 import io.quorate.store.session.Sessions;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Code;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.request.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -80,7 +80,7 @@ final class ConsistentReads {
     if (served.store().revision() >= revision) {
       read.run();
     } else if (waiting.size() >= MAX_WAITING) {
-      reply.fail(Code.UNAVAILABLE.number(), "quorate: too many reads wait for a revision");
+      reply.fail(Code.UNAVAILABLE, "quorate: too many reads wait for a revision");
     } else {
       waiting.add(new Waiting(revision, served.node().now(), reply, read));
       setTimer();
@@ -111,7 +111,7 @@ final class ConsistentReads {
     while (!waiting.isEmpty() && now - waiting.getFirst().since >= timeoutNanos) {
       var late = waiting.removeFirst();
       late.reply.fail(
-          Code.UNAVAILABLE.number(),
+          Code.UNAVAILABLE,
           "quorate: this node is at revision %s and has not reached revision %s in time"
               .formatted(served.store().revision(), late.revision));
     }

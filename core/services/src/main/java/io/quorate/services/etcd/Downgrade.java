@@ -1,8 +1,8 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.DowngradeRequest;
+import io.quorate.api.errors.Code;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.request.Code;
 import java.util.regex.Pattern;
 
 /// etcd's `Downgrade`, with its rules and error texts (etcd-M18). No target version is valid,
@@ -16,13 +16,12 @@ final class Downgrade {
     switch (request.getAction()) {
       case VALIDATE, ENABLE ->
           reply.fail(
-              Code.INVALID_ARGUMENT.number(),
+              Code.INVALID_ARGUMENT,
               VERSION.matcher(request.getVersion()).matches()
                   ? "etcdserver: invalid downgrade target version"
                   : "etcdserver: wrong downgrade target version format");
-      case CANCEL ->
-          reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: no inflight downgrade job");
-      case UNRECOGNIZED -> reply.fail(Code.UNKNOWN.number(), "etcdserver: unknown method");
+      case CANCEL -> reply.fail(Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job");
+      case UNRECOGNIZED -> reply.fail(Code.UNKNOWN, "etcdserver: unknown method");
     }
   }
 }

@@ -147,24 +147,23 @@ public final class EtcdServices {
   /// The same methods on a node that is out of service. Each fails with the reason.
   public static RpcMethods outOfService(String why) {
     var error = RpcError.outOfService(why);
-    int code = error.code();
-    var text = error.text();
+
     var rpcs = new RpcMethods();
     for (var service : SERVICES) {
       for (var method : service.getMethods()) {
         var name = method.getFullMethodName();
         if (method.getType() == MethodType.UNARY) {
-          rpcs.unary().put(name, (metadata, request, reply) -> reply.fail(code, text));
+          rpcs.unary().put(name, (metadata, request, reply) -> reply.fail(error));
         } else {
-          rpcs.streams().put(name, (metadata, responses) -> refused(responses, code, text));
+          rpcs.streams().put(name, (metadata, responses) -> refused(responses, error));
         }
       }
     }
     return rpcs;
   }
 
-  private static StreamRpc.Requests refused(StreamRpc.Responses responses, int code, String text) {
-    responses.fail(code, text);
+  private static StreamRpc.Requests refused(StreamRpc.Responses responses, RpcError why) {
+    responses.fail(why);
     return IgnoredRequests.INSTANCE;
   }
 }

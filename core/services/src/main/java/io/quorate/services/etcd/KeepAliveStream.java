@@ -3,6 +3,7 @@ package io.quorate.services.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.LeaseKeepAliveRequest;
 import io.quorate.api.LeaseKeepAliveResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -11,7 +12,6 @@ import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
         state = now;
         sendAnswered();
       } else if (refusal == LeaseState.Refusal.POLICY_CHANGED && !over) {
-        caller.checkAgain(this::ask, (code, text) -> fail(new RpcError(code, text)));
+        caller.checkAgain(this::ask, KeepAliveStream.this::fail);
       } else {
         fail(RpcError.of(Failure.PERMISSION_DENIED));
       }
@@ -143,7 +143,7 @@ final class KeepAliveStream implements StreamRpc.Requests {
   private void fail(RpcError why) {
     if (!over) {
       close();
-      responses.fail(why.code(), why.text());
+      responses.fail(why);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.KVGrpc;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
@@ -11,7 +12,6 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;

@@ -1,5 +1,6 @@
 package io.quorate.services.etcd;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Fitness;
 import io.quorate.node.Group;
@@ -77,7 +78,7 @@ public final class LeaderlessStreams {
     var refusal = group.fitness().refusal();
     if (refusal != null) {
       var why = end == null ? RpcError.of(refusal) : end;
-      stream.fail(why.code(), why.text());
+      stream.fail(why);
       return IgnoredRequests.INSTANCE;
     }
     return add(metadata, stream, opening);
@@ -152,7 +153,7 @@ public final class LeaderlessStreams {
     open.keySet().removeIf(isMeant.negate());
     open.keySet().forEach(this::remove);
     open.forEach((stream, requests) -> {
-      stream.fail(why.code(), why.text());
+      stream.fail(why);
       if (requests != null) {
         requests.onCancel();
       }
@@ -183,6 +184,6 @@ public final class LeaderlessStreams {
   }
 
   private static void fail(StreamRpc.Responses stream) {
-    stream.fail(RpcError.NO_LEADER.code(), RpcError.NO_LEADER.text());
+    stream.fail(Failure.NO_LEADER);
   }
 }

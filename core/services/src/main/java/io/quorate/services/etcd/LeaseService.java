@@ -6,6 +6,7 @@ import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.LeaseStatus;
 import io.quorate.api.LeaseTimeToLiveRequest;
 import io.quorate.api.LeaseTimeToLiveResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.SessionsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
@@ -23,7 +24,6 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
@@ -81,7 +81,7 @@ final class LeaseService {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
     } else if (metadata.caller().home() != User.NO_HOME
         && served.store().leases().size() >= OwnerLimits.MAX_LEASES) {
-      OwnerLimits.TOO_MANY_LEASES.sendTo(reply);
+      reply.fail(OwnerLimits.TOO_MANY_LEASES);
     } else {
       grant(Math.max(asked.ttlSeconds(), lessor.minTtlSeconds()), asked.id(), metadata, reply);
     }
@@ -132,7 +132,7 @@ final class LeaseService {
         Callback.of(
             outcome -> {
               if (outcome instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
-                caller.checkAgain(() -> revokeTied(caller, lease), (_, _) -> {});
+                caller.checkAgain(() -> revokeTied(caller, lease), _ -> {});
               }
             },
             _ -> {}));
@@ -169,7 +169,7 @@ final class LeaseService {
                             }
                           });
                 },
-                why -> errorOf(why).sendTo(reply)));
+                why -> reply.fail(errorOf(why))));
   }
 
   /// @param keys the encoded keys, which end the response
@@ -192,7 +192,7 @@ final class LeaseService {
                   reply.complete(
                       Bytes.of(response.toByteArray()).concat(state.isGone() ? Bytes.EMPTY : keys));
                 },
-                why -> errorOf(why).sendTo(reply)));
+                why -> reply.fail(errorOf(why))));
   }
 
   /// Returns -1 if the lease does not exist, and 0 if it is about to expire (etcd-167).
@@ -202,7 +202,7 @@ final class LeaseService {
 
   /// The error of a request that the lessor did not answer (etcd-163, 167).
   static RpcError errorOf(CallFailure why) {
-    return why == CallFailure.NO_LEADER_IN_TIME ? RpcError.NO_LEADER : RpcError.of(why);
+    return why == CallFailure.NO_LEADER_IN_TIME ? RpcError.of(Failure.NO_LEADER) : RpcError.of(why);
   }
 
   private StreamRpc.Requests keepAlive(Rpc.Metadata metadata, StreamRpc.Responses responses) {

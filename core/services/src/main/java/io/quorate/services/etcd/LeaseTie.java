@@ -1,10 +1,10 @@
 package io.quorate.services.etcd;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.TieLeaseRequest;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Failure;
 import java.util.function.LongConsumer;
 
 /// One call of `Sessions/TieLease`. Its lease is revoked when the client has gone.
@@ -32,7 +32,7 @@ final class LeaseTie implements StreamRpc.Requests {
       lease = TieLeaseRequest.parseFrom(request.asByteBuffer()).getLeaseId();
       responses.send(served.response(served.store().revision(), Bytes.EMPTY));
     } catch (InvalidProtocolBufferException e) {
-      responses.fail(Failure.MALFORMED_REQUEST.code().number(), Failure.MALFORMED_REQUEST.text());
+      responses.fail(Failure.MALFORMED_REQUEST);
     }
   }
 

@@ -6,17 +6,17 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.MoveLeaderRequest;
 import io.quorate.api.MoveLeaderResponse;
 import io.quorate.api.StatusResponse;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.hash.StoreHash;
-import io.quorate.store.request.Code;
 
 /// Part of etcd's `Maintenance`: status, hashes, defragmentation and leadership transfer (etcd-M1,
 /// M10 to M12, M17).
@@ -80,7 +80,7 @@ final class MaintenanceService {
             .setIsLearner(served.node().isLearner(served.node().id()))
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (leader == null) {
-      response.addErrors(RpcError.NO_LEADER.text());
+      response.addErrors(Failure.NO_LEADER.text());
     } else {
       response.setLeader(leader.node());
     }
@@ -122,7 +122,7 @@ final class MaintenanceService {
             quota.bytesForConversion(),
             failure -> {
               if (failure.isPresent()) {
-                reply.fail(Code.UNKNOWN.number(), failure.get());
+                reply.fail(Code.UNKNOWN, failure.get());
                 return;
               }
               served.log(
@@ -135,9 +135,9 @@ final class MaintenanceService {
   private void moveLeader(Rpc.Metadata metadata, MoveLeaderRequest request, Rpc.Reply reply) {
     long target = request.getTargetID();
     if (!served.group().isLeader()) {
-      reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: not leader");
+      reply.fail(Code.FAILED_PRECONDITION, "etcdserver: not leader");
     } else if (served.group().replica().voters().stream().noneMatch(it -> it.node() == target)) {
-      reply.fail(Code.FAILED_PRECONDITION.number(), "etcdserver: bad leader transferee");
+      reply.fail(Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee");
     } else if (target == served.node().id()) {
       onMoved(true, reply);
     } else {
@@ -149,8 +149,7 @@ final class MaintenanceService {
     if (hasMoved) {
       reply.complete(MoveLeaderResponse.newBuilder());
     } else {
-      reply.fail(
-          Code.UNKNOWN.number(), "etcdserver: request timed out, leader transfer took too long");
+      reply.fail(Code.UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
     }
   }
 }

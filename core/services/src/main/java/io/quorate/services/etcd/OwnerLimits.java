@@ -1,7 +1,7 @@
 package io.quorate.services.etcd;
 
+import io.quorate.api.errors.Code;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.request.Code;
 
 /// The limits for the owner of a group, so that it cannot take the heap or the loop of a node.
 final class OwnerLimits {
@@ -13,7 +13,7 @@ final class OwnerLimits {
 
   static final RpcError TOO_MANY_LEASES =
       new RpcError(
-          Code.RESOURCE_EXHAUSTED.number(),
+          Code.RESOURCE_EXHAUSTED,
           "quorate: the group has %s leases: revoke some, or let keys share a lease"
               .formatted(MAX_LEASES));
 

@@ -1,12 +1,12 @@
 package io.quorate.services.etcd;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;

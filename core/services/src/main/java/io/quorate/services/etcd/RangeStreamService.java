@@ -1,6 +1,8 @@
 package io.quorate.services.etcd;
 
 import io.quorate.api.KVGrpc;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
@@ -9,12 +11,11 @@ import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.query.PartOutcome;
 import io.quorate.store.query.RangePart;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Request.SortOrder;
@@ -98,7 +99,7 @@ final class RangeStreamService {
       if (invalid != null) {
         this.fail(invalid);
       } else if (unsupported != null) {
-        fail(Code.UNIMPLEMENTED.number(), unsupported);
+        fail(Code.UNIMPLEMENTED, unsupported);
       } else {
         reads.begin(metadata.consistency(), asked.serializable(), this, () -> begin(asked));
       }
@@ -133,7 +134,7 @@ final class RangeStreamService {
       if (responses.isReady()) {
         served.answer(outcome, this);
       } else {
-        fail(Code.RESOURCE_EXHAUSTED.number(), TOO_MUCH_UNREAD);
+        fail(Code.RESOURCE_EXHAUSTED, TOO_MUCH_UNREAD);
       }
     }
 
@@ -212,10 +213,10 @@ final class RangeStreamService {
     }
 
     @Override
-    public void fail(int code, String text) {
+    public void fail(RpcError why) {
       if (!over) {
         close();
-        responses.fail(code, text);
+        responses.fail(why);
       }
     }
 

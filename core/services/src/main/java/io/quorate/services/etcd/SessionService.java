@@ -1,5 +1,7 @@
 package io.quorate.services.etcd;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.AcknowledgeRequest;
 import io.quorate.api.quorate.AcknowledgeResponse;
 import io.quorate.api.quorate.OpenSessionRequest;
@@ -21,8 +23,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -161,7 +161,7 @@ public final class SessionService {
     try {
       return SessionId.Sequence.of(SessionId.parse(session), number, acknowledged);
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return null;
     }
   }

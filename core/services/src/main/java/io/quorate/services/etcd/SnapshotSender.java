@@ -2,10 +2,10 @@ package io.quorate.services.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.api.SnapshotResponse;
+import io.quorate.api.errors.Code;
 import io.quorate.node.Scheduler;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Code;
 import io.quorate.store.snapshot.StoreSnapshot;
 
 /// Reads a snapshot in pieces, as fast as the client of a stream takes them. A snapshot keeps old
@@ -15,7 +15,7 @@ public final class SnapshotSender {
 
   private static final RpcError STALLED =
       new RpcError(
-          Code.DEADLINE_EXCEEDED.number(),
+          Code.DEADLINE_EXCEEDED,
           "quorate: the snapshot has ended, because none of it was read for a minute: save it"
               + " again");
 
@@ -69,7 +69,7 @@ public final class SnapshotSender {
     if (left <= 0) {
       close();
       onStalled.run();
-      responses.fail(STALLED.code(), STALLED.text());
+      responses.fail(STALLED);
       return;
     }
     isTimerSet = true;

@@ -2,6 +2,7 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.SnapshotResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
@@ -10,7 +11,6 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Failure;
 import io.quorate.store.snapshot.StoreSnapshot;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -42,7 +42,7 @@ final class SnapshotService {
   private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
     if (streams.size() >= MAX_STREAMS) {
       var why = Failure.TOO_MANY_REQUESTS;
-      responses.fail(why.code().number(), why.text());
+      responses.fail(why);
       return IgnoredRequests.INSTANCE;
     }
     return leaderless.openLocal(metadata, responses, () -> open(responses));

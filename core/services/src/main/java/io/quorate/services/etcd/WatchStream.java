@@ -4,8 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.WatchCreateRequest;
 import io.quorate.api.WatchCreateRequest.FilterType;
 import io.quorate.api.WatchRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.EventList;
@@ -13,7 +15,6 @@ import io.quorate.services.watch.EventSink;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.services.watch.Watcher;
 import io.quorate.store.auth.User;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.watch.Event;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
         case REQUESTUNION_NOT_SET -> {} // ignored (etcd-122)
       }
     } catch (InvalidProtocolBufferException e) {
-      fail(Failure.MALFORMED_REQUEST.code().number(), Failure.MALFORMED_REQUEST.text());
+      fail(RpcError.of(Failure.MALFORMED_REQUEST));
       return;
     }
     askForMore();
@@ -184,9 +185,9 @@ final class WatchStream implements StreamRpc.Watchers, EventSink {
     memory.add(user, -watcher.bytes());
   }
 
-  void fail(int code, String text) {
+  void fail(RpcError why) {
     close();
-    responses.fail(code, text);
+    responses.fail(why);
   }
 
   private void create(WatchCreateRequest request) {

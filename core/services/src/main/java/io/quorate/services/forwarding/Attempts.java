@@ -2,6 +2,7 @@ package io.quorate.services.forwarding;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
@@ -154,7 +155,7 @@ final class Attempts implements Call.Receiver {
     switch (message) {
       case Message.NoReplica _ -> tryElsewhere();
       case Message.Leader(long leader) -> preferred.put(open.group(), leader);
-      case Message.End end when !isAnswered && end.status().equals(RpcError.NO_LEADER) -> {
+      case Message.End end when !isAnswered && end.status().is(Failure.NO_LEADER) -> {
         lastRefusal = end.status(); // it has had no effect, and other voters may have a quorum
         tryElsewhere();
       }

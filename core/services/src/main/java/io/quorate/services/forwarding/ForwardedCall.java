@@ -1,5 +1,7 @@
 package io.quorate.services.forwarding;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Unread;
@@ -30,7 +32,7 @@ final class ForwardedCall implements Attempts.Listener {
   /// The client reads this answer only if this node stops.
   private void cancel() {
     if (attempts.close()) {
-      onFailure(RpcError.STOPPED);
+      onFailure(RpcError.of(Failure.STOPPED));
     }
   }
 
@@ -41,11 +43,11 @@ final class ForwardedCall implements Attempts.Listener {
     } else if (message instanceof Message.End(var status, var metadata, var response)) {
       release();
       metadata.forEach(reply::metadata);
-      if (status.code() == 0) {
+      if (status.code() == Code.OK) {
         var hinted = attempts.withHint(response);
         reply.complete(hinted.head(), hinted.body());
       } else {
-        status.sendTo(reply);
+        reply.fail(status);
       }
     }
   }
@@ -56,7 +58,7 @@ final class ForwardedCall implements Attempts.Listener {
       attempts.send(new Message.Taken(bytes));
     } else {
       attempts.close();
-      onFailure(Unread.TOO_MUCH);
+      onFailure(RpcError.of(Failure.TOO_MUCH_UNREAD));
     }
   }
 
@@ -69,6 +71,6 @@ final class ForwardedCall implements Attempts.Listener {
   public void onFailure(RpcError error) {
     release();
 
-    error.sendTo(reply);
+    reply.fail(error);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.services.forwarding;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves one call that another node has forwarded, like that of a client.
 public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
-  private static final RpcError OK = new RpcError(0, "");
+  private static final RpcError OK = new RpcError(Code.OK, "");
 
   private final Node<?> node;
   private final Unread unread;
@@ -172,7 +174,7 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
       unread.forget(this);
     } else {
       metadata.clear(); // they belong to the response
-      end(queue, Unread.TOO_MUCH);
+      end(queue, RpcError.of(Failure.TOO_MUCH_UNREAD));
     }
   }
 
@@ -222,8 +224,8 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
 
     @Override
-    public void fail(int code, String text) {
-      end(queue, new RpcError(code, text));
+    public void fail(RpcError why) {
+      end(queue, why);
     }
   }
 
@@ -267,8 +269,8 @@ public final class ForwardedServer implements Call.Receiver, Unread.Waiter {
     }
 
     @Override
-    public void fail(int code, String text) {
-      end(queue, new RpcError(code, text));
+    public void fail(RpcError why) {
+      end(queue, why);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.services.forwarding;
 
+import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
@@ -143,7 +144,7 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
       }
       case Message.End(var status, var metadata, _) -> {
         metadata.forEach(client::metadata);
-        if (status.code() == 0) {
+        if (status.code() == Code.OK) {
           release();
           client.complete();
         } else {
@@ -163,6 +164,6 @@ final class ForwardedStream implements StreamRpc.Forwarded, Attempts.Listener, U
   @Override
   public void onFailure(RpcError error) {
     release();
-    client.fail(error.code(), error.text());
+    client.fail(error);
   }
 }

@@ -1,5 +1,8 @@
 package io.quorate.services.forwarding;
 
+import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
@@ -56,7 +59,7 @@ sealed interface Message {
 
   /// Ends a call.
   ///
-  /// @param status with the code 0 for success
+  /// @param status with the code `OK` for success
   /// @param response that of a unary method; otherwise empty
   record End(RpcError status, SortedMap<String, String> metadata, Bytes response)
       implements Message {
@@ -64,9 +67,14 @@ sealed interface Message {
     static Bytes prefix(RpcError status, SortedMap<String, String> metadata, int responseBytes) {
       var out = new WireWriter();
       out.u8(8);
-      out.u8(status.code());
+      out.u8(status.code().number());
       out.string(status.text());
-      out.varint(metadata.size());
+      var reason = status.reason();
+      out.varint(metadata.size() + (reason == null ? 0 : 1));
+      if (reason != null) { // among the metadata, which version 0.4.0 passes on to its client
+        out.string(Headers.ERROR);
+        out.string(reason.name());
+      }
       metadata.forEach((key, value) -> {
         out.string(key);
         out.string(value);
@@ -131,18 +139,21 @@ sealed interface Message {
       case 5 -> new NoReplica();
       case 6 -> new Next();
       case 7 -> new Response(in.bytes());
-      case 8 -> new End(new RpcError(in.u8(), in.string()), readPairs(in), in.bytes());
+      case 8 -> readEnd(in);
       case 9 -> new Waiting(in.count());
       case 10 -> new Leader(in.u64());
       default -> throw new MalformedException("unknown message of a forwarded call: " + kind);
     };
   }
 
-  private static SortedMap<String, String> readPairs(WireReader in) throws MalformedException {
+  private static End readEnd(WireReader in) throws MalformedException {
+    var code = Code.of(in.u8());
+    var text = in.string();
     var pairs = new TreeMap<String, String>();
     for (int left = in.size(2); left > 0; left--) {
       pairs.put(in.string(), in.string());
     }
-    return pairs;
+    var reason = code == Code.OK ? null : Failure.of(pairs.remove(Headers.ERROR), text);
+    return new End(new RpcError(code, text, reason), pairs, in.bytes());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.BackupsGrpc;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.GroupServices;
@@ -8,9 +9,9 @@ import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Code;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,7 +43,7 @@ final class BackupService {
   private StreamRpc.Requests open(StreamRpc.Responses responses) {
     if (streams.size() >= MAX_STREAMS) {
       responses.fail(
-          Code.RESOURCE_EXHAUSTED.number(),
+          Code.RESOURCE_EXHAUSTED,
           "quorate: this node is already sending %s backups: try again later"
               .formatted(MAX_STREAMS));
       return IgnoredRequests.INSTANCE;
@@ -80,7 +81,7 @@ final class BackupService {
 
     private void fail(String why) {
       streams.remove(this);
-      responses.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + why);
+      responses.fail(Code.FAILED_PRECONDITION, "quorate: " + why);
     }
 
     private void sendNextGroup() {
@@ -136,9 +137,9 @@ final class BackupService {
       }
 
       @Override
-      public void fail(int code, String text) {
+      public void fail(RpcError why) {
         onCancel();
-        responses.fail(code, text);
+        responses.fail(why);
       }
     }
   }

@@ -1,11 +1,10 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.node.CallFailure;
-import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +73,7 @@ final class CutServer implements StreamRpc.Requests {
 
   private void fail() {
     onCancel();
-    var why = RpcError.of(CallFailure.NO_REPLICA);
-    responses.fail(why.code(), why.text());
+    responses.fail(Failure.NO_REPLICA);
   }
 
   @Override

@@ -104,7 +104,7 @@ final class GroupListService {
         .call(
             Rpc.Metadata.NONE,
             Bytes.utf8(status.getName()),
-            Rpc.Reply.of(answered, (_, _) -> done.run()));
+            Rpc.Reply.of(answered, _ -> done.run()));
   }
 
   /// Adds the method for other nodes.

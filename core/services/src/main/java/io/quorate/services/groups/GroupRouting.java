@@ -1,5 +1,7 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Node;
 import io.quorate.services.etcd.GroupServices;
@@ -12,8 +14,6 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes each call to the group that its metadata name. For an owner, `default` means the home.
 public final class GroupRouting {
   private static final RpcError JUST_STARTED =
-      new RpcError(
-          Code.UNAVAILABLE.number(), "quorate: the group has just started on this node: try again");
+      new RpcError(Code.UNAVAILABLE, "quorate: the group has just started on this node: try again");
 
   private final Node<Outcome> node;
   private final GroupKeeper groups;
@@ -56,7 +55,7 @@ public final class GroupRouting {
     return (metadata, request, reply) -> {
       var why = node.outOfService();
       if (why != null && !(isDiagnostic && isDefault(metadata))) {
-        RpcError.outOfService(why).sendTo(reply);
+        reply.fail(RpcError.outOfService(why));
       } else if (!isRouted) {
         boolean hidesTerm = hasTerm && metadata.caller().home() != User.NO_HOME;
         ofDefault.call(metadata, request, hidesTerm ? new WithoutTerm(reply) : reply);
@@ -66,7 +65,7 @@ public final class GroupRouting {
       } else {
         find(
             metadata,
-            error -> error.sendTo(reply),
+            reply::fail,
             services -> {
               services.load().onCall(node.now());
               var rpc = services.served().rpcs().unary().get(method.name());
@@ -103,7 +102,7 @@ public final class GroupRouting {
     return (metadata, responses) -> {
       var why = node.outOfService();
       if (why != null) {
-        fail(RpcError.outOfService(why), responses);
+        responses.fail(RpcError.outOfService(why));
         return IgnoredRequests.INSTANCE;
       } else if (!method.scope().isRouted() || isDefault(metadata)) {
         return ofDefault.open(metadata, responses);
@@ -118,26 +117,22 @@ public final class GroupRouting {
         return Objects.requireNonNull(rpc).open(metadata, responses);
       }
       // If the group exists, it is open here when the client tries again.
-      find(metadata, error -> fail(error, responses), _ -> fail(JUST_STARTED, responses));
+      find(metadata, responses::fail, _ -> responses.fail(JUST_STARTED));
       return IgnoredRequests.INSTANCE;
     };
   }
 
   public static RpcError unknown(String name) {
-    return new RpcError(
-        Failure.GROUP_NOT_FOUND.code().number(),
+    return RpcError.of(
+        Failure.GROUP_NOT_FOUND,
         "quorate: there is no group \"%s\": see quorate group list".formatted(name));
   }
 
   /// For the calls of a group whose name has passed to a new group.
   static RpcError replaced(String name) {
-    return new RpcError(
-        Failure.GROUP_NOT_FOUND.code().number(),
+    return RpcError.of(
+        Failure.GROUP_NOT_FOUND,
         "quorate: the group \"%s\" was replaced, and has other revisions now: read it again"
             .formatted(name));
-  }
-
-  private static void fail(RpcError why, StreamRpc.Responses responses) {
-    responses.fail(why.code(), why.text());
   }
 }

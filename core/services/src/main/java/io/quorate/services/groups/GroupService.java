@@ -1,6 +1,8 @@
 package io.quorate.services.groups;
 
 import io.quorate.api.ResponseHeader;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ConfigureGroupRequest;
 import io.quorate.api.quorate.ConfigureGroupResponse;
 import io.quorate.api.quorate.CreateGroupRequest;
@@ -24,8 +26,6 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupSetup;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.OptionalInt;
@@ -86,7 +86,7 @@ final class GroupService {
     try {
       setup = GroupSettingsMessages.setupOf(request.getSettings());
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return;
     }
     var change = Action.SetUpGroup.CODEC.encode(new Action.SetUpGroup(request.getName(), setup));
@@ -100,7 +100,7 @@ final class GroupService {
           if (setup.owner() == null) {
             groups.whenCurrent(answer);
           } else {
-            floors.whenRaised(answer, why -> why.sendTo(reply));
+            floors.whenRaised(answer, reply::fail);
           }
         },
         reply);
@@ -109,7 +109,7 @@ final class GroupService {
   private void delete(Rpc.Metadata metadata, DeleteGroupRequest request, Rpc.Reply reply) {
     if (request.getName().equals(GroupEntry.DEFAULT)) {
       reply.fail(
-          Code.INVALID_ARGUMENT.number(),
+          Code.INVALID_ARGUMENT,
           "quorate: the group %s cannot be deleted".formatted(GroupEntry.DEFAULT));
       return;
     }
@@ -119,7 +119,7 @@ final class GroupService {
     }
     groups.find(
         request.getName(),
-        why -> reply.fail(why),
+        reply::fail,
         services -> {
           if (services == null) {
             reply.fail(Failure.GROUP_NOT_FOUND);

@@ -1,10 +1,10 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.api.quorate.GroupSettings;
 import io.quorate.store.command.GroupLimits;
 import io.quorate.store.command.GroupSetup;
 import io.quorate.store.command.Retention;
-import io.quorate.store.request.WriteLimits;
 import java.util.function.LongFunction;
 
 /// Converts between the settings of a group in the API and in the directory.

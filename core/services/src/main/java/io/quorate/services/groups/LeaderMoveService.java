@@ -1,5 +1,6 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.api.quorate.MoveGroupLeaderResponse;
@@ -10,7 +11,6 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
 import java.util.List;
 
 /// Moves the leader of a group for a client that cannot reach the leader, such as the console.
@@ -37,10 +37,10 @@ final class LeaderMoveService {
     }
     groups.find(
         request.getName(),
-        why -> reply.fail(why),
+        reply::fail,
         services -> {
           if (services == null) {
-            GroupRouting.unknown(request.getName()).sendTo(reply);
+            reply.fail(GroupRouting.unknown(request.getName()));
           } else {
             move(services.served(), request.getNodeId(), reply);
           }
@@ -65,7 +65,7 @@ final class LeaderMoveService {
   }
 
   private static void refuse(String why, Rpc.Reply reply) {
-    reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + why);
+    reply.fail(Code.FAILED_PRECONDITION, "quorate: " + why);
   }
 
   private static void answer(ServedGroup served, boolean hasMoved, String name, Rpc.Reply reply) {
@@ -73,7 +73,7 @@ final class LeaderMoveService {
       reply.complete(MoveGroupLeaderResponse.newBuilder().setHeader(served.header(0)));
     } else {
       reply.fail(
-          Code.UNAVAILABLE.number(),
+          Code.UNAVAILABLE,
           "quorate: %s has not taken over in time: try again, or use quorate move-leader"
               .formatted(name));
     }

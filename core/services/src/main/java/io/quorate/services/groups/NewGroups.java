@@ -1,5 +1,7 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
@@ -12,8 +14,6 @@ import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.GroupLimits;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Target;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ final class NewGroups {
               : firstEra(request.getProtocol(), own, placed(replicas, own, voters), List.of());
       return new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return null;
     }
   }

@@ -1,11 +1,12 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.store.request.Code;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ final class RemoteCutPart implements CutPart {
       report(Report.LOST);
     } else {
       receiver.fail(
-          Code.UNAVAILABLE.number(),
+          Code.UNAVAILABLE,
           "quorate: the node with the snapshot of group %s does not answer: save again"
               .formatted(name));
     }
@@ -133,7 +134,7 @@ final class RemoteCutPart implements CutPart {
     }
 
     @Override
-    public void fail(int code, String text) {
+    public void fail(RpcError why) {
       onLost();
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.services.groups;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.BeginRestoreRequest;
 import io.quorate.api.quorate.BeginRestoreResponse;
 import io.quorate.api.quorate.ContinueRestoreRequest;
@@ -23,7 +24,6 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.RestoreStep;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.OptionalInt;

@@ -6,6 +6,7 @@ import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 
 /// Removes the term from an answer of `default` to an owner. The owner's client knows one cluster
 /// id, and with it the terms of its home. Patroni refuses an answer with a lower term, but takes
@@ -32,8 +33,8 @@ record WithoutTerm(Rpc.Reply reply) implements Rpc.Reply {
   }
 
   @Override
-  public void fail(int code, String text) {
-    reply.fail(code, text);
+  public void fail(RpcError why) {
+    reply.fail(why);
   }
 
   @Override

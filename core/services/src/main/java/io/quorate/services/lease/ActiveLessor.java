@@ -1,5 +1,6 @@
 package io.quorate.services.lease;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Self;
 import io.quorate.node.CallFailure;
@@ -14,7 +15,6 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.LeaseTime;
 import io.quorate.store.command.Lessorship;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.quorate.services.members;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.journal.DiskId;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Join;
@@ -13,7 +14,6 @@ import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Roles;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.Collections;
 import java.util.Set;

@@ -2,6 +2,8 @@ package io.quorate.services.members;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.DrainMemberRequest;
@@ -28,8 +30,6 @@ import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Roles;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.directory.Topology;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ final class MembersService {
     var invalid =
         request.getPeerUrlsCount() == 0 ? null : PeerUrls.check(request.getPeerUrlsList());
     if (invalid != null) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + invalid.reason());
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + invalid.reason());
       return;
     }
     planner.consider(
@@ -112,7 +112,7 @@ final class MembersService {
       return staying.getFirst();
     }
     reply.fail(
-        (staying.isEmpty() ? Code.NOT_FOUND : Code.FAILED_PRECONDITION).number(),
+        staying.isEmpty() ? Code.NOT_FOUND : Code.FAILED_PRECONDITION,
         staying.isEmpty()
             ? "quorate: no member has this name or id: see quorate member list"
             : "quorate: several members have this name: use an id from quorate member list");

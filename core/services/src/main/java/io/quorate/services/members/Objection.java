@@ -1,9 +1,9 @@
 package io.quorate.services.members;
 
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 
 /// Why a change is refused.
 ///
@@ -19,6 +19,6 @@ record Objection(Failure failure, String reason) {
 
   /// Fails a call of Quorate's own API.
   void sendTo(Rpc.Reply reply) {
-    reply.fail(Code.FAILED_PRECONDITION.number(), "quorate: " + reason);
+    reply.fail(Code.FAILED_PRECONDITION, "quorate: " + reason);
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.services.members;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.peers.Members;
 import io.quorate.store.command.NodeEntry;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package io.quorate.services.members;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
@@ -13,8 +15,6 @@ import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
 import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.PlanChange;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -241,7 +241,7 @@ final class Planner {
 
       @Override
       public void onFailure(RpcError error) {
-        error.sendTo(reply);
+        reply.fail(error);
       }
     };
   }
@@ -263,7 +263,7 @@ final class Planner {
         () -> {
           if (waiters.remove(waiter)) {
             reply.fail(
-                Code.UNAVAILABLE.number(),
+                Code.UNAVAILABLE,
                 "quorate: %s has not finished yet, and continues by itself: see quorate status"
                     .formatted(what));
           }

@@ -1,5 +1,6 @@
 package io.quorate.services.members;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.node.Node;
@@ -10,7 +11,6 @@ import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.Placement;
 import io.quorate.store.directory.Roles;
 import io.quorate.store.directory.Seat;
-import io.quorate.store.request.Failure;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

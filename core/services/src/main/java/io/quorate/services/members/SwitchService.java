@@ -1,5 +1,7 @@
 package io.quorate.services.members;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.api.quorate.SwitchGroupResponse;
@@ -18,8 +20,6 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.directory.PlanChange;
 import io.quorate.store.directory.Target;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -66,7 +66,7 @@ final class SwitchService {
     try {
       wanted = eraFor(request, present.target(), voters);
     } catch (IllegalArgumentException e) {
-      reply.fail(Code.INVALID_ARGUMENT.number(), "quorate: " + e.getMessage());
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return;
     }
     var target = Target.of(wanted);
@@ -151,9 +151,7 @@ final class SwitchService {
     if (its == null) {
       reply.fail(Failure.GROUP_NOT_FOUND);
     } else if (!target.isMetBy(its.confirmed())) {
-      reply.fail(
-          Code.ABORTED.number(),
-          "quorate: a later switch has replaced this one: see quorate status");
+      reply.fail(Code.ABORTED, "quorate: a later switch has replaced this one: see quorate status");
     } else {
       var era = its.confirmed();
       reply.complete(

@@ -14,6 +14,7 @@ import io.quorate.api.election.ProclaimRequest;
 import io.quorate.api.election.ProclaimResponse;
 import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
+import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.LeaderlessStreams;
 import io.quorate.services.etcd.ServedGroup;
@@ -26,7 +27,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.request.Code;
 import java.util.function.Consumer;
 
 /// etcd's `Election`. The oldest key in the queue of a name leads, and its value is what the leader
@@ -97,7 +97,7 @@ final class ElectionService {
   }
 
   private static void fail(String text, Rpc.Reply reply) {
-    reply.fail(Code.UNKNOWN.number(), text);
+    reply.fail(Code.UNKNOWN, text);
   }
 
   private void campaign(Rpc.Metadata metadata, CampaignRequest campaign, Rpc.Reply reply) {
@@ -173,13 +173,13 @@ final class ElectionService {
         TxnRequest.newBuilder()
             .addCompare(OwnerQueue.isCreatedAt(leader.getKey(), leader.getRev()))
             .addSuccess(change);
-    calls.of(metadata).txn(txn.build(), why -> LocalCalls.forClient(why).sendTo(reply), then);
+    calls.of(metadata).txn(txn.build(), why -> reply.fail(LocalCalls.forClient(why)), then);
   }
 
   private void leader(Rpc.Metadata metadata, LeaderRequest request, Rpc.Reply reply) {
     calls.range(
         OwnerQueue.first(request.getName()).build(),
-        why -> LocalCalls.forClient(why).sendTo(reply),
+        why -> reply.fail(LocalCalls.forClient(why)),
         found -> {
           if (found.getKvsCount() == 0) {
             fail(NO_LEADER, reply);

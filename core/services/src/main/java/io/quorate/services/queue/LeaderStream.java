@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.election.LeaderRequest;
 import io.quorate.api.election.LeaderResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.LeaderlessStreams;
 import io.quorate.services.etcd.ServedGroup;
@@ -13,7 +14,6 @@ import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.EventSink;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.services.watch.Watcher;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.watch.Event;
 import java.util.List;
@@ -170,7 +170,7 @@ final class LeaderStream implements StreamRpc.Requests, EventSink {
     if (!isOver) {
       close();
       var error = LocalCalls.forClient(why);
-      responses.fail(error.code(), error.text());
+      responses.fail(error);
     }
   }
 

@@ -14,12 +14,12 @@ import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -80,12 +80,9 @@ final class LocalCalls {
         Bytes.of(request.toByteArray()),
         Rpc.Reply.of(
             response -> then.accept(parsed(parser, response)),
-            (code, text) -> {
-              var error = new RpcError(code, text);
+            error -> {
               if (error.is(Failure.POLICY_CHANGED)) {
-                caller.checkAgain(
-                    () -> call(method, request, parser, failed, then),
-                    (refusal, why) -> failed.accept(new RpcError(refusal, why)));
+                caller.checkAgain(() -> call(method, request, parser, failed, then), failed);
               } else {
                 failed.accept(error);
               }
@@ -102,16 +99,16 @@ final class LocalCalls {
 
   /// Whether a call has failed only for now, and may have taken effect.
   static boolean isTransient(RpcError why) {
-    return isUnanswered(why) || why.code() == Code.RESOURCE_EXHAUSTED.number();
+    return isUnanswered(why) || why.code() == Code.RESOURCE_EXHAUSTED;
   }
 
   private static boolean isUnanswered(RpcError why) {
-    return why.code() == Code.UNAVAILABLE.number() || why.code() == Code.DEADLINE_EXCEEDED.number();
+    return why.code() == Code.UNAVAILABLE || why.code() == Code.DEADLINE_EXCEEDED;
   }
 
   /// The error that the client gets if a local call has failed. As in etcd, its code is UNKNOWN,
   /// and clients recognize it by its text (etcd-L3).
   static RpcError forClient(RpcError why) {
-    return isUnanswered(why) ? why : new RpcError(Code.UNKNOWN.number(), why.text());
+    return isUnanswered(why) ? why : why.withoutCode();
   }
 }

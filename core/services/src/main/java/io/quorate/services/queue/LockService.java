@@ -51,7 +51,7 @@ final class LockService {
         .of(metadata)
         .delete(
             DeleteRangeRequest.newBuilder().setKey(unlock.getKey()).build(),
-            why -> LocalCalls.forClient(why).sendTo(reply),
+            why -> reply.fail(LocalCalls.forClient(why)),
             done -> {
               var response = UnlockResponse.newBuilder().setHeader(done.getHeader()).build();
               reply.complete(Bytes.of(response.toByteArray()));

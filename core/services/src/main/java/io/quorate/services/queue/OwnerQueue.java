@@ -15,6 +15,8 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.services.etcd.LeaderlessStreams;
 import io.quorate.services.etcd.ServedGroup;
@@ -23,7 +25,6 @@ import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.request.Code;
 import io.quorate.store.request.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -321,7 +322,7 @@ final class OwnerQueue {
 
     private void lose() {
       written = 0;
-      fail(new RpcError(Code.UNKNOWN.number(), request.whenLost));
+      fail(new RpcError(Code.UNKNOWN, request.whenLost));
     }
 
     private void fail(RpcError why) {
@@ -336,12 +337,12 @@ final class OwnerQueue {
     private void answer(RpcError why) {
       if (!isAnswered) {
         isAnswered = true;
-        LocalCalls.forClient(why).sendTo(reply);
+        reply.fail(LocalCalls.forClient(why));
       }
     }
 
     private void leave() {
-      leaveAndFail(RpcError.STOPPED);
+      leaveAndFail(RpcError.of(Failure.STOPPED));
     }
 
     /// Deletes what this call has created, and answers after the first attempt. So a client that

@@ -7,6 +7,7 @@ import io.quorate.api.RequestOp;
 import io.quorate.api.ResponseHeader;
 import io.quorate.api.TxnRequest;
 import io.quorate.api.TxnResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.AwaitRequest;
 import io.quorate.api.quorate.EnterRequest;
 import io.quorate.api.quorate.PlaceResponse;
@@ -89,7 +90,7 @@ final class QueueService {
         .of(metadata)
         .txn(
             txn.build(),
-            why -> why.sendTo(reply),
+            reply::fail,
             entered ->
                 new Place(
                         request.getKey(),
@@ -142,7 +143,7 @@ final class QueueService {
       this.reply = reply;
       this.isLate = waitNanos == 0;
       if (!isLate) {
-        reply.whenCancelled(() -> fail(RpcError.STOPPED));
+        reply.whenCancelled(() -> fail(RpcError.of(Failure.STOPPED)));
         served.node().after(waitNanos, this::onTimeout);
       }
     }
@@ -237,7 +238,7 @@ final class QueueService {
       stopWaiting();
       if (!isAnswered) {
         isAnswered = true;
-        why.sendTo(reply);
+        reply.fail(why);
       }
     }
   }

@@ -68,7 +68,7 @@ final class OtherNodes {
         };
     only(other)
         .unary(WHO_IS_UP, Node.DEFAULT_GROUP)
-        .call(Rpc.Metadata.NONE, Bytes.EMPTY, Rpc.Reply.of(answered, (_, _) -> done.run()));
+        .call(Rpc.Metadata.NONE, Bytes.EMPTY, Rpc.Reply.of(answered, _ -> done.run()));
   }
 
   /// Adds the method for other nodes.

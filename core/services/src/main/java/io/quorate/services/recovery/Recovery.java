@@ -1,5 +1,7 @@
 package io.quorate.services.recovery;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.api.quorate.RecoverGroupResponse;
 import io.quorate.base.Bytes;
@@ -17,8 +19,6 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Request;
 import io.quorate.store.snapshot.RecoveredParts;
 import io.quorate.store.snapshot.StoreSnapshot;
@@ -36,7 +36,7 @@ final class Recovery {
 
   private static final RpcError GONE =
       new RpcError(
-          Code.ABORTED.number(),
+          Code.ABORTED,
           "quorate: the chosen replica has left its group, or the group was deleted: see quorate"
               + " status");
 
@@ -84,7 +84,7 @@ final class Recovery {
 
   static RpcError needless(String name) {
     return new RpcError(
-        Code.FAILED_PRECONDITION.number(),
+        Code.FAILED_PRECONDITION,
         "quorate: group %s needs no recovery, because a quorum of its voters is up: see quorate status --group %s"
             .formatted(name, name));
   }
@@ -157,7 +157,7 @@ final class Recovery {
     } else if (survivor.group().replica().applied() != applied) {
       fail(
           new RpcError(
-              Code.ABORTED.number(),
+              Code.ABORTED,
               "quorate: the replica of group %s has applied further entries during the recovery: repeat the command"
                   .formatted(survivor.name())));
     }
@@ -195,7 +195,7 @@ final class Recovery {
       } catch (MalformedException e) {
         fail(
             new RpcError(
-                Code.DATA_LOSS.number(),
+                Code.DATA_LOSS,
                 "quorate: the replica on %s is damaged (%s): choose another one, or restore a snapshot"
                     .formatted(response.getNodeName(), e.getMessage())));
         return;
@@ -238,7 +238,7 @@ final class Recovery {
     if (!isOver) {
       end();
       restore.cancel();
-      why.sendTo(reply);
+      reply.fail(why);
     }
   }
 

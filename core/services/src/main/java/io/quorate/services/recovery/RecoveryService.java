@@ -1,5 +1,6 @@
 package io.quorate.services.recovery;
 
+import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.base.Bytes;
@@ -16,7 +17,6 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -60,12 +60,12 @@ public final class RecoveryService {
   private void recover(Rpc.Metadata metadata, RecoverGroupRequest request, Rpc.Reply reply) {
     if (request.getName().equals(GroupEntry.DEFAULT)) {
       reply.fail(
-          Code.INVALID_ARGUMENT.number(),
+          Code.INVALID_ARGUMENT,
           "quorate: the group default holds the members, so it cannot be recovered alone: see \"A"
               + " lost quorum\" in docs/operations.md");
     } else if (request.getBumpRevision() < 0 || request.getBumpRevision() > MAX_BUMP) {
       reply.fail(
-          Code.INVALID_ARGUMENT.number(),
+          Code.INVALID_ARGUMENT,
           "quorate: the revision can be bumped by 1 to %s".formatted(MAX_BUMP));
     } else {
       Runnable count = () -> others.count(census -> route(metadata, request, census, reply));
@@ -78,7 +78,7 @@ public final class RecoveryService {
     var name = request.getName();
     var entry = served.store().groups().named(name);
     if (entry == null) {
-      GroupRouting.unknown(name).sendTo(reply);
+      reply.fail(GroupRouting.unknown(name));
       return;
     }
     var survivors = census.survivors(entry.number());
@@ -93,15 +93,15 @@ public final class RecoveryService {
     } else if (chosen.isPresent() && here != null) {
       new Recovery(ports, here, metadata.credentials(), request, reply).begin(census, ++attempts);
     } else if (census.hasQuorum(served.store().plan().confirmed(entry))) {
-      Recovery.needless(name).sendTo(reply);
+      reply.fail(Recovery.needless(name));
     } else if (chosen.isEmpty() && !survivors.isEmpty()) {
       reply.fail(
-          Code.FAILED_PRECONDITION.number(),
+          Code.FAILED_PRECONDITION,
           "quorate: \"%s\" is no running member with a replica of group %s: choose among %s"
               .formatted(request.getMember(), name, served.node().members().labels(survivors)));
     } else {
       reply.fail(
-          Code.FAILED_PRECONDITION.number(),
+          Code.FAILED_PRECONDITION,
           "quorate: no running node has a usable replica of group %s: start one that has, or use quorate group restore --replace with a snapshot"
               .formatted(name));
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.errors.Code;
 import io.quorate.api.quorate.BeginRestoreRequest;
 import io.quorate.api.quorate.BeginRestoreResponse;
 import io.quorate.api.quorate.ContinueRestoreRequest;
@@ -17,9 +18,7 @@ import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.request.Code;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Makes the calls of one restore as `quorate group restore` does, with the operator's credentials.
@@ -87,7 +86,7 @@ final class RestoreCalls {
   void cancel() {
     isCancelled = true;
     if (id != 0) {
-      callOnce(GroupsGrpc.getCancelRestoreMethod(), ending(), Rpc.Reply.of(_ -> {}, (_, _) -> {}));
+      callOnce(GroupsGrpc.getCancelRestoreMethod(), ending(), Rpc.Reply.of(_ -> {}, _ -> {}));
     }
   }
 
@@ -97,12 +96,12 @@ final class RestoreCalls {
 
   private <Q extends MessageLite> void call(
       MethodDescriptor<Q, ?> method, Q request, int attempts, Consumer<Bytes> then) {
-    BiConsumer<Integer, String> onError =
-        (code, text) -> {
-          if (code == Code.UNAVAILABLE.number() && attempts > 1) {
+    Consumer<RpcError> onError =
+        why -> {
+          if (why.code() == Code.UNAVAILABLE && attempts > 1) {
             later(PAUSE_NANOS, () -> call(method, request, attempts - 1, then));
           } else {
-            later(0, () -> failed.accept(new RpcError(code, text)));
+            later(0, () -> failed.accept(why));
           }
         };
     callOnce(method, request, Rpc.Reply.of(answer -> later(0, () -> then.accept(answer)), onError));

@@ -3,14 +3,13 @@ package io.quorate.services.rpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Group;
 import io.quorate.store.auth.Policy;
 import io.quorate.store.command.GroupDirectory;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -161,7 +160,7 @@ public final class ApiMethod<Q> {
   private <S> Rpc bind(EncodedHandler<S, Q> handler, S service, Group<?> group) {
     return (metadata, bytes, reply) -> {
       if (heedsLeader && metadata.requiresLeader() && group.leadership().leader() == null) {
-        RpcError.NO_LEADER.sendTo(reply);
+        reply.fail(Failure.NO_LEADER);
         return;
       }
       var request = decoded(bytes);
@@ -239,7 +238,7 @@ public final class ApiMethod<Q> {
   /// The status of a denial. etcd's locks and elections have no codes of their own (etcd-L3).
   public RpcError errorOf(Failure denial) {
     boolean hasCode = !name().startsWith("v3");
-    return hasCode ? RpcError.of(denial) : new RpcError(Code.UNKNOWN.number(), denial.text());
+    return hasCode ? RpcError.of(denial) : RpcError.of(denial).withoutCode();
   }
 
   /// The users and roles that a call concerns; empty if there are none.

@@ -4,6 +4,7 @@ import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The client of one call, as the node has checked it.
@@ -29,14 +30,9 @@ public interface Caller {
 
   /// Checks the call against the newest policy.
   ///
-  /// @param refused takes the status with which the call has to fail
-  void checkAgain(Runnable allowed, Refusal refused);
+  /// @param refused takes the error with which the call has to fail
+  void checkAgain(Runnable allowed, Consumer<RpcError> refused);
 
   /// The authority for a command in a group.
   Authority authority(int group, Command command);
-
-  /// Takes a gRPC status.
-  interface Refusal {
-    void fail(int code, String text);
-  }
 }

@@ -1,8 +1,8 @@
 package io.quorate.services.rpc;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.store.auth.Rights;
 import io.quorate.store.auth.User;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.services.rpc;
 
-import io.quorate.consensus.Refusal;
+import io.quorate.api.errors.Failure;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A caller whose rights do not depend on the policy.
@@ -26,8 +26,8 @@ record FixedCaller(Authority authority) implements Caller {
   }
 
   @Override
-  public void checkAgain(Runnable allowed, Refusal refused) {
-    refused.fail(Failure.PERMISSION_DENIED.code().number(), Failure.PERMISSION_DENIED.text());
+  public void checkAgain(Runnable allowed, Consumer<RpcError> refused) {
+    refused.accept(RpcError.of(Failure.PERMISSION_DENIED));
   }
 
   @Override

@@ -3,10 +3,7 @@ package io.quorate.services.rpc;
 import com.google.protobuf.MessageLite;
 import io.quorate.api.connection.Headers;
 import io.quorate.base.Bytes;
-import io.quorate.node.CallFailure;
 import io.quorate.store.command.GroupEntry;
-import io.quorate.store.request.Failure;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -98,9 +95,7 @@ public interface Rpc {
 
   /// Takes the answer, once, in the node's loop. It is dropped if the client has cancelled the
   /// call.
-  interface Reply extends Chargeable {
-    /// Adds metadata to the response. Call it before [#complete].
-    default void metadata(String key, String value) {}
+  interface Reply extends Responder {
 
     /// Runs an action in the node's loop if the client cancels the call or disconnects, or if the
     /// node stops. Only calls that may wait for long need it. They must still answer, so that a
@@ -124,20 +119,7 @@ public interface Rpc {
       complete(Bytes.of(response.build().toByteArray()));
     }
 
-    default void fail(Failure why) {
-      RpcError.of(why).sendTo(this);
-    }
-
-    default void fail(CallFailure why) {
-      RpcError.of(why).sendTo(this);
-    }
-
-    /// @param code the gRPC status code
-    /// @param text the status message; clients match on its exact text
-    void fail(int code, String text);
-
-    /// @param failed takes the status code and its text
-    static Reply of(Consumer<Bytes> completed, BiConsumer<Integer, String> failed) {
+    static Reply of(Consumer<Bytes> completed, Consumer<RpcError> failed) {
       return new Reply() {
         @Override
         public void complete(Bytes response) {
@@ -145,8 +127,8 @@ public interface Rpc {
         }
 
         @Override
-        public void fail(int code, String text) {
-          failed.accept(code, text);
+        public void fail(RpcError why) {
+          failed.accept(why);
         }
       };
     }

@@ -1,55 +1,55 @@
 package io.quorate.services.rpc;
 
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.node.CallFailure;
-import io.quorate.store.request.Code;
-import io.quorate.store.request.Failure;
+import org.jspecify.annotations.Nullable;
 
 /// Why a call failed.
 ///
-/// @param code the gRPC status code
-/// @param text the status message; clients match on its exact text
-public record RpcError(int code, String text) {
-  public static final RpcError NO_LEADER = unavailable("no leader");
-  public static final RpcError STOPPED = unavailable("server stopped");
-
-  private static RpcError unavailable(String text) {
-    return new RpcError(Code.UNAVAILABLE.number(), "etcdserver: " + text);
+/// @param text the status message; etcd's clients match on its exact text
+/// @param reason null if no program has to recognize the error
+public record RpcError(Code code, String text, @Nullable Failure reason) {
+  public RpcError(Code code, String text) {
+    this(code, text, null);
   }
 
   /// A refusal without effect, after which clients try another node.
   public static RpcError outOfService(String why) {
-    return unavailable("this node is out of service: " + why);
+    return of(Failure.OUT_OF_SERVICE, Failure.OUT_OF_SERVICE.text() + ": " + why);
   }
 
   public static RpcError of(Failure why) {
-    return new RpcError(why.code().number(), why.text());
+    return of(why, why.text());
   }
 
-  /// The error of a call without a result (etcd-14, 16, 17).
+  /// A failure with a text that says more than its own.
+  public static RpcError of(Failure why, String text) {
+    return new RpcError(why.code(), text, why);
+  }
+
+  /// The error of a call without a result.
   public static RpcError of(CallFailure why) {
     return switch (why) {
       case TOO_MANY_REQUESTS -> of(Failure.TOO_MANY_REQUESTS);
-      case NO_LEADER_IN_TIME ->
-          new RpcError(Code.DEADLINE_EXCEEDED.number(), "context deadline exceeded");
-      case NO_REPLICA ->
-          outOfService("it has no replica of the group at present: use another node");
-      case NO_QUORUM -> NO_LEADER;
+      case NO_LEADER_IN_TIME -> of(Failure.NO_LEADER_IN_TIME);
+      case NO_REPLICA -> of(Failure.NO_REPLICA);
+      case NO_QUORUM -> of(Failure.NO_LEADER);
       case BEHIND -> outOfService("its replica of the group is catching up: use another node");
       case DISK_HANGS -> outOfService("its disk does not answer: use another node");
-      case UNKNOWN -> unavailable("request timed out");
-      case UNKNOWN_LEADER_CHANGED ->
-          unavailable("request timed out, possibly due to previous leader failure");
-      case UNKNOWN_DISCONNECTED ->
-          unavailable("request timed out, possibly due to connection lost");
-      case STOPPED -> STOPPED;
+      case UNKNOWN -> of(Failure.TIMED_OUT);
+      case UNKNOWN_LEADER_CHANGED -> of(Failure.TIMED_OUT_AT_LEADER_CHANGE);
+      case UNKNOWN_DISCONNECTED -> of(Failure.TIMED_OUT_DISCONNECTED);
+      case STOPPED -> of(Failure.STOPPED);
     };
   }
 
   public boolean is(Failure why) {
-    return text.equals(why.text());
+    return reason == why;
   }
 
-  public void sendTo(Rpc.Reply reply) {
-    reply.fail(code, text);
+  /// The same error as etcd's locks and elections send it. They have no codes (etcd-L3).
+  public RpcError withoutCode() {
+    return new RpcError(Code.UNKNOWN, text, reason);
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.services.rpc;
 
 import io.quorate.api.connection.Headers;
-import io.quorate.store.request.WriteLimits;
+import io.quorate.api.errors.WriteLimits;
 
 /// The id of a session as clients know it: three hexadecimal numbers, separated by hyphens.
 ///

@@ -1,7 +1,7 @@
 package io.quorate.services.rpc;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public interface StreamRpc {
   interface Forwarded extends Requests {}
 
   /// The node's side of a call. Responses are dropped after the call has ended.
-  interface Responses extends Chargeable {
+  interface Responses extends Responder {
     /// Allows one more request. It never arrives within this call.
     void requestNext();
 
@@ -58,14 +58,7 @@ public interface StreamRpc {
 
     void send(Bytes response);
 
-    /// Adds metadata that the client gets at the end of the call.
-    default void metadata(String key, String value) {}
-
     /// Ends the call successfully.
     void complete();
-
-    /// @param code the gRPC status code
-    /// @param text the status message; clients match on its exact text
-    void fail(int code, String text);
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.services.rpc;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.store.auth.User;
-import io.quorate.store.request.Code;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,12 +13,6 @@ import java.util.function.Consumer;
 ///
 /// The owner of a group gets no more than stays free for the others. `home` is as in [User#home].
 public final class Unread {
-  /// The error of a response that [#add] has refused.
-  public static final RpcError TOO_MUCH =
-      new RpcError(
-          Code.RESOURCE_EXHAUSTED.number(),
-          "quorate: too many large responses are unread; if this request wrote something, the write"
-              + " took effect");
 
   /// Smaller responses are always sent, because the number of requests limits them.
   private static final int SMALL = 64 << 10;
@@ -49,7 +42,7 @@ public final class Unread {
 
   /// Counts a response before it is sent.
   ///
-  /// @return false if the response must be refused because the limit is reached
+  /// @return false if the limit is reached, so that the call must fail with `TOO_MUCH_UNREAD`
   public boolean add(int home, int length) {
     long own = bytesOf(home);
     if ((length > SMALL && bytes + length > limit)

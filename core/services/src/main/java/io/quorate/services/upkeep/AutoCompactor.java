@@ -1,12 +1,12 @@
 package io.quorate.services.upkeep;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Retention;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import java.util.ArrayDeque;

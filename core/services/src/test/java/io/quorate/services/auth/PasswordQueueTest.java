@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.store.auth.User;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ class PasswordQueueTest implements Rpc.Reply {
   }
 
   @Override
-  public void fail(int code, String text) {
-    throw new AssertionError(text);
+  public void fail(RpcError why) {
+    throw new AssertionError(why.text());
   }
 }

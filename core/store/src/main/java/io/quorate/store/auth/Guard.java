@@ -1,5 +1,6 @@
 package io.quorate.store.auth;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
@@ -8,7 +9,6 @@ import io.quorate.store.command.Command;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.LayeredKeys;
 import io.quorate.store.memtable.Memtable;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.session.Sessions;

@@ -1,5 +1,6 @@
 package io.quorate.store.auth;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.WireWriter;
@@ -16,7 +17,6 @@ import io.quorate.store.auth.PolicyChange.RevokePermission;
 import io.quorate.store.auth.PolicyChange.RevokeRole;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -16,11 +16,6 @@ public record GroupEntry(int number, String name, Era firstEra) {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-  /// Why a group cannot have this name.
-  public static final String NAME_RULE =
-      "a group's name has 1 to 63 letters (a-z, A-Z), digits, dots, hyphens or underscores, and"
-          + " begins with a letter or digit";
-
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
   }

@@ -1,12 +1,12 @@
 package io.quorate.store.commit;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
-import io.quorate.store.request.WriteLimits;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;

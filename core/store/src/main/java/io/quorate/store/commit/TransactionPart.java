@@ -1,12 +1,12 @@
 package io.quorate.store.commit;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Validation;
-import io.quorate.store.request.WriteLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

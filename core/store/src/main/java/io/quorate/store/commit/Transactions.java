@@ -2,6 +2,8 @@ package io.quorate.store.commit;
 
 import static io.quorate.base.InvariantException.require;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.command.TransactionCommands.Decide;
@@ -18,13 +20,11 @@ import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.StoredTransactions;
 import io.quorate.store.query.ResponseBudget;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
-import io.quorate.store.request.WriteLimits;
 import io.quorate.store.txn.KvWrites;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,6 +2,8 @@ package io.quorate.store.directory;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.Era;
@@ -15,8 +17,6 @@ import io.quorate.store.command.RestoreStep;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.Meta;
-import io.quorate.store.request.Failure;
-import io.quorate.store.request.WriteLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -3,6 +3,7 @@ package io.quorate.store.hash;
 import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.replica.Worker;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
@@ -10,7 +11,6 @@ import io.quorate.store.memtable.MemtableFlusher;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.query.RangeQuery;
-import io.quorate.store.request.Failure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

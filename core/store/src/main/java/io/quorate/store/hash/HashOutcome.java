@@ -1,6 +1,6 @@
 package io.quorate.store.hash;
 
-import io.quorate.store.request.Failure;
+import io.quorate.api.errors.Failure;
 
 /// The result of a request for the store's hash.
 public sealed interface HashOutcome permits StoreHash, HashOutcome.Failed {

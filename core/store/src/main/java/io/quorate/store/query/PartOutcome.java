@@ -1,6 +1,6 @@
 package io.quorate.store.query;
 
-import io.quorate.store.request.Failure;
+import io.quorate.api.errors.Failure;
 
 /// The result of reading a part of a range.
 public sealed interface PartOutcome permits RangePart, PartOutcome.Failed {

@@ -1,12 +1,12 @@
 package io.quorate.store.query;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Keys.Found;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Request.SortOrder;

@@ -1,5 +1,6 @@
 package io.quorate.store.request;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package io.quorate.store.request;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.store.request.Request.SortOrder;
 import io.quorate.store.request.Request.SortTarget;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.store.session;
 
 import static io.quorate.base.InvariantException.require;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.store.request.Outcome.Settled;
-import io.quorate.store.request.WriteLimits;
 import org.jspecify.annotations.Nullable;
 
 /// The stored answers of a session. Their numbers are at most [WriteLimits#MAX_UNACKNOWLEDGED]

@@ -2,16 +2,16 @@ package io.quorate.store.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.command.Command;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.StoredSessions;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Outcome.Settled;
-import io.quorate.store.request.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

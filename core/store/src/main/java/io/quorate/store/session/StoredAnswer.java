@@ -1,10 +1,10 @@
 package io.quorate.store.session;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Outcome.Settled;
 

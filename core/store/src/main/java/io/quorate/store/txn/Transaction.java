@@ -1,5 +1,6 @@
 package io.quorate.store.txn;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.Keys;
@@ -8,7 +9,6 @@ import io.quorate.store.query.RangeQuery;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.Responses;
 import io.quorate.store.query.Responses.OpResponse;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import java.util.ArrayList;

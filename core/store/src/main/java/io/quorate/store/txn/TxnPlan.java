@@ -1,11 +1,11 @@
 package io.quorate.store.txn;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.query.RangeQuery;
 import io.quorate.store.request.Compare;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.Request.Op;
 import java.util.ArrayList;

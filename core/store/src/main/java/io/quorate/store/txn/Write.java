@@ -1,5 +1,7 @@
 package io.quorate.store.txn;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.Change;
@@ -12,11 +14,9 @@ import io.quorate.store.proto.ProtoWriter;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.query.ResponseRecords;
 import io.quorate.store.query.Responses;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
-import io.quorate.store.request.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;

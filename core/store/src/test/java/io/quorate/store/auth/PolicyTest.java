@@ -3,11 +3,11 @@ package io.quorate.store.auth;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Request;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,6 +2,7 @@ package io.quorate.store.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
@@ -13,7 +14,6 @@ import io.quorate.store.command.Command;
 import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.command.GroupEntry;
 import io.quorate.store.command.NodeEntry;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

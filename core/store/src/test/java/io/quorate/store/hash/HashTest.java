@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.HashKVResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
-import io.quorate.store.request.Failure;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.errors.Failure;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.request.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

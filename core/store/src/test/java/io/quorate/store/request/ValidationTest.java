@@ -12,6 +12,7 @@ import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.StoreHarness;

@@ -2,10 +2,10 @@ package io.quorate.store.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.Bytes;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Outcome.Settled;
-import io.quorate.store.request.WriteLimits;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;

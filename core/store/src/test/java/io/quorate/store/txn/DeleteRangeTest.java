@@ -4,10 +4,10 @@ import static io.quorate.store.StoreHarness.deleteOf;
 import static io.quorate.store.StoreHarness.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
 import io.quorate.base.FeatureLevel;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.request.Failure;
-import io.quorate.store.request.WriteLimits;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

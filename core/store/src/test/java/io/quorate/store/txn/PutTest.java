@@ -5,9 +5,9 @@ import static io.quorate.store.StoreHarness.rangeOf;
 import static io.quorate.store.StoreHarness.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.errors.Failure;
 import io.quorate.api.mvcc.KeyValue;
 import io.quorate.store.StoreHarness;
-import io.quorate.store.request.Failure;
 import org.junit.jupiter.api.Test;
 
 class PutTest {

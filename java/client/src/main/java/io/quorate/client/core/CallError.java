@@ -1,18 +1,19 @@
 package io.quorate.client.core;
 
 import io.grpc.Status;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Consequence;
+import io.quorate.api.errors.Failure;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Why a call failed, and what follows from that. [#of] is the one table of all failures.
+/// Why a call failed, and what follows from that.
 ///
+/// @param reason null if the error is none that a program has to recognize
 /// @param isTransient whether another node or a later attempt may succeed
 /// @param diagnosis what the attempts at all endpoints say about the cause; may be empty
-public record CallError(Status status, Effect effect, boolean isTransient, String diagnosis) {
-
-  public CallError(Status status, Effect effect, boolean isTransient) {
-    this(status, effect, isTransient, "");
-  }
-
+public record CallError(
+    Status status, @Nullable Failure reason, Effect effect, boolean isTransient, String diagnosis) {
   /// What a failed write has done.
   public enum Effect {
     NONE,
@@ -25,68 +26,63 @@ public record CallError(Status status, Effect effect, boolean isTransient, Strin
   public static final CallError INTERRUPTED = refused(Status.CANCELLED, "interrupted");
 
   static final CallError CUT =
-      new CallError(
+      of(
           Status.RESOURCE_EXHAUSTED.withDescription(
               "the write took effect, but its first answer was lost and is too long to be"
                   + " repeated"),
-          Effect.APPLIED,
-          false);
+          null,
+          Consequence.APPLIED);
 
-  private static final String OVERLOADED = "etcdserver: too many requests";
-  private static final String OUT_OF_SERVICE = "etcdserver: this node is out of service";
+  /// The errors of etcd's packages for passwords and tokens. They have the code `UNKNOWN`.
+  private static final List<String> REFUSALS_OF_ETCD = List.of("auth: ", "bcrypt: ");
 
-  /// A failure whose status code has other meanings, too. The text decides, as in etcd's clients.
-  private record Rule(String prefix, Effect effect, boolean isTransient) {}
-
-  private static final List<Rule> RULES =
-      List.of(
-          new Rule(OVERLOADED, Effect.NONE, true),
-          new Rule("etcdserver: malformed request", Effect.NONE, false),
-          new Rule(OUT_OF_SERVICE, Effect.NONE, true),
-          new Rule("etcdserver: rpc not supported for learner", Effect.NONE, true),
-          new Rule("etcdserver: unhealthy cluster", Effect.NONE, false),
-          new Rule("etcdserver: re-configuration failed", Effect.NONE, false),
-          new Rule("auth: ", Effect.NONE, false),
-          new Rule("bcrypt: ", Effect.NONE, false),
-          new Rule("quorate: users or roles have changed", Effect.NONE, true),
-          new Rule("quorate: this user has got another home", Effect.NONE, true),
-          new Rule("quorate: the cluster supports", Effect.NONE, true),
-          new Rule("quorate: a transaction across groups has locked", Effect.NONE, true),
-          new Rule("quorate: the prepared transactions of the group", Effect.NONE, true),
-          new Rule("quorate: the answers to unacknowledged requests", Effect.NONE, true),
-          new Rule("quorate: the session has ended", Effect.UNKNOWN, false),
-          new Rule("quorate: the client has acknowledged", Effect.UNKNOWN, false),
-          new Rule("quorate: too many large responses", Effect.APPLIED, false),
-          new Rule("quorate: the write took effect", Effect.APPLIED, false));
+  /// Classifies a failure that has no name.
+  public static CallError of(Status status) {
+    return of(status, null);
+  }
 
   /// Classifies the failure of one attempt of a write that was sent.
-  public static CallError of(Status status) {
+  ///
+  /// @param name as in [Failure#of]
+  public static CallError of(Status status, @Nullable String name) {
     var text = String.valueOf(status.getDescription());
-    for (var rule : RULES) {
-      if (text.startsWith(rule.prefix)) {
-        return new CallError(status, rule.effect, rule.isTransient);
-      }
+    var code = Code.of(status.getCode().value());
+    var reason = Failure.of(name, text);
+    if (reason != null) {
+      return of(status, reason, reason.consequence(code));
     }
-    boolean isUnanswered =
-        switch (status.getCode()) {
-          case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL -> true;
-          default -> false;
-        };
-    return new CallError(status, isUnanswered ? Effect.UNKNOWN : Effect.NONE, isUnanswered);
+    boolean isRefused = REFUSALS_OF_ETCD.stream().anyMatch(text::startsWith);
+    return of(status, null, isRefused ? Consequence.REFUSED : Consequence.of(code));
+  }
+
+  private static CallError of(Status status, @Nullable Failure reason, Consequence consequence) {
+    return switch (consequence) {
+      case REFUSED -> new CallError(status, reason, Effect.NONE, false, "");
+      case REFUSED_FOR_NOW -> new CallError(status, reason, Effect.NONE, true, "");
+      case UNANSWERED -> new CallError(status, reason, Effect.UNKNOWN, true, "");
+      case FORGOTTEN -> new CallError(status, reason, Effect.UNKNOWN, false, "");
+      case APPLIED -> new CallError(status, reason, Effect.APPLIED, false, "");
+    };
   }
 
   /// A final failure without effect.
   public static CallError refused(Status code, String text) {
-    return new CallError(code.withDescription(text), Effect.NONE, false);
+    return of(code.withDescription(text), Failure.of(null, text), Consequence.REFUSED);
   }
 
   /// A transient failure without effect.
-  static CallError unavailable(Status status) {
-    return new CallError(status, Effect.NONE, true);
+  public static CallError unavailable(Status status) {
+    return unavailable(status, null);
+  }
+
+  public static CallError unavailable(Status status, @Nullable Failure reason) {
+    return of(status, reason, Consequence.REFUSED_FOR_NOW);
   }
 
   static CallError late(String who) {
-    return unavailable(Status.DEADLINE_EXCEEDED.withDescription(who + " did not answer in time"));
+    return unavailable(
+        Status.DEADLINE_EXCEEDED.withDescription(who + " did not answer in time"),
+        Failure.NO_ANSWER);
   }
 
   public static CallError leaseGone(long id) {
@@ -97,11 +93,11 @@ public record CallError(Status status, Effect effect, boolean isTransient, Strin
   }
 
   public CallError with(Effect known) {
-    return new CallError(status, known, isTransient, diagnosis);
+    return new CallError(status, reason, known, isTransient, diagnosis);
   }
 
   CallError explainedBy(Diagnosis found) {
-    return new CallError(status, effect, isTransient, found.text());
+    return new CallError(status, reason, effect, isTransient, found.text());
   }
 
   /// The status for the program. Its text ends with the diagnosis.
@@ -117,16 +113,12 @@ public record CallError(Status status, Effect effect, boolean isTransient, Strin
     return status.getCode() == code;
   }
 
-  boolean beginsWith(String text) {
-    return String.valueOf(status.getDescription()).startsWith(text);
-  }
-
   /// Such a node knows nothing about the request or the cluster.
   boolean isOutOfService() {
-    return beginsWith(OUT_OF_SERVICE);
+    return reason == Failure.OUT_OF_SERVICE || reason == Failure.NO_REPLICA;
   }
 
   boolean isOverload() {
-    return OVERLOADED.equals(status.getDescription());
+    return reason == Failure.TOO_MANY_REQUESTS;
   }
 }

@@ -26,16 +26,17 @@ final class Diagnosis {
     /// The node has waited for a leader until its own time limit.
     WITHOUT_QUORUM;
 
-    /// Reads the error of a request that was sent. The texts are etcd's.
+    /// Reads the error of a request that was sent.
     static Finding in(CallError why) {
-      return switch (String.valueOf(why.status().getDescription())) {
-        case "etcdserver: request timed out" -> TIMED_OUT;
-        case "etcdserver: no leader" -> LEADERLESS;
-        case "context deadline exceeded",
-            "etcdserver: request timed out, possibly due to connection lost" ->
-            WITHOUT_QUORUM;
-        default -> NOTHING;
-      };
+      var reason = why.reason();
+      return reason == null
+          ? NOTHING
+          : switch (reason) {
+            case TIMED_OUT -> TIMED_OUT;
+            case NO_LEADER -> LEADERLESS;
+            case NO_LEADER_IN_TIME, TIMED_OUT_DISCONNECTED -> WITHOUT_QUORUM;
+            default -> NOTHING;
+          };
     }
   }
 

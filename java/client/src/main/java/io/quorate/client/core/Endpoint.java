@@ -116,10 +116,10 @@ final class Endpoint {
       }
     }
 
-    private void onFailure(Status status) {
+    private void onFailure(CallError why) {
       if (dials.contains(this)) {
         close();
-        takeWaiters().forEach(each -> each.fail(CallError.unavailable(status)));
+        takeWaiters().forEach(each -> each.fail(why));
       }
     }
   }

@@ -6,7 +6,7 @@ import io.quorate.api.connection.Headers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One gRPC call to one node. It applies the namespace, and shows each response to the group's
@@ -26,7 +26,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
 
   private Promise<Optional<A>> next = Promise.of(Optional.empty());
   private Optional<A> unaryResponse = Optional.empty();
-  private Predicate<String> metadata = key -> false;
+  private Function<String, @Nullable String> metadata = key -> null;
   private @Nullable Status status;
   private boolean isOutdated;
   private boolean isForwarded;
@@ -73,7 +73,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
 
   /// Whether the node has set a key of the response metadata.
   boolean has(String key) {
-    return metadata.test(key);
+    return metadata.apply(key) != null;
   }
 
   /// Whether the node has answered for a group that the client knows to be deleted.
@@ -144,7 +144,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
   }
 
   @Override
-  public void onClose(Status end, Predicate<String> responseMetadata) {
+  public void onClose(Status end, Function<String, @Nullable String> responseMetadata) {
     if (status == null) {
       status = end;
       metadata = responseMetadata;
@@ -156,7 +156,7 @@ public final class Exchange<Q, A> implements Transport.Receiver<A> {
     if (end.isOk()) {
       next.complete(unaryResponse);
     } else {
-      next.fail(CallError.of(end));
+      next.fail(CallError.of(end, metadata.apply(Headers.ERROR)));
     }
   }
 }

@@ -3,7 +3,9 @@ package io.quorate.client.core;
 import io.grpc.Status;
 import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
-import java.util.List;
+import io.quorate.api.errors.Failure;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The user of a client, and its token. All calls share one login.
@@ -16,13 +18,8 @@ final class Login {
           Status.DEADLINE_EXCEEDED.withDescription(
               "the login did not finish in time: it needs a leader and a quorum"));
 
-  private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
-
-  private static final List<String> REFUSALS =
-      List.of(
-          "etcdserver: invalid auth token",
-          "etcdserver: revision of auth store is old",
-          "etcdserver: user name is empty");
+  private static final Set<Failure> REFUSALS =
+      EnumSet.of(Failure.INVALID_TOKEN, Failure.OLD_TOKEN, Failure.USER_EMPTY);
 
   /// The result of a login.
   ///
@@ -69,7 +66,7 @@ final class Login {
   boolean recovers(Pass sent, CallError why) {
     // Without a token, a node takes the name in the client's certificate as the user.
     boolean isRefused =
-        REFUSALS.stream().anyMatch(why::beginsWith)
+        REFUSALS.contains(why.reason())
             || (sent.token.isEmpty() && why.is(Status.Code.PERMISSION_DENIED));
     if (credentials == null || !isRefused) {
       return false;
@@ -101,7 +98,7 @@ final class Login {
 
   /// Nodes before version 0.3.0 lack the call.
   private static boolean isWithoutUsers(CallError why) {
-    return why.beginsWith(NOT_ENABLED) || why.is(Status.Code.UNIMPLEMENTED);
+    return why.reason() == Failure.AUTH_NOT_ENABLED || why.is(Status.Code.UNIMPLEMENTED);
   }
 
   private Promise<Done> adopt(String token) {

@@ -4,7 +4,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The port for the network. All events come on the [Loop], never within a call of this port.
 public interface Transport {
@@ -13,7 +14,7 @@ public interface Transport {
   ///
   /// @param address host and port, after `https://` for TLS
   /// @param onFailure receives `UNAUTHENTICATED` if the two sides disagree about TLS
-  Connection connect(String address, Runnable onReady, Consumer<Status> onFailure);
+  Connection connect(String address, Runnable onReady, Consumer<CallError> onFailure);
 
   /// A connection to one node. It never reconnects.
   interface Connection {
@@ -44,7 +45,7 @@ public interface Transport {
   interface Receiver<A> {
     void onResponse(A response);
 
-    /// @param metadata returns whether the node has set a key of the response metadata
-    void onClose(Status status, Predicate<String> metadata);
+    /// @param metadata returns a value of the response metadata; null if the node has set none
+    void onClose(Status status, Function<String, @Nullable String> metadata);
   }
 }

@@ -30,7 +30,15 @@ final class Failures {
         : failure.withDescription(failure.getDescription() + ": " + reason);
   }
 
-  static Throwable rootOf(Throwable failure) {
+  /// Whether no connection came about, so that TLS cannot be the cause.
+  static boolean isUnreachable(Status failure) {
+    var root = failure.getCause() == null ? null : rootOf(failure.getCause());
+    return root instanceof ConnectException
+        || root instanceof NoRouteToHostException
+        || root instanceof UnknownHostException;
+  }
+
+  private static Throwable rootOf(Throwable failure) {
     var cause = failure.getCause();
     return cause == null ? failure : rootOf(cause);
   }

@@ -13,6 +13,8 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.connection.ClientMark;
 import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Failure;
+import io.quorate.client.core.CallError;
 import io.quorate.client.core.Transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -24,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Connections by gRPC. Each has a channel of its own that never reconnects, because gRPC's pauses
@@ -82,7 +84,7 @@ public final class GrpcTransport implements Transport {
   }
 
   @Override
-  public Connection connect(String address, Runnable onReady, Consumer<Status> onFailure) {
+  public Connection connect(String address, Runnable onReady, Consumer<CallError> onFailure) {
     channels.removeIf(ManagedChannel::isTerminated);
     var connection = new GrpcConnection(address, onReady, onFailure);
     if (Addresses.usesTls(address)) {
@@ -112,12 +114,12 @@ public final class GrpcTransport implements Transport {
   private final class GrpcConnection implements Connection {
     private final String address;
     private final Runnable onReady;
-    private final Consumer<Status> onFailure;
+    private final Consumer<CallError> onFailure;
     private @Nullable ManagedChannel channel;
     private Tls.@Nullable Context context;
     private boolean isClosed;
 
-    GrpcConnection(String address, Runnable onReady, Consumer<Status> onFailure) {
+    GrpcConnection(String address, Runnable onReady, Consumer<CallError> onFailure) {
       this.address = address;
       this.onReady = onReady;
       this.onFailure = onFailure;
@@ -152,8 +154,7 @@ public final class GrpcTransport implements Transport {
         loop.execute(() ->
             dial(context == null ? channel(literal) : channel(literal).overrideAuthority(host)));
       } catch (UnknownHostException e) {
-        loop.execute(
-            () -> onFailure.accept(Failures.describe(Status.UNAVAILABLE.withCause(e), address)));
+        loop.execute(() -> fail(Failures.describe(Status.UNAVAILABLE.withCause(e), address)));
       }
     }
 
@@ -194,7 +195,7 @@ public final class GrpcTransport implements Transport {
                 public void onResponse(RangeResponse response) {}
 
                 @Override
-                public void onClose(Status status, Predicate<String> metadata) {
+                public void onClose(Status status, Function<String, @Nullable String> metadata) {
                   fail(status);
                 }
               })
@@ -203,8 +204,8 @@ public final class GrpcTransport implements Transport {
 
     private void fail(Status status) {
       var used = context;
-      if (isClosed || !TlsFailures.mayExplain(status)) {
-        onFailure.accept(status);
+      if (isClosed || Failures.isUnreachable(status)) {
+        onFailure.accept(CallError.unavailable(status, Failure.UNREACHABLE));
       } else if (used != null && used.isNative() && TlsFailures.isMismatch(status)) {
         Objects.requireNonNull(channel).shutdown();
         lookups.execute(() -> {
@@ -244,8 +245,7 @@ public final class GrpcTransport implements Transport {
                       ? status
                       : Failures.withReason(
                           Failures.describe(status, address), trailers.get(REASON));
-              loop.execute(
-                  () -> receiver.onClose(described, name -> trailers.containsKey(key(name))));
+              loop.execute(() -> receiver.onClose(described, name -> trailers.get(key(name))));
             }
           },
           headers);

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.api.connection.Headers;
 import io.quorate.client.InProcessPort;
+import io.quorate.client.core.CallError;
 import io.quorate.client.core.Transport;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayDeque;
@@ -35,7 +36,7 @@ public final class InProcessTransport implements Transport {
   }
 
   @Override
-  public Connection connect(String address, Runnable onReady, Consumer<Status> onFailure) {
+  public Connection connect(String address, Runnable onReady, Consumer<CallError> onFailure) {
     var port = ports.apply(address).filter(InProcessPort::isOpen);
     if (port.isEmpty()) {
       return others.connect(address, onReady, onFailure);
@@ -135,7 +136,7 @@ public final class InProcessTransport implements Transport {
                   Status.fromCodeValue(code).withDescription(text), trailers.get(Headers.REASON));
       loop.execute(() -> {
         open.remove(this);
-        end = () -> receiver.onClose(status, trailers::containsKey);
+        end = () -> receiver.onClose(status, trailers::get);
         deliver();
       });
     }

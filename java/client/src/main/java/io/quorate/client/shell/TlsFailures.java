@@ -2,11 +2,10 @@ package io.quorate.client.shell;
 
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.quorate.api.errors.Failure;
 import io.quorate.api.tls.Certificates;
 import io.quorate.api.tls.Refusal;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
+import io.quorate.client.core.CallError;
 import java.security.cert.X509Certificate;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,17 +18,9 @@ final class TlsFailures {
       "it does not answer with TLS. For a plaintext port, use http://";
 
   /// @param isCertain false if a node that starts or stops would look the same
-  private record Cause(String text, boolean isCertain) {}
+  private record Cause(String text, boolean isCertain, @Nullable Failure reason) {}
 
   private final TlsProbe probe = new TlsProbe();
-
-  /// Whether the node was reached, so that TLS may be the cause.
-  static boolean mayExplain(Status failure) {
-    var root = failure.getCause() == null ? null : Failures.rootOf(failure.getCause());
-    return !(root instanceof ConnectException
-        || root instanceof NoRouteToHostException
-        || root instanceof UnknownHostException);
-  }
 
   /// Whether the JDK's engine may succeed where BoringSSL has failed.
   static boolean isMismatch(Status failure) {
@@ -43,15 +34,16 @@ final class TlsFailures {
   /// Not for the loop.
   ///
   /// @param context null for a connection in plaintext
-  /// @return the failure itself if TLS is not its cause
-  Status explain(Status failure, String address, Tls.@Nullable Context context) {
+  CallError explain(Status failure, String address, Tls.@Nullable Context context) {
     var cause = context == null ? ofPlaintext(address) : ofTls(failure, address, context.own());
     return cause
         .map(each ->
-            (each.isCertain ? Status.UNAUTHENTICATED : Status.UNAVAILABLE)
-                .withDescription("no secure connection to %s: %s".formatted(address, each.text))
-                .withCause(failure.getCause()))
-        .orElse(failure);
+            CallError.unavailable(
+                (each.isCertain ? Status.UNAUTHENTICATED : Status.UNAVAILABLE)
+                    .withDescription("no secure connection to %s: %s".formatted(address, each.text))
+                    .withCause(failure.getCause()),
+                each.reason))
+        .orElseGet(() -> CallError.unavailable(failure));
   }
 
   private Optional<Cause> ofPlaintext(String address) {
@@ -65,36 +57,38 @@ final class TlsFailures {
     var alert = alertOf(failure);
     var missingName = find(failure, SSLException.class).flatMap(Certificates::missingName);
     if (refusal.isPresent()) {
-      return certain(String.valueOf(refusal.get().getMessage()));
+      var reason =
+          refusal.get() instanceof Refusal.UnknownAuthority ? Failure.UNKNOWN_AUTHORITY : null;
+      return Optional.of(new Cause(String.valueOf(refusal.get().getMessage()), true, reason));
     } else if (missingName.isPresent()) {
       return certain("it sent " + missingName.get());
     } else if (find(failure, NotSslRecordException.class).isPresent()) {
       return certain(NO_TLS);
     } else if (alert.contains("certificate") || alert.contains("unknown_ca")) {
-      return certain(ofOwnCertificate(own, alert));
+      return Optional.of(
+          new Cause(ofOwnCertificate(own, alert), true, Failure.CERTIFICATE_REFUSED));
     }
     return switch (probe.of(address)) {
       case NO_TLS -> certain(NO_TLS);
-      case CLOSED -> likely(NO_TLS);
+      case CLOSED -> Optional.of(new Cause(NO_TLS, false, null));
       case UNKNOWN -> Optional.empty();
       // In TLS 1.3, a node refuses a client after the handshake. A reset can overtake its alert.
       case TLS ->
-          likely(
-              "%s. Probably %s"
-                  .formatted(
-                      alert.contains("alert")
-                          ? "the handshake failed with " + alert
-                          : "it closed the connection",
-                      ofOwnCertificate(own, "")));
+          Optional.of(
+              new Cause(
+                  "%s. Probably %s"
+                      .formatted(
+                          alert.contains("alert")
+                              ? "the handshake failed with " + alert
+                              : "it closed the connection",
+                          ofOwnCertificate(own, "")),
+                  false,
+                  Failure.CERTIFICATE_REFUSED));
     };
   }
 
   private static Optional<Cause> certain(String text) {
-    return Optional.of(new Cause(text, true));
-  }
-
-  private static Optional<Cause> likely(String text) {
-    return Optional.of(new Cause(text, false));
+    return Optional.of(new Cause(text, true, null));
   }
 
   private static String ofOwnCertificate(@Nullable X509Certificate own, String alert) {

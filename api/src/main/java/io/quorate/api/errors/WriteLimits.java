@@ -1,4 +1,4 @@
-package io.quorate.store.request;
+package io.quorate.api.errors;
 
 /// Limits that must be the same on every replica. So they are constants, not settings of a node.
 public final class WriteLimits {

@@ -1,0 +1,34 @@
+package io.quorate.api.errors;
+
+/// gRPC's status codes, in the order of their numbers.
+public enum Code {
+  OK,
+  CANCELLED,
+  UNKNOWN,
+  INVALID_ARGUMENT,
+  DEADLINE_EXCEEDED,
+  NOT_FOUND,
+  ALREADY_EXISTS,
+  PERMISSION_DENIED,
+  RESOURCE_EXHAUSTED,
+  FAILED_PRECONDITION,
+  ABORTED,
+  OUT_OF_RANGE,
+  UNIMPLEMENTED,
+  INTERNAL,
+  UNAVAILABLE,
+  DATA_LOSS,
+  UNAUTHENTICATED;
+
+  private static final Code[] BY_NUMBER = values();
+
+  /// As in gRPC, a number without a code means [#UNKNOWN].
+  public static Code of(int number) {
+    return number >= 0 && number < BY_NUMBER.length ? BY_NUMBER[number] : UNKNOWN;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // gRPC fixes the order
+  public int number() {
+    return ordinal();
+  }
+}

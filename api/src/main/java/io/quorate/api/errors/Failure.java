@@ -1,0 +1,379 @@
+package io.quorate.api.errors;
+
+import static io.quorate.api.errors.Consequence.APPLIED;
+import static io.quorate.api.errors.Consequence.FORGOTTEN;
+import static io.quorate.api.errors.Consequence.REFUSED;
+import static io.quorate.api.errors.Consequence.REFUSED_FOR_NOW;
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
+import io.quorate.api.connection.Headers;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The errors that a program may have to tell apart, each with its status code and its text. An
+/// error names its [Consequence] if the code would suggest another one.
+///
+/// etcd's clients match on etcd's exact texts. Errors that etcd does not have begin with `quorate`.
+///
+/// Responses carry the names, and sessions store them. So the names must never change.
+public enum Failure {
+  EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
+  KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
+  VALUE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: value is provided"),
+  LEASE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: lease is provided"),
+  TOO_MANY_OPS(Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request"),
+  DUPLICATE_KEY(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
+  INVALID_SORT_OPTION(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
+  REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
+  TOO_MANY_CHANGES(
+      Code.INVALID_ARGUMENT,
+      "quorate: the request would change more than %s keys, or %s MiB of stored keys and values: delete in smaller ranges, or move later operations on a deleted range to another request"
+          .formatted(WriteLimits.MAX_CHANGES, WriteLimits.MAX_TAKEN_OVER_BYTES >> 20)),
+  COMPACTED(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
+  FUTURE_REVISION(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
+  LOG_OF_MACHINE(
+      Code.FAILED_PRECONDITION,
+      "quorate: the history of this group is the log of a machine, as the key quorate/machine/head"
+          + " says: the group compacts itself after each snapshot of the machine"),
+  LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
+  LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
+  LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
+  MEMBER_NOT_FOUND(Code.NOT_FOUND, "etcdserver: member not found"),
+  MEMBER_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: member ID already exist"),
+  PEER_URL_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
+  INVALID_PEER_URLS(Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
+  TOO_MANY_LEARNERS(Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
+  NOT_A_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
+  LEARNER_NOT_READY(
+      Code.FAILED_PRECONDITION,
+      "etcdserver: can only promote a learner member which is in sync with leader"),
+  UNHEALTHY(Code.UNAVAILABLE, REFUSED, "etcdserver: unhealthy cluster"),
+
+  /// The code is the one that etcd sends (etcd-C9).
+  NOT_ENOUGH_STARTED(
+      Code.UNKNOWN,
+      REFUSED,
+      "etcdserver: re-configuration failed due to not enough started members"),
+  TOO_MANY_NODES(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the cluster has %s nodes: remove one that is not needed"
+          .formatted(WriteLimits.MAX_NODES)),
+  FOUNDER_NEVER_STARTED(
+      Code.FAILED_PRECONDITION,
+      "quorate: a node of --initial-cluster has never started: start it or remove it, see quorate"
+          + " member list"),
+  MEMBERS_CHANGED(
+      Code.FAILED_PRECONDITION,
+      "quorate: the members are changing, and too few of those that stay can vote yet: try again"),
+
+  /// Some nodes run an earlier version.
+  NO_CHANGES_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports changes of members and protocols once all nodes have started"
+          + " with a version that does: upgrade the others, and remove or replace those that are"
+          + " lost"),
+
+  /// The bytes are not a valid request. The text is our own, because in etcd gRPC rejects them
+  /// first.
+  MALFORMED_REQUEST(Code.INTERNAL, REFUSED, "etcdserver: malformed request"),
+  /// A command that this version does not know. The text is our own.
+  UNKNOWN_COMMAND(Code.UNIMPLEMENTED, "etcdserver: unknown command"),
+  NO_SPACE(Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
+  CORRUPT(Code.DATA_LOSS, "etcdserver: corrupt cluster"),
+  TOO_MANY_ALARMS(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: %s alarms are active: disarm some of them".formatted(WriteLimits.MAX_ALARMS)),
+  SESSION_ENDED(Code.NOT_FOUND, FORGOTTEN, "quorate: the session has ended"),
+  /// The request was not tried here, but may have taken effect in the session's own cluster.
+  FOREIGN_SESSION(Code.NOT_FOUND, "quorate: the session belongs to another cluster"),
+  /// Perhaps its group was deleted and created again.
+  SESSION_OF_ANOTHER_GROUP(
+      Code.NOT_FOUND,
+      "quorate: the session belongs to another group: name that group in the metadata"
+          + " quorate-group"),
+  /// Some nodes run an earlier version.
+  NO_SESSIONS_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports sessions once all nodes have started with a version that"
+          + " does"),
+  ACKNOWLEDGED(
+      Code.OUT_OF_RANGE,
+      FORGOTTEN,
+      "quorate: the client has acknowledged this number, so the answer is no longer stored"),
+  /// The request of this number never takes effect.
+  GIVEN_UP(Code.ABORTED, "quorate: the request was cancelled before it took effect"),
+  TOO_MANY_UNACKNOWLEDGED(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the number is more than %s above the acknowledged one: acknowledge earlier answers"
+          .formatted(WriteLimits.MAX_UNACKNOWLEDGED)),
+  TOO_MANY_ANSWERS(
+      Code.RESOURCE_EXHAUSTED,
+      REFUSED_FOR_NOW,
+      "quorate: the answers to unacknowledged requests take up this user's share of %s MiB, or all of it: acknowledge them"
+          .formatted(WriteLimits.MAX_ANSWER_BYTES >> 20)),
+  TOO_MANY_SESSIONS(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the lease has %s sessions: use another lease".formatted(WriteLimits.MAX_SESSIONS)),
+  INVALID_GROUP_NAME(
+      Code.INVALID_ARGUMENT,
+      "quorate: a group's name has 1 to 63 letters (a-z, A-Z), digits, dots, hyphens or"
+          + " underscores, and begins with a letter or digit"),
+  GROUP_EXISTS(Code.ALREADY_EXISTS, "quorate: a group with this name exists"),
+  GROUP_NOT_FOUND(
+      Code.NOT_FOUND, "quorate: there is no group with this name: see quorate group list"),
+  RESTORE_NOT_FOUND(
+      Code.NOT_FOUND,
+      "quorate: the restore was cancelled, or has paused for too long: restore the snapshot again"),
+  PART_OUT_OF_ORDER(
+      Code.INVALID_ARGUMENT, "quorate: this part of the snapshot does not follow the last one"),
+  PARTS_MISSING(Code.FAILED_PRECONDITION, "quorate: the group lacks the last part of the snapshot"),
+  TOO_MANY_GROUPS(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the cluster has %s groups: delete one that is not needed"
+          .formatted(WriteLimits.MAX_GROUPS)),
+  /// Some nodes run an earlier version.
+  NO_GROUPS_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports groups once all nodes have started with a version that does"),
+  /// Some nodes run an earlier version.
+  NO_TRANSACTIONS_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports transactions across groups once all nodes have started with a"
+          + " version that does"),
+  /// The transaction never takes effect.
+  TRANSACTION_CONFLICT(
+      Code.ABORTED,
+      "quorate: others have changed or locked what the transaction has read or will write: try"
+          + " again"),
+  UNSUPPORTED_IN_TRANSACTION(
+      Code.INVALID_ARGUMENT,
+      "quorate: a transaction across groups can only put and delete single keys"),
+  TOO_MANY_READ_KEYS(
+      Code.INVALID_ARGUMENT,
+      "quorate: a transaction across groups can read at most %s keys in a group"
+          .formatted(WriteLimits.MAX_READ_KEYS)),
+  TOO_MANY_TRANSACTIONS(
+      Code.RESOURCE_EXHAUSTED,
+      REFUSED_FOR_NOW,
+      "quorate: the prepared transactions of the group take up more than %s MiB: try again later"
+          .formatted(WriteLimits.MAX_PREPARED_BYTES >> 20)),
+  LOCKED(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: a transaction across groups has locked these keys for too long: see quorate txn"
+          + " list"),
+  TRANSACTIONS_LEFT(
+      Code.FAILED_PRECONDITION,
+      "quorate: the group has transactions that are not finished: see quorate txn list"),
+  PERMISSION_DENIED(Code.PERMISSION_DENIED, "etcdserver: permission denied"),
+  USER_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
+  INVALID_TOKEN(Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
+  OLD_TOKEN(Code.INVALID_ARGUMENT, "etcdserver: revision of auth store is old"),
+  AUTH_FAILED(
+      Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
+  AUTH_NOT_ENABLED(Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
+  NO_ROOT_USER(Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
+  NO_ROOT_ROLE(Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
+  USER_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),
+  USER_NOT_FOUND(Code.FAILED_PRECONDITION, "etcdserver: user name not found"),
+  ROLE_EMPTY(Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
+  ROLE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: role name already exists"),
+  ROLE_NOT_FOUND(Code.FAILED_PRECONDITION, "etcdserver: role name not found"),
+  ROLE_NOT_GRANTED(Code.FAILED_PRECONDITION, "etcdserver: role is not granted to the user"),
+  PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
+  PERMISSION_NOT_GRANTED(
+      Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
+  INVALID_AUTH_MANAGEMENT(Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
+  USER_WITHOUT_PASSWORD(
+      Code.UNKNOWN,
+      REFUSED,
+      "auth: authentication failed, password was given for no password user"),
+  PASSWORD_TOO_LONG(Code.UNKNOWN, REFUSED, "bcrypt: password length exceeds 72 bytes"),
+  VERIFY_ONLY_KEY(Code.UNKNOWN, REFUSED, "auth: token signing attempted with verify-only key"),
+  POLICY_TOO_LARGE(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: a user or role would take up more than 1 MiB, or all of them more than 16 MiB: use"
+          + " prefixes, or delete what is not needed"),
+  TOO_MANY_WRITABLE_RANGES(
+      Code.FAILED_PRECONDITION,
+      "quorate: the ranges that this user may write take up more than 256 KiB, which is too much"
+          + " for a request with a lease: grant prefixes instead"),
+
+  /// The node checks the call again. Clients see this only if that happens too often.
+  POLICY_CHANGED(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: users or roles have changed during the request: try again"),
+
+  /// Some nodes run an earlier version.
+  NO_USERS_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports users once all nodes have started with a version that does"),
+
+  /// Some nodes run an earlier version.
+  NO_HOMES_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports owners and limits of groups once all nodes have started with a"
+          + " version that does"),
+  /// Some nodes run an earlier version.
+  NO_RESTORES_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports restores once all nodes have started with a version that"
+          + " does"),
+  /// Some nodes run an earlier version.
+  NO_PLACEMENT_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports placement once all nodes have started with a version that"
+          + " does"),
+  DEFAULT_AS_HOME(
+      Code.INVALID_ARGUMENT,
+      "quorate: the group default cannot have an owner: create another group"),
+  HOME_WITHOUT_AUTH(
+      Code.FAILED_PRECONDITION,
+      "quorate: an owner needs authentication: run quorate auth enable first"),
+  OWNERS_NEED_AUTH(
+      Code.FAILED_PRECONDITION,
+      "quorate: without authentication, the calls of owners would reach the group default: delete"
+          + " those users first, also the owners of deleted groups"),
+  OWNER_NOT_FOUND(
+      Code.FAILED_PRECONDITION,
+      "quorate: no user has the name of the owner: see quorate user list, or run quorate user add"
+          + " first"),
+  OWNER_WITH_ROLE(
+      Code.FAILED_PRECONDITION, "quorate: an owner cannot have roles: take another user"),
+  SECOND_HOME(
+      Code.FAILED_PRECONDITION,
+      "quorate: this user owns another group, and can own only one: see quorate group list"),
+  HOME_LOST(Code.NOT_FOUND, "quorate: the group of this user was deleted, or has another owner"),
+
+  /// A call or stream has begun in one group, and would now continue in another.
+  HOME_CHANGED(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: this user has got another home during the call: try again"),
+  TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, REFUSED_FOR_NOW, "etcdserver: too many requests"),
+  RESPONSE_TOO_LARGE(
+      Code.RESOURCE_EXHAUSTED,
+      "quorate: the response would exceed the size limit of this node: use a limit or a smaller"
+          + " range"),
+  WRITTEN_BUT_RESPONSE_TOO_LARGE(
+      Code.RESOURCE_EXHAUSTED,
+      APPLIED,
+      "quorate: the write took effect, but its response would exceed the size limit of this node"),
+  /// A call that writes before it reads, such as that for a lock, may have taken effect.
+  REPLICA_MOVED(
+      Code.UNAVAILABLE, "quorate: the group has left this node during the call: try again"),
+  REPLACED_MEANWHILE(
+      Code.FAILED_PRECONDITION,
+      "quorate: the group was deleted, replaced or recovered during this recovery: see quorate"
+          + " group list"),
+  TOO_FEW_NODES(
+      Code.FAILED_PRECONDITION,
+      "quorate: another change came first, and too few nodes would remain: see quorate status"),
+  TOO_MUCH_UNREAD(
+      Code.RESOURCE_EXHAUSTED,
+      APPLIED,
+      "quorate: too many large responses are unread; if this request wrote something, the write"
+          + " took effect"),
+
+  // Calls without a result (etcd-14, 16, 17)
+
+  NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
+  NO_LEADER_IN_TIME(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
+  TIMED_OUT(Code.UNAVAILABLE, "etcdserver: request timed out"),
+  TIMED_OUT_AT_LEADER_CHANGE(
+      Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to previous leader failure"),
+  TIMED_OUT_DISCONNECTED(
+      Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
+  STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),
+  /// The cause follows the text.
+  OUT_OF_SERVICE(Code.UNAVAILABLE, REFUSED_FOR_NOW, "etcdserver: this node is out of service"),
+  NO_REPLICA(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "etcdserver: this node is out of service: it has no replica of the group at present: use"
+          + " another node"),
+
+  // Only etcd or gRPC sends these. Details may follow the text.
+
+  NOT_FOR_LEARNER(Code.UNAVAILABLE, REFUSED_FOR_NOW, "etcdserver: rpc not supported for learner"),
+  UNKNOWN_METHOD(Code.UNIMPLEMENTED, "Method not found"),
+  MESSAGE_TOO_LARGE(Code.RESOURCE_EXHAUSTED, "gRPC message exceeds maximum size"),
+
+  // The client finds these itself, and has its own sentences for them.
+
+  UNREACHABLE(Code.UNAVAILABLE, REFUSED_FOR_NOW, "quorate: cannot connect"),
+  NO_ANSWER(Code.DEADLINE_EXCEEDED, "quorate: the node did not answer in time"),
+  UNKNOWN_AUTHORITY(Code.UNAUTHENTICATED, "quorate: the node's certificate is from an unknown CA"),
+  CERTIFICATE_REFUSED(Code.UNAUTHENTICATED, "quorate: the node refuses the client certificate");
+
+  private static final Map<String, Failure> BY_NAME =
+      Arrays.stream(values()).collect(toUnmodifiableMap(Failure::name, each -> each));
+
+  private final Code code;
+
+  /// Null if the status code says it.
+  private final @Nullable Consequence consequence;
+
+  private final String text;
+
+  Failure(Code code, String text) {
+    this(code, null, text);
+  }
+
+  Failure(Code code, @Nullable Consequence consequence, String text) {
+    this.code = code;
+    this.consequence = consequence;
+    this.text = text;
+  }
+
+  /// Recognizes the error of a response; null if this version does not know it.
+  ///
+  /// @param name the value of [Headers#ERROR]. etcd and nodes before 0.5.0 send none, so their text
+  ///   decides
+  public static @Nullable Failure of(@Nullable String name, String text) {
+    return name == null ? withText(text) : BY_NAME.get(name);
+  }
+
+  /// The failure with the longest text that begins a message.
+  private static @Nullable Failure withText(String message) {
+    // Earlier versions ended these two with other words.
+    if (message.startsWith("quorate: the answers to unacknowledged requests")) {
+      return TOO_MANY_ANSWERS;
+    } else if (message.startsWith("quorate: the write took effect")) {
+      return WRITTEN_BUT_RESPONSE_TOO_LARGE;
+    }
+    return Arrays.stream(values())
+        .filter(each -> each.begins(message))
+        .max(Comparator.comparingInt(each -> each.text.length()))
+        .orElse(null);
+  }
+
+  private boolean begins(String message) {
+    return message.startsWith(text)
+        && (message.length() == text.length() || ": ".indexOf(message.charAt(text.length())) >= 0);
+  }
+
+  public Code code() {
+    return code;
+  }
+
+  /// @param sent the code of the response. etcd's locks and elections send all errors as `UNKNOWN`
+  public Consequence consequence(Code sent) {
+    return consequence == null ? Consequence.of(sent) : consequence;
+  }
+
+  public String text() {
+    return text;
+  }
+}

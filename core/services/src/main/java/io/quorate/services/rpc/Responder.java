@@ -1,0 +1,31 @@
+package io.quorate.services.rpc;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.node.CallFailure;
+
+/// What the node's side of a unary call and of a stream have in common.
+public interface Responder {
+  /// Names the caller's home, against whose share of memory the unread responses count. It comes
+  /// before the first response. Only an end that keeps responses for its client needs it.
+  default void chargeTo(int group) {}
+
+  /// Adds metadata that the client gets at the end of the call.
+  default void metadata(String key, String value) {}
+
+  /// Ends the call with an error.
+  void fail(RpcError why);
+
+  default void fail(Failure why) {
+    fail(RpcError.of(why));
+  }
+
+  default void fail(CallFailure why) {
+    fail(RpcError.of(why));
+  }
+
+  /// Ends the call with an error that no program has to recognize.
+  default void fail(Code code, String text) {
+    fail(new RpcError(code, text));
+  }
+}

@@ -1,0 +1,95 @@
+package io.quorate.client.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.quorate.api.errors.Failure;
+import io.quorate.client.core.CallError.Effect;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CallErrorTest {
+  private static Status statusOf(Failure failure, String text) {
+    return Status.fromCodeValue(failure.code().number()).withDescription(text);
+  }
+
+  @Test
+  void nameDecidesWhateverTheTextSays() {
+    for (var failure : Failure.values()) {
+      var error = CallError.of(statusOf(failure, Failure.TOO_MANY_REQUESTS.text()), failure.name());
+      var effect =
+          switch (failure) {
+            case WRITTEN_BUT_RESPONSE_TOO_LARGE, TOO_MUCH_UNREAD -> Effect.APPLIED;
+            case SESSION_ENDED,
+                ACKNOWLEDGED,
+                REPLICA_MOVED,
+                NO_LEADER,
+                NO_LEADER_IN_TIME,
+                TIMED_OUT,
+                TIMED_OUT_AT_LEADER_CHANGE,
+                TIMED_OUT_DISCONNECTED,
+                STOPPED,
+                NO_ANSWER ->
+                Effect.UNKNOWN;
+            default -> Effect.NONE;
+          };
+      boolean isTransient =
+          switch (failure) {
+            case TOO_MANY_REQUESTS,
+                TOO_MANY_ANSWERS,
+                TOO_MANY_TRANSACTIONS,
+                NO_LEADER_IN_TIME,
+                NO_ANSWER ->
+                true;
+            case UNHEALTHY -> false;
+            default -> error.is(Status.Code.UNAVAILABLE);
+          };
+      assertThat(error).isEqualTo(new CallError(error.status(), failure, effect, isTransient, ""));
+    }
+  }
+
+  @Test
+  void textDecidesAlikeWithoutAName() {
+    for (var failure : Failure.values()) {
+      for (var text : new String[] {failure.text(), failure.text() + ": n2 is down"}) {
+        var status = statusOf(failure, text);
+        assertThat(CallError.of(status)).isEqualTo(CallError.of(status, failure.name()));
+      }
+    }
+  }
+
+  /// The texts are those that etcd and the released versions send.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "RESOURCE_EXHAUSTED | NONE | true | etcdserver: too many requests",
+        "UNKNOWN | NONE | true | etcdserver: too many requests",
+        "UNKNOWN | NONE | false | auth: invalid auth token",
+        "UNKNOWN | UNKNOWN | true | etcdserver: requested lease not found",
+        "UNKNOWN | UNKNOWN | true | etcdserver: request timed out, leader transfer took too long",
+        "UNAVAILABLE | NONE | true | etcdserver: this node is out of service: it was removed",
+        "UNAVAILABLE | NONE | true | etcdserver: rpc not supported for learner",
+        "RESOURCE_EXHAUSTED | APPLIED | false | quorate: the write took effect, but its answer"
+            + " would exceed the size limit of this node",
+        "NOT_FOUND | UNKNOWN | false | quorate: the session has ended",
+        "RESOURCE_EXHAUSTED | NONE | true | quorate: the answers to unacknowledged requests of all"
+            + " sessions take up more than 64 MiB: acknowledge them",
+        "RESOURCE_EXHAUSTED | APPLIED | false | quorate: too many large responses are unread; if"
+            + " this request wrote something, the write took effect"
+      })
+  void classifiesTheTextsOfOtherServers(
+      Status.Code code, Effect effect, boolean isTransient, String text) {
+    var error = CallError.of(code.toStatus().withDescription(text));
+    assertThat(error.effect()).isEqualTo(effect);
+    assertThat(error.isTransient()).isEqualTo(isTransient);
+  }
+
+  @Test
+  void unknownNameLeavesItToTheCode() {
+    var error = CallError.of(statusOf(Failure.LOCKED, Failure.LOCKED.text()), "OF_A_LATER_VERSION");
+    assertThat(error.reason()).isNull();
+    assertThat(error.effect()).isEqualTo(Effect.UNKNOWN);
+  }
+}
