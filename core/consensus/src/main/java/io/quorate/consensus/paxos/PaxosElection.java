@@ -34,14 +34,22 @@ final class PaxosElection {
   }
 
   long nextDeadline() {
-    return timer.nextDeadline(mayBid());
+    return timer.nextDeadline(mayBid() || isFollowingLearner());
+  }
+
+  /// A learner never bids. But it must notice that its leader is silent.
+  private boolean isFollowingLearner() {
+    return !paxos.isVoter() && !paxos.log.ended() && paxos.leader() != null;
   }
 
   void tick(long now, Effects out) {
+    var leader = paxos.leader();
+    if (leader != null && isFollowingLearner() && timer.isDue(now)) {
+      paxos.stepDown(now, timer.causeOfExpiry(now, leader), out);
+    }
     if (!timer.isDue(now) || !mayBid()) {
       return;
     }
-    var leader = paxos.leader();
     if (paxos.isImpaired()) {
       paxos.stepDown(now, Reason.IMPAIRED.cause(), out);
     } else if (!timer.isTimedOut(now) && paxos.role() instanceof PaxosRole.Asking asking) {

@@ -33,18 +33,26 @@ final class RaftElection {
   }
 
   long nextDeadline() {
-    return timer.nextDeadline(mayStand());
+    return timer.nextDeadline(mayStand() || isFollowingLearner());
   }
 
   private boolean mayStand() {
     return raft.isVoter() && !raft.ended();
   }
 
+  /// A learner starts no election. But it must notice that its leader is silent.
+  private boolean isFollowingLearner() {
+    return !raft.isVoter() && !raft.ended() && raft.leader() != null;
+  }
+
   void tick(long now, Effects out) {
+    var leader = raft.leader();
+    if (leader != null && isFollowingLearner() && timer.isDue(now)) {
+      raft.stepDown(now, raft.term(), timer.causeOfExpiry(now, leader), out);
+    }
     if (!timer.isDue(now) || !mayStand()) {
       return;
     }
-    var leader = raft.leader();
     if (raft.isImpaired()) {
       raft.stepDown(now, raft.term(), Reason.IMPAIRED.cause(), out);
     } else if (!timer.isTimedOut(now) && raft.role() instanceof RaftRole.PreCandidate asking) {

@@ -68,12 +68,12 @@ public final class ElectionTimer {
 
   /// When to act next: at once if the timer has not started.
   ///
-  /// @param mayStand whether this member may start elections at all
-  public long nextDeadline(boolean mayStand) {
+  /// @param isRunning whether this member acts on a timeout at all
+  public long nextDeadline(boolean isRunning) {
     if (!isStarted) {
       return NEVER;
     }
-    return mayStand ? deadline : Long.MAX_VALUE;
+    return isRunning ? deadline : Long.MAX_VALUE;
   }
 
   /// Whether to begin a new attempt, or to repeat the requests of the current one.
