@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A replica that cannot serve says so, and calls go elsewhere.
+/// A replica that cannot serve refuses calls, which then go elsewhere.
 class FitnessTest {
   @ParameterizedTest
   @EnumSource
@@ -43,6 +43,38 @@ class FitnessTest {
     new OutageTrial(scenario.cluster, new Draw(1)).run(victim, OutageTrial.Outage.DISK_HANGS);
 
     scenario.write(victim);
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.quorate.simulation.Scenario#protocols")
+  void learnerThatIsCutOffRefusesCalls(Protocol protocol) {
+    var scenario = ChangeScenario.of(3, protocol);
+    var learner = scenario.site(4);
+    scenario.calls.await(scenario.calls.add(scenario.site(1), learner, true));
+    scenario.join(learner);
+    scenario.settle();
+
+    new OutageTrial(scenario.cluster, new Draw(1)).run(learner, OutageTrial.Outage.CUT_OFF);
+
+    scenario.write(learner);
+  }
+
+  /// Otherwise elections would take up to twelve times as long for half a minute.
+  @Test
+  void idleDiskThatHasRecoveredNoLongerCountsAsSlow() {
+    var scenario = ChangeScenario.of(3, Raft.PROTOCOL);
+    var world = scenario.world;
+    var states = Scenario.nodeOf(world.host(0)).diskStates();
+    world.run(5 * SECOND);
+    scenario.calls.put(scenario.site(1), "default", "k", "");
+    world.run(30 * MILLISECOND);
+    world.hosts().forEach(host -> host.hangDisk(3 * SECOND)); // the empty frame after the put
+    world.run(2 * SECOND);
+    assertThat(states.hasSlowDisks()).isTrue();
+
+    world.run(5 * SECOND);
+
+    assertThat(states.hasSlowDisks()).isFalse();
   }
 
   @Test

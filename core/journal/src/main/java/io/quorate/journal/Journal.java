@@ -171,6 +171,11 @@ public final class Journal {
     }
   }
 
+  /// Has the next [#flush] write an empty frame if no item waits. That shows how fast the disk is.
+  public void probe() {
+    proofDue = Math.min(proofDue, now);
+  }
+
   /// When to call [#flush] even if no item is appended.
   public long nextDeadline() {
     return Math.min(flushing ? NEVER : proofDue, marking ? NEVER : markDue);

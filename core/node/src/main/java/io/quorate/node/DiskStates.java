@@ -34,6 +34,7 @@ public final class DiskStates {
   private long slowAt;
 
   private long lastFrame;
+  private long lastFrameAt;
 
   /// The delay of the work that is under way.
   private long delayNanos;
@@ -56,6 +57,7 @@ public final class DiskStates {
     if (durableFrame > lastFrame && Math.max(delayNanos, delayNow) < timeoutNanos / 4) {
       slowNanos = 0; // a flush was fast
     }
+    lastFrameAt = durableFrame > lastFrame ? now : lastFrameAt;
     lastFrame = durableFrame;
     space.turn(now);
     if (!others.isEmpty()) {
@@ -95,6 +97,12 @@ public final class DiskStates {
     }
   }
 
+  /// Whether the disk counts as slow, and has been idle for a while. Without a further flush, it
+  /// would delay elections long after it has recovered.
+  boolean needsProbe(long now) {
+    return slowNanos > 0 && delayNanos == 0 && now - lastFrameAt >= timeoutNanos / 2;
+  }
+
   /// When to call [#turn] even if nothing comes in.
   long nextDeadline(long lastTurn, boolean isFlushing) {
     return isFlushing || delayNanos > 0 || !told.equals(GroupMessage.DiskState.SOUND)
@@ -112,7 +120,7 @@ public final class DiskStates {
     return which == node.id() ? slowNanos : heard == null ? 0 : heard.state.delayNanos();
   }
 
-  boolean hasSlowDisks() {
+  public boolean hasSlowDisks() {
     return slowNanos > 0 || !others.isEmpty();
   }
 

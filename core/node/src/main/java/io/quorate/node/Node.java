@@ -771,6 +771,9 @@ public final class Node<R> implements Scheduler {
       diskDelay = Math.max(diskDelay, each.replica().diskDelayNanos(now));
     }
     diskStates.turn(now, diskDelay, journal().durable());
+    if (diskStates.needsProbe(now)) {
+      journal().probe();
+    }
   }
 
   /// Applies entries of all groups for one slice of time. If it is over too early, the next round
