@@ -79,7 +79,7 @@ public final class Faults {
               length,
               world.network().narrow(world.host(from).id(), world.host(to).id(), bytesPerSecond));
       case Fault.CrowdedDisk(var who, long freeBytes, long length) ->
-          in(length, host(who).disk().crowd(freeBytes));
+          in(length, host(who).crowdDisk(freeBytes));
       case Fault.Weather(var conditions, long length) ->
           in(length, world.network().begin(conditions));
       case Fault.ClockJump(var who, long by) -> host(who).clock().jump(by);

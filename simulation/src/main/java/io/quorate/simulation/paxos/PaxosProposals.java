@@ -89,12 +89,13 @@ final class PaxosProposals {
       if (covered == phase1.first && promise.next() != TO_THE_END) {
         coverage.record("promise in several runs");
       }
-      if (promise.from() <= covered) {
-        phase1.covered.put(from, Math.max(covered, promise.next()));
+      // A repeated promise does not take back the first one, although it may have compacted more.
+      if (promise.from() <= covered && promise.next() > covered) {
+        phase1.covered.put(from, promise.next());
         var proposals = phase1.proposals.computeIfAbsent(from, acceptor -> new TreeMap<>());
         promise.proposals().forEach(each -> proposals.put(each.entry().index(), each));
+        phase1.compactedUpTo.merge(from, promise.compactedUpTo(), Math::max);
       }
-      phase1.compactedUpTo.merge(from, promise.compactedUpTo(), Math::max);
     }
   }
 

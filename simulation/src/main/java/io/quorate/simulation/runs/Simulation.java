@@ -231,7 +231,7 @@ public final class Simulation {
     world.run(Profile.LEADER_WITHIN);
     checkLeaders("four election timeouts after the faults");
     world.keepLeaders(); // also on nodes that had not started before
-    world.runUntil(cluster::isCaughtUp, STEP, REPAIR);
+    world.runUntil(() -> cluster.isCaughtUp() && cluster.isFit(), STEP, REPAIR);
   }
 
   private void finish() {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// link holds messages back, so a request may arrive long after its client has given up.
 public final class ClientNetwork implements Transport {
   private static final long LATENCY = 200_000;
-  private static final Status BROKEN = Status.UNAVAILABLE.withDescription("lost the connection");
+  static final Status BROKEN = Status.UNAVAILABLE.withDescription("lost the connection");
 
   /// Sees the messages of the client.
   public interface Tap {
@@ -45,6 +45,11 @@ public final class ClientNetwork implements Transport {
     /// @param delivery passes the response to the client
     default void onResponse(Object response, long sent, Runnable delivery) {
       delivery.run();
+    }
+
+    /// Returns the status that the client gets.
+    default Status onClose(Rpc.Metadata metadata, Status status) {
+      return status;
     }
   }
 
@@ -309,7 +314,7 @@ public final class ClientNetwork implements Transport {
             .trace()
             .line(() ->
                 "%s at %s ends: %s".formatted(method.getFullMethodName(), socket.host, status));
-        receiver.onClose(status, served::metadataOf);
+        receiver.onClose(tap.onClose(metadata, status), served::metadataOf);
       }
     }
 

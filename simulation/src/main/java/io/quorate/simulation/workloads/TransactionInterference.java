@@ -3,15 +3,19 @@ package io.quorate.simulation.workloads;
 import static io.quorate.client.core.Loop.SECOND;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Status;
 import io.quorate.api.CompactionRequest;
 import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.quorate.CommitRequest;
 import io.quorate.api.quorate.OpenSessionRequest;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.SessionId;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.World;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /// Watches the traffic of a client, and disturbs its transactions. It sends copies of commits to
 /// any node, ends sessions, and compacts revisions that were read.
@@ -21,6 +25,9 @@ final class TransactionInterference implements ClientNetwork.Tap {
   private final World world;
   private final Caller caller;
   private final Draw draw;
+
+  /// The commits of which a copy was sent. Their client believes that it has made one attempt.
+  private final Set<SessionId.Sequence> copied = new LinkedHashSet<>();
 
   TransactionInterference(World world, Caller caller, Draw draw) {
     this.world = world;
@@ -33,6 +40,9 @@ final class TransactionInterference implements ClientNetwork.Tap {
     switch (request) {
       case CommitRequest commit when draw.chance(0.15) -> {
         world.coverage().record("copy of a commit");
+        if (metadata.sequence() != null) {
+          copied.add(metadata.sequence());
+        }
         // With a short delay, two nodes drive the same transaction.
         send(
             (long) draw.magnitude(100_000, 3e9),
@@ -56,6 +66,14 @@ final class TransactionInterference implements ClientNetwork.Tap {
                   .build());
       default -> {}
     }
+  }
+
+  /// A client concludes that a write had no effect if its only attempt finds no session. A copy
+  /// stands for a further attempt, so the client has to make one.
+  @Override
+  public Status onClose(Rpc.Metadata metadata, Status status) {
+    boolean wasCopied = copied.remove(metadata.sequence());
+    return wasCopied && status.getCode() == Status.Code.NOT_FOUND ? ClientNetwork.BROKEN : status;
   }
 
   private void send(long delay, String method, Rpc.Metadata metadata, MessageLite request) {

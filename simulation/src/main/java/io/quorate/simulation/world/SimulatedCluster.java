@@ -8,6 +8,7 @@ import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.base.FeatureLevel;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Fitness;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
@@ -369,6 +370,15 @@ public final class SimulatedCluster {
     var holders = holders(group);
     return having.toList().equals(holders)
         && holders.stream().map(host -> World.progressOf(host).get(group)).distinct().count() == 1;
+  }
+
+  /// Whether no member refuses calls. One that was cut off may have all entries, but no leader yet.
+  public boolean isFit() {
+    return members().stream()
+        .map(SimulatedHost::node)
+        .allMatch(node ->
+            node != null
+                && node.groups().stream().allMatch(group -> group.fitness() == Fitness.FIT));
   }
 
   /// Whether each group has a quorum without any one member.

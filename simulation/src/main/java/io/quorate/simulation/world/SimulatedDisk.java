@@ -160,9 +160,14 @@ public final class SimulatedDisk implements Disk {
     return foreignBytes.begin(Math.max(0, CROWDED_BYTES - used() - freeBytes));
   }
 
+  /// Ends all that [#crowd] has begun.
+  void uncrowd() {
+    foreignBytes.endAll();
+  }
+
   void heal() {
     capacity = Long.MAX_VALUE;
-    foreignBytes.endAll();
+    uncrowd();
   }
 
   // The port

@@ -83,6 +83,7 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   private @Nullable Bytes frameUnderWay;
   private @Nullable String frameFile;
   private long framePosition;
+  private long storageHangsUntil;
   private boolean tornTail;
 
   SimulatedHost(long id, World world, Draw draw, Maker maker) {
@@ -363,9 +364,17 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
 
   /// Tasks of storage and readers do not end before this time.
   public void hangStorage(long nanos) {
+    disk().uncrowd();
+    storageHangsUntil = Math.max(storageHangsUntil, world.timeline().now() + nanos);
     storage.hangUntil(world.timeline().now() + nanos);
     reader.hangUntil(world.timeline().now() + nanos);
     storeReaders.forEach(each -> each.hangUntil(world.timeline().now() + nanos));
+  }
+
+  /// See [SimulatedDisk#crowd]. It never coincides with a storage that hangs: the journal is not
+  /// trimmed then, so nothing could keep it within a crowded disk.
+  public Runnable crowdDisk(long freeBytes) {
+    return world.timeline().now() < storageHangsUntil ? () -> {} : disk().crowd(freeBytes);
   }
 
   private interface Work {
