@@ -3,8 +3,6 @@ package io.quorate.replica;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
-import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Applier<R> {
   /// An entry of which some commands are not applied yet.
   private final class InProgress {
-    final @Nullable BatchId batch;
+    final Payload.@Nullable Batch batch;
 
     /// Whether callers of this replica wait for the results.
     final boolean isOwn;
@@ -35,7 +33,7 @@ final class Applier<R> {
     boolean isAdmitted;
 
     /// @param next how many commands were applied before
-    InProgress(@Nullable BatchId batch, boolean isOwn, List<Bytes> commands, int next) {
+    InProgress(Payload.@Nullable Batch batch, boolean isOwn, List<Bytes> commands, int next) {
       require(next <= commands.size(), "%d commands of %d were applied", next, commands.size());
       this.batch = batch;
       this.isOwn = isOwn;
@@ -97,8 +95,7 @@ final class Applier<R> {
     this.applied = durable.applied();
     this.appliedBefore = durable.appliedCommands();
     this.decided = applied;
-    this.windows =
-        durable.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(durable).windows();
+    this.windows = BatchWindows.of(durable);
   }
 
   /// The last entry that was applied.
@@ -119,12 +116,8 @@ final class Applier<R> {
   /// Announces entries to the state machine that are being journaled and will probably be decided.
   void expect(List<Entry> entries) {
     for (var entry : entries) {
-      if (entry.payload() instanceof Payload.Batch(var _, var commands)) {
-        try {
-          machine.expect(Commands.split(commands));
-        } catch (MalformedException e) {
-          // Skipped when it is applied.
-        }
+      if (entry.payload() instanceof Payload.Batch batch) {
+        machine.expect(Commands.of(batch));
       }
     }
   }
@@ -208,20 +201,14 @@ final class Applier<R> {
   private InProgress begin(Entry entry) {
     int next = appliedBefore;
     appliedBefore = 0;
-    if (!(entry.payload() instanceof Payload.Batch(var id, var commands)) || !windows.admits(id)) {
-      return new InProgress(null, false, List.of(), next);
-    }
-    if (!era.get().isMember(id.origin())) {
-      // Its window is gone, so the batch may have taken effect before.
-      return new InProgress(null, false, List.of(), next);
-    }
-    boolean isOwn = id.origin().equals(self) && id.incarnation() == incarnation;
-    try {
-      return new InProgress(id, isOwn, Commands.split(commands), next);
-    } catch (MalformedException e) {
-      // Every replica skips the same bytes, and no caller waits for them.
-      return new InProgress(id, false, List.of(), next);
-    }
+    var batch = windows.effectOf(entry, era.get());
+    var commands = Commands.of(batch);
+    boolean isOwn =
+        batch != null
+            && !commands.isEmpty()
+            && batch.id().origin().equals(self)
+            && batch.id().incarnation() == incarnation;
+    return new InProgress(batch, isOwn, commands, next);
   }
 
   /// @return whether all commands of the entry are applied
@@ -259,16 +246,10 @@ final class Applier<R> {
     var entry = queue.removeFirst();
     room.add(-entry.size());
     applied = entry.point();
-    if (done.batch != null) {
-      // Only now: until then, metadata written with a part of the entry must still admit it.
-      windows.add(done.batch);
-    }
-    if (entry.payload() instanceof Payload.StopSign(var next)) {
-      windows.keepMembersOf(next);
-    }
+    windows.onApplied(entry, done.batch);
     machine.onEntryApplied(applied, this::metadata);
     if (done.batch != null && done.isOwn) {
-      listener.onApplied(done.batch, done.results);
+      listener.onApplied(done.batch.id(), done.results);
     }
   }
 
@@ -282,7 +263,7 @@ final class Applier<R> {
     require(point.index() > applied.index(), "installed %s over %s", point, applied);
     applied = point;
     appliedBefore = installed.appliedCommands();
-    windows = ReplicaMetadata.of(installed).windows();
+    windows = BatchWindows.of(installed);
     if (decided.index() < applied.index()) {
       decided = applied;
     }

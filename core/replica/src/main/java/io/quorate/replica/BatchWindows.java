@@ -3,11 +3,14 @@ package io.quorate.replica;
 import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
+import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Which batches took effect: for each origin its incarnation, and which of the last [#SIZE] batch
 /// numbers.
@@ -30,6 +33,35 @@ final class BatchWindows {
   }
 
   private final Map<ReplicaId, Window> windows = new TreeMap<>();
+
+  /// Those of a stored state.
+  static BatchWindows of(StateMachine.Durable state) {
+    return state.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(state).windows();
+  }
+
+  /// The batch that takes effect with an entry; null if there is none.
+  ///
+  /// @param era that of the entry. A batch from outside of it may have taken effect before its
+  ///   window was dropped
+  Payload.@Nullable Batch effectOf(Entry entry, Era era) {
+    return entry.payload() instanceof Payload.Batch batch
+            && admits(batch.id())
+            && era.isMember(batch.id().origin())
+        ? batch
+        : null;
+  }
+
+  /// Records an entry after its last command. Until then, metadata that are written with a part of
+  /// the entry must still admit it.
+  ///
+  /// @param batch the result of [#effectOf]
+  void onApplied(Entry entry, Payload.@Nullable Batch batch) {
+    if (batch != null) {
+      add(batch.id());
+    } else if (entry.payload() instanceof Payload.StopSign(var next)) {
+      keepMembersOf(next);
+    }
+  }
 
   /// Whether a batch may take effect: it has not taken effect yet, belongs to the latest
   /// incarnation of its origin, and is not too old.

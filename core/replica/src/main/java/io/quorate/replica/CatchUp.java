@@ -39,6 +39,52 @@ final class CatchUp implements ImageLimits.Receiver {
     void onInstalled(StateMachine.Installation installation, StateMachine.Durable state);
   }
 
+  /// What the replica waits for.
+  private sealed interface State {}
+
+  /// The states without an image.
+  private enum Waiting implements State {
+    IDLE,
+    FOR_ANSWER,
+    /// For its turn to receive an image.
+    FOR_TURN,
+    /// For the time to try again after an image that did not fit.
+    FOR_ROOM,
+    /// For the installed state to replace the one before.
+    FOR_SWITCH
+  }
+
+  /// What an image that arrives waits for.
+  private enum Step {
+    PIECE,
+    /// The storage worker has the last piece.
+    STORAGE,
+    /// The time to continue with the next piece.
+    PACE
+  }
+
+  /// An image that arrives.
+  private static final class Download implements State {
+    final StateMachine.Installation installation;
+    final ReplicaMessage.Offer offer;
+    Step step = Step.PIECE;
+    long nextPiece;
+    long storedBytes;
+
+    /// The next piece, if it has arrived before its turn.
+    ReplicaMessage.@Nullable Piece early;
+
+    Download(StateMachine.Installation installation, ReplicaMessage.Offer offer) {
+      this.installation = installation;
+      this.offer = offer;
+    }
+
+    @Override
+    public String toString() {
+      return "image %s/%s, waiting for %s".formatted(offer.image(), nextPiece, step);
+    }
+  }
+
   /// Retries of one request before another member is asked instead of one that has answered before.
   /// Many, because another member may lack the entries that this one keeps for the replica. Then
   /// the replica needs a new image, which may have gigabytes.
@@ -85,33 +131,12 @@ final class CatchUp implements ImageLimits.Receiver {
   private long request;
   private long deadline = Long.MAX_VALUE;
 
-  private StateMachine.@Nullable Installation installation;
-  private long image;
-  private long nextPiece;
-
-  /// The size of the image by its offer, and that of its pieces so far.
-  private long imageBytes;
-
-  private long storedBytes;
-
-  /// Whether [#deadline] is the time to try again after an image that did not fit.
-  private boolean lacksRoom;
+  private State state = Waiting.IDLE;
 
   /// The replica has lacked the entries up to [#oldTarget] since this time.
   private long behindSince;
 
   private long oldTarget;
-
-  private boolean isStoring;
-
-  /// The next piece, if it has arrived before its turn.
-  private ReplicaMessage.@Nullable Piece early;
-
-  /// Whether the replica waits for its turn to receive an image.
-  private boolean isQueued;
-
-  /// Whether [#deadline] is the time to continue with the next piece.
-  private boolean isPaced;
 
   private boolean isStopped;
 
@@ -135,13 +160,23 @@ final class CatchUp implements ImageLimits.Receiver {
 
   @Override
   public String toString() {
-    return "target %s, source %s, request %s, deadline %s, image %s/%s, storing %s, installing %s"
-        .formatted(
-            target, source, request, deadline, image, nextPiece, isStoring, installation != null);
+    return "target %s, source %s, request %s, deadline %s, %s"
+        .formatted(target, source, request, deadline, state);
   }
 
   boolean isIdle() {
-    return deadline == Long.MAX_VALUE && !isStoring && !isQueued;
+    return state == Waiting.IDLE;
+  }
+
+  /// Whether the replica is busy with what it has got, so that no silence of its source counts.
+  private boolean isStoring() {
+    return state == Waiting.FOR_SWITCH
+        || (state instanceof Download download && download.step == Step.STORAGE);
+  }
+
+  private void await(Waiting what, long until) {
+    state = what;
+    deadline = until;
   }
 
   long nextDeadline() {
@@ -207,7 +242,7 @@ final class CatchUp implements ImageLimits.Receiver {
       emptyAnswers = 0;
       pullFrom(Math.max(others.indexOf(hint), 0));
     } else if (hasAnswered
-        && !isStoring
+        && !isStoring()
         && retries > 0
         && others.contains(hint)
         && !hint.equals(source())) {
@@ -221,9 +256,9 @@ final class CatchUp implements ImageLimits.Receiver {
     if (now < deadline) {
       return;
     }
-    if (isPaced) {
-      awaitPiece();
-    } else if (lacksRoom) {
+    if (state instanceof Download download && download.step == Step.PACE) {
+      awaitPiece(download);
+    } else if (state == Waiting.FOR_ROOM) {
       askElsewhere();
     } else if (replica.isReceivingFrom(source())) {
       deadline = now + timeoutNanos / 4; // the answer may be in this frame, or behind it
@@ -236,7 +271,7 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   void onUnreachable(ReplicaId member) {
-    if (!isIdle() && !isStoring && source().equals(member)) {
+    if (!isIdle() && !isStoring() && source().equals(member)) {
       askElsewhere();
     }
   }
@@ -251,7 +286,7 @@ final class CatchUp implements ImageLimits.Receiver {
     source = member;
     hasAnswered = false;
     dropInstallation();
-    endReceiving();
+    limits.endReceiving(this);
     pull();
   }
 
@@ -262,15 +297,15 @@ final class CatchUp implements ImageLimits.Receiver {
   private void pull() {
     request++;
     retries = 0;
-    lacksRoom = false;
     answerSize.onRequest(clock.getAsLong());
     askEntries();
   }
 
   private void askEntries() {
+    state = Waiting.FOR_ANSWER;
     if (isStopped || replica.decided() >= target) {
-      deadline = Long.MAX_VALUE;
-      endReceiving();
+      await(Waiting.IDLE, Long.MAX_VALUE);
+      limits.endReceiving(this);
     } else if (!replica.isEmpty()) {
       ask(new ReplicaMessage.Pull(request, replica.decided() + 1, answerSize.bytes()));
     } else if (mayReceive()) {
@@ -280,35 +315,28 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   private boolean mayReceive() {
-    isQueued = !limits.mayReceive(this, replica.isUrgent());
-    if (isQueued) {
-      deadline = Long.MAX_VALUE;
+    boolean isItsTurn = limits.mayReceive(this, replica.isUrgent());
+    if (!isItsTurn) {
+      await(Waiting.FOR_TURN, Long.MAX_VALUE);
     }
-    return !isQueued;
-  }
-
-  private void endReceiving() {
-    isQueued = false;
-    limits.endReceiving(this);
+    return isItsTurn;
   }
 
   @Override
   public void onTurn() {
-    isQueued = false;
     pull();
   }
 
   /// Repeats the last request under the same number, so that a late answer to it counts.
   private void repeat() {
-    if (installation == null) {
-      askEntries();
+    if (state instanceof Download download) {
+      askPiece(download);
     } else {
-      askPiece();
+      askEntries();
     }
   }
 
   private void ask(ReplicaMessage question) {
-    isPaced = false;
     deadline = clock.getAsLong() + timeoutNanos;
     replica.send(source(), question);
   }
@@ -321,12 +349,7 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   void onPulled(ReplicaId from, ReplicaMessage.Pulled answer) {
-    if (!isAsked(from)
-        || answer.request() != request
-        || isQueued
-        || installation != null
-        || isStoring
-        || isIdle()) {
+    if (!isAsked(from) || answer.request() != request || state != Waiting.FOR_ANSWER) {
       return;
     }
     target = Math.max(target, answer.decided());
@@ -354,7 +377,7 @@ final class CatchUp implements ImageLimits.Receiver {
     emptyAnswers = 0;
     hasAnswered = true;
     answerSize.onAnswer(clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
-    endReceiving();
+    limits.endReceiving(this);
     replica.onFetched(entries);
     pull();
   }
@@ -362,102 +385,100 @@ final class CatchUp implements ImageLimits.Receiver {
   void onOffer(ReplicaId from, ReplicaMessage.Offer offer) {
     if (!isAsked(from)
         || offer.request() != request
-        || installation != null
-        || isStoring
-        || isIdle()
+        || (state != Waiting.FOR_ANSWER && state != Waiting.FOR_TURN)
         || offer.at().index() <= replica.decided()
         || offer.at().index() < earliestImage
         || !mayReceive()) {
       return;
     }
-    imageBytes = offer.bytes();
-    storedBytes = 0;
-    if (!hasRoom()) {
-      return;
+    if (hasRoom(offer, 0)) {
+      var download = new Download(replica.begin(offer), offer);
+      state = download;
+      answerSize.onRequest(clock.getAsLong());
+      hasAnswered = true;
+      retries = 0;
+      askPiece(download);
     }
-    installation = replica.begin(offer);
-    answerSize.onRequest(clock.getAsLong());
-    hasAnswered = true;
-    image = offer.image();
-    nextPiece = 0;
-    retries = 0;
-    askPiece();
   }
 
   /// Gives up the image if the rest of it does not fit on the disk.
-  private boolean hasRoom() {
+  private boolean hasRoom(ReplicaMessage.Offer offer, long storedBytes) {
     long now = clock.getAsLong();
-    lacksRoom = !limits.fits(this, replica.group(), imageBytes, storedBytes, now);
-    if (lacksRoom) {
+    boolean fits = limits.fits(this, replica.group(), offer.bytes(), storedBytes, now);
+    if (!fits) {
       dropInstallation();
-      endReceiving();
+      limits.endReceiving(this);
       request++; // a repeated offer is ignored
       hasAnswered = false;
-      deadline = now + TIMEOUTS_FOR_ROOM * timeoutNanos;
+      await(Waiting.FOR_ROOM, now + TIMEOUTS_FOR_ROOM * timeoutNanos);
     }
-    return !lacksRoom;
+    return fits;
   }
 
-  private void askPiece() {
-    ask(new ReplicaMessage.PullPiece(image, nextPiece, answerSize.bytes()));
+  private void askPiece(Download download) {
+    ask(
+        new ReplicaMessage.PullPiece(
+            download.offer.image(), download.nextPiece, answerSize.bytes()));
   }
 
   void onImageGone(ReplicaId from, ReplicaMessage.ImageGone gone) {
-    if (isAsked(from) && installation != null && gone.image() == image && !isStoring) {
+    if (isAsked(from)
+        && state instanceof Download download
+        && gone.image() == download.offer.image()
+        && !isStoring()) {
       dropInstallation();
       pull();
     }
   }
 
   void onPiece(ReplicaId from, ReplicaMessage.Piece piece) {
-    var filling = installation;
-    if (filling == null
+    if (!(state instanceof Download download)
         || !isAsked(from)
-        || piece.image() != image
-        || piece.number() != nextPiece) {
+        || piece.image() != download.offer.image()
+        || piece.number() != download.nextPiece) {
       return;
     }
     answerSize.onAnswer(clock.getAsLong(), piece.content().length());
-    if (isStoring || isPaced) {
-      early = piece;
+    if (download.step == Step.PIECE) {
+      store(download, piece);
     } else {
-      store(filling, piece);
+      download.early = piece;
     }
   }
 
   /// Stores the next piece if it has arrived early, and otherwise waits for it.
-  private void awaitPiece() {
-    isPaced = false;
-    if (installation != null && early != null) {
-      store(installation, early);
+  private void awaitPiece(Download download) {
+    download.step = Step.PIECE;
+    if (download.early != null) {
+      store(download, download.early);
     } else {
       deadline = clock.getAsLong() + timeoutNanos;
     }
   }
 
-  private void store(StateMachine.Installation filling, ReplicaMessage.Piece piece) {
-    if (!piece.last() && !hasRoom()) {
+  private void store(Download download, ReplicaMessage.Piece piece) {
+    if (!piece.last() && !hasRoom(download.offer, download.storedBytes)) {
       return;
     }
-    early = null;
-    storedBytes += piece.content().length();
+    download.step = Step.STORAGE;
+    download.early = null;
+    download.storedBytes += piece.content().length();
+    download.nextPiece++;
     deadline = Long.MAX_VALUE;
-    isStoring = true;
-    nextPiece++;
     retries = 0;
     long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
     if (!piece.last()) {
+      int bytes = answerSize.onRequest(clock.getAsLong());
       replica.send(
-          source(),
-          new ReplicaMessage.PullPiece(image, nextPiece, answerSize.onRequest(clock.getAsLong())));
+          source(), new ReplicaMessage.PullPiece(piece.image(), download.nextPiece, bytes));
     }
-    var stored = new StoredPiece(filling, piece);
-    storage.run(stored, () -> onStored(filling, stored, nextAt));
+    var stored = new StoredPiece(download.installation, piece);
+    storage.run(stored, () -> onStored(download, stored, nextAt));
   }
 
   /// Whether the state of another replica is replacing the one here.
   boolean isInstalling() {
-    return installation != null || isStoring;
+    return state instanceof Download || state == Waiting.FOR_SWITCH;
   }
 
   /// The storage worker's part: stores a piece, and with the last one makes the state durable.
@@ -488,52 +509,45 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   /// @param nextAt the earliest time to ask for the next piece
-  private void onStored(StateMachine.Installation filled, StoredPiece result, long nextAt) {
+  private void onStored(Download download, StoredPiece result, long nextAt) {
     if (isStopped) {
       dropInstallation();
-      return;
-    }
-    if (result.state != null && result.state.applied().index() > replica.decided()) {
-      installation = null;
-      replica.onInstalled(filled, result.state);
-      return; // until onSwitched
-    }
-    isStoring = false;
-    if (result.isDamaged) {
+    } else if (result.state != null && result.state.applied().index() > replica.decided()) {
+      state = Waiting.FOR_SWITCH;
+      replica.onInstalled(download.installation, result.state);
+    } else if (result.isDamaged) {
       askElsewhere();
-    } else if (result.state == null && clock.getAsLong() < nextAt) {
-      isPaced = true;
-      deadline = nextAt;
-    } else if (result.state == null) {
-      awaitPiece();
-    } else {
+    } else if (result.state != null) {
       dropInstallation();
       pull();
+    } else if (clock.getAsLong() < nextAt) {
+      download.step = Step.PACE;
+      deadline = nextAt;
+    } else {
+      awaitPiece(download);
     }
   }
 
   /// The installed state has replaced the one before.
   void onSwitched() {
-    isStoring = false;
-    endReceiving();
+    limits.endReceiving(this);
     pull();
   }
 
   /// The group is deleted. Drops an unfinished installation as soon as no worker fills it.
   void stop() {
     isStopped = true;
-    endReceiving();
-    if (!isStoring) {
+    limits.endReceiving(this);
+    if (!isStoring()) {
       dropInstallation();
+      await(Waiting.IDLE, Long.MAX_VALUE);
     }
   }
 
   private void dropInstallation() {
-    isPaced = false;
-    early = null;
-    if (installation != null) {
-      installation.abandon();
-      installation = null;
+    if (state instanceof Download download) {
+      download.installation.abandon();
+      await(Waiting.IDLE, Long.MAX_VALUE);
     }
   }
 }

@@ -4,8 +4,10 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
+import io.quorate.consensus.Payload;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The binary form of a batch's commands: each is preceded by its length.
 public final class Commands {
@@ -31,5 +33,14 @@ public final class Commands {
       commands.add(in.bytes());
     }
     return commands;
+  }
+
+  /// The commands of a batch. A malformed batch has none, on every replica.
+  static List<Bytes> of(Payload.@Nullable Batch batch) {
+    try {
+      return batch == null ? List.of() : split(batch.commands());
+    } catch (MalformedException e) {
+      return List.of();
+    }
   }
 }

@@ -1,17 +1,16 @@
 package io.quorate.replica;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Payload;
-import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
@@ -32,23 +31,12 @@ public final class LogReplay {
 
   private final Ports ports;
   private final StateMachine<?> machine;
-  private final BatchWindows windows;
-  private Point applied;
-
-  /// How many commands of the next entry the state holds already.
-  private int appliedCommands;
+  private final TailReplay tail;
 
   public LogReplay(Ports ports, StateMachine<?> machine) {
     this.ports = ports;
     this.machine = machine;
-    var durable = machine.durableState();
-    applied = durable.applied();
-    appliedCommands = durable.appliedCommands();
-    windows = windowsOf(durable);
-  }
-
-  static BatchWindows windowsOf(StateMachine.Durable state) {
-    return state.metadata().isEmpty() ? new BatchWindows() : ReplicaMetadata.of(state).windows();
+    this.tail = new TailReplay(machine);
   }
 
   /// Journals that a group has begun, as if its replica had been admitted.
@@ -81,20 +69,20 @@ public final class LogReplay {
         new EntryReader(
             ports.journal, group, history.index(), history.eras(), ports.protocols, ports.work);
 
-    while (applied.index() < last) {
+    while (tail.applied().index() < last) {
       var entries = new ArrayList<Entry>();
-      reader.read(applied.index() + 1, last, entries::addAll);
+      reader.read(tail.applied().index() + 1, last, entries::addAll);
       ports.work.runUntil(() -> !entries.isEmpty());
       for (var entry : entries) {
         if (entry.payload() instanceof Payload.StopSign(var next)) {
           if (entry.index() > decided) {
             return era;
           } else if (next.number() > era.number()) {
-            apply(entry);
+            apply(entry, history.eras());
             return next; // later entries are void, because the replica has not entered `next`
           }
         }
-        apply(entry);
+        apply(entry, history.eras());
       }
     }
     return era;
@@ -109,52 +97,25 @@ public final class LogReplay {
         end = Math.max(end, entry.index());
       }
     }
-    long last = applied.index();
+    long last = tail.applied().index();
     while (last < Math.max(end, decided) && history.index().holds(last + 1)) {
       last++;
     }
     return last;
   }
 
-  private void apply(Entry entry) {
-    if (entry.payload() instanceof Payload.Batch(var id, var commands) && windows.admits(id)) {
-      var all = split(commands);
-      apply(all.subList(appliedCommands, all.size()));
-      windows.add(id);
-    }
-    finish(entry.point());
-  }
-
-  /// As in a running replica, an invalid batch has no effect.
-  static List<Bytes> split(Bytes commands) {
-    try {
-      return Commands.split(commands);
-    } catch (MalformedException e) {
-      return List.of();
-    }
-  }
-
-  private void apply(List<Bytes> commands) {
-    if (commands.isEmpty()) {
-      return;
-    }
-    ports.work.runUntil(() -> machine.isReady(commands, false, () -> {}));
-    machine.apply(commands.getFirst(), false);
-    for (var command : commands.subList(1, commands.size())) {
-      ports.work.runUntil(() -> machine.hasRoom(command, false, () -> {}));
-      machine.apply(command, false);
-    }
-  }
-
-  private void finish(Point point) {
-    applied = point;
-    appliedCommands = 0;
-    machine.onEntryApplied(point, () -> Bytes.EMPTY);
+  private void apply(Entry entry, Eras eras) {
+    await(done -> tail.run(List.of(entry), eras.after(entry.index() - 1), done));
   }
 
   /// Applies a command as a further entry after the log.
   public void append(Bytes command) {
-    apply(List.of(command));
-    finish(new Point(applied.index() + 1, applied.term()));
+    await(done -> tail.append(command, done));
+  }
+
+  private void await(Consumer<Runnable> step) {
+    var isDone = new boolean[1];
+    step.accept(() -> isDone[0] = true);
+    ports.work.runUntil(() -> isDone[0]);
   }
 }

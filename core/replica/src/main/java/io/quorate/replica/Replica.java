@@ -91,6 +91,7 @@ public final class Replica<R> {
   private final StateMachine<R> stateMachine;
   private final ReplicaListener<R> listener;
   private final EntryIndex index;
+  private final Eras eras;
   private final EntryReader reader;
   private final Applier<R> applier;
   private final CatchUpReaders readers;
@@ -130,7 +131,7 @@ public final class Replica<R> {
     this.stateMachine = stateMachine;
     this.listener = listener;
     this.index = history.index();
-    var eras = history.eras();
+    this.eras = history.eras();
     var self = settings.self();
     long electionNanos = self.timing().electionNanos();
     var parts = new Parts();
@@ -145,7 +146,7 @@ public final class Replica<R> {
             stateMachine,
             self.id(),
             self.incarnation(),
-            () -> eras.after(applied()),
+            this::eraOfNextEntry,
             ports.clock(),
             ports.memory().unapplied(),
             listener);
@@ -262,6 +263,11 @@ public final class Replica<R> {
   /// The era that the replica is in, or that its group will begin with.
   public Era era() {
     return participation.era();
+  }
+
+  /// The era of the entry after the last applied one.
+  public Era eraOfNextEntry() {
+    return eras.after(applied());
   }
 
   private EraMachine machine() {

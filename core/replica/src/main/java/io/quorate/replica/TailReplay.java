@@ -2,31 +2,34 @@ package io.quorate.replica;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
+import io.quorate.consensus.Point;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Predicate;
 
-/// Applies the undecided end of a running replica's log to a copy of its state. It does on the
-/// node's loop what [LogReplay] does for a stopped node, and the copy must never take part in the
-/// group either.
+/// Applies the end of a log to a state, without consensus and without answers. The entries need not
+/// be decided, so the state must never take part in its group again.
 public final class TailReplay {
-  private final StateMachine<?> copy;
+  private final StateMachine<?> machine;
   private final BatchWindows windows;
-  private final Queue<Entry> entries;
-  private final Runnable then;
+  private Point applied;
 
-  /// The commands of the first entry that are not applied yet.
-  private final Queue<Bytes> commands = new ArrayDeque<>();
+  /// How many commands of the next entry the state holds already.
+  private int appliedCommands;
 
-  private TailReplay(StateMachine<?> copy, List<Entry> tail, Runnable then) {
-    var state = copy.durableState();
-    this.copy = copy;
-    this.windows = LogReplay.windowsOf(state);
-    this.entries = new ArrayDeque<>(tail);
-    this.then = then;
-    entries.removeIf(entry -> entry.index() <= state.applied().index());
+  /// Whether the machine has been ready for those commands.
+  private boolean isAdmitted;
+
+  /// @param machine has applied nothing since it was opened
+  public TailReplay(StateMachine<?> machine) {
+    var state = machine.durableState();
+    this.machine = machine;
+    this.windows = BatchWindows.of(state);
+    this.applied = state.applied();
+    this.appliedCommands = state.appliedCommands();
   }
 
   /// The entries before the first stop-sign, and before the first batch with a certain command.
@@ -43,47 +46,64 @@ public final class TailReplay {
   }
 
   private static List<Bytes> commandsOf(Entry entry) {
-    return entry.payload() instanceof Payload.Batch(_, var all) ? LogReplay.split(all) : List.of();
+    return entry.payload() instanceof Payload.Batch batch ? Commands.of(batch) : List.of();
   }
 
-  /// Applies each batch once.
+  Point applied() {
+    return applied;
+  }
+
+  /// Applies the entries that the state lacks, each batch once. One run must end before the next.
   ///
-  /// @param copy was made from an image, and has applied nothing since
-  public static void run(StateMachine<?> copy, List<Entry> tail, Runnable then) {
-    new TailReplay(copy, tail, then).resume();
+  /// @param era that of all these entries
+  public void run(List<Entry> entries, Era era, Runnable then) {
+    var left = new ArrayDeque<>(entries);
+    left.removeIf(entry -> entry.index() <= applied.index());
+    resume(left, era, then);
   }
 
-  private void resume() {
+  private void resume(Queue<Entry> entries, Era era, Runnable then) {
     for (var entry = entries.peek(); entry != null; entry = entries.peek()) {
-      if (commands.isEmpty() && !begin(entry)) {
+      var batch = windows.effectOf(entry, era);
+      if (!apply(Commands.of(batch), () -> resume(entries, era, then))) {
         return;
       }
-      while (!commands.isEmpty()) {
-        if (!copy.hasRoom(commands.element(), false, this::resume)) {
-          return;
-        }
-        copy.apply(commands.remove(), false);
-      }
-      copy.onEntryApplied(entries.remove().point(), () -> Bytes.EMPTY);
+      windows.onApplied(entries.remove(), batch);
+      finish(entry.point());
     }
     then.run();
   }
 
-  /// Applies the first command of an entry.
+  /// Applies a command as a further entry after the log.
+  void append(Bytes command, Runnable then) {
+    if (apply(List.of(command), () -> append(command, then))) {
+      finish(new Point(applied.index() + 1, applied.term()));
+      then.run();
+    }
+  }
+
+  /// Applies the rest of the commands of the next entry.
   ///
-  /// @return false if the copy is not ready, and will resume the replay
-  private boolean begin(Entry entry) {
-    var all = commandsOf(entry);
-    if (entry.payload() instanceof Payload.Batch(var id, _)
-        && windows.admits(id)
-        && !all.isEmpty()) {
-      if (!copy.isReady(all, false, this::resume)) {
+  /// @param again runs when the machine is ready, if it is not now
+  /// @return whether all are applied
+  private boolean apply(List<Bytes> commands, Runnable again) {
+    while (appliedCommands < commands.size()) {
+      var rest = commands.subList(appliedCommands, commands.size());
+      if (isAdmitted
+          ? !machine.hasRoom(rest.getFirst(), false, again)
+          : !machine.isReady(rest, false, again)) {
         return false;
       }
-      windows.add(id);
-      commands.addAll(all);
-      copy.apply(commands.remove(), false);
+      isAdmitted = true;
+      machine.apply(commands.get(appliedCommands++), false);
     }
     return true;
+  }
+
+  private void finish(Point point) {
+    applied = point;
+    appliedCommands = 0;
+    isAdmitted = false;
+    machine.onEntryApplied(point, () -> Bytes.EMPTY);
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.services.recovery;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
 import io.quorate.replica.TailReplay;
 import io.quorate.services.etcd.GroupServices;
 import io.quorate.store.KvStore;
@@ -32,7 +33,9 @@ final class LastState {
   /// @param gone runs if the group has stopped on this node
   /// @param then takes the state, which lasts until [#close]. It is omitted after that call
   void open(String directory, Runnable gone, Consumer<KvStore> then) {
-    readTail(survivor.group().replica().applied() + 1, gone, () -> replay(directory, then));
+    var replica = survivor.group().replica();
+    var era = replica.eraOfNextEntry();
+    readTail(replica.applied() + 1, gone, () -> replay(directory, era, then));
   }
 
   private void readTail(long from, Runnable gone, Runnable then) {
@@ -57,7 +60,7 @@ final class LastState {
             });
   }
 
-  private void replay(String directory, Consumer<KvStore> then) {
+  private void replay(String directory, Era era, Consumer<KvStore> then) {
     var entries = TailReplay.upTo(tail, LastState::decidesForOthers);
     if (!TailReplay.hasCommands(entries)) {
       then.accept(survivor.store());
@@ -68,7 +71,7 @@ final class LastState {
         .copy(
             directory,
             () -> isClosed,
-            made -> TailReplay.run(made, entries, () -> onReplayed(made, then)));
+            made -> new TailReplay(made).run(entries, era, () -> onReplayed(made, then)));
   }
 
   private void onReplayed(KvStore made, Consumer<KvStore> then) {
