@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.server.Version;
+import io.quorate.server.config.Version;
 import picocli.CommandLine;
 
 /// The output of `--version`.

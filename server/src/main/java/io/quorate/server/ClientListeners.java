@@ -6,6 +6,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.Version;
 import io.quorate.server.gateway.Gateway;
 import io.quorate.server.http.BrowserRules;
 import io.quorate.server.http.Health;

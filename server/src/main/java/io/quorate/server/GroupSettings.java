@@ -3,10 +3,11 @@ package io.quorate.server;
 import io.quorate.server.config.AutoCompaction;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
+import io.quorate.server.config.Version;
+import io.quorate.services.ServedGroups;
 import io.quorate.services.etcd.EtcdServices;
-import io.quorate.services.groups.ServedGroups;
 import io.quorate.services.placement.PlacerTask;
-import io.quorate.store.command.Retention;
+import io.quorate.store.directory.Retention;
 
 /// Translates the flags of a server into the settings of its groups.
 final class GroupSettings {

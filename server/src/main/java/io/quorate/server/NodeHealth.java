@@ -6,7 +6,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Node;
 import io.quorate.server.http.Health;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.store.command.Alarm;
+import io.quorate.store.mvcc.Alarm;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

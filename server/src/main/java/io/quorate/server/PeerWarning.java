@@ -3,7 +3,7 @@ package io.quorate.server;
 import io.netty.channel.EventLoop;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.ServedGroups;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

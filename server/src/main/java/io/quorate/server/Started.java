@@ -1,7 +1,7 @@
 package io.quorate.server;
 
+import io.quorate.services.ServedGroups;
 import io.quorate.services.etcd.EtcdServices;
-import io.quorate.services.groups.ServedGroups;
 import io.quorate.services.rpc.RpcMethods;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

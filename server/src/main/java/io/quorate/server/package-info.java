@@ -15,8 +15,8 @@
 /// connection. An exception in an input handler ends the node, as an exception in a turn does,
 /// because the state is unknown then. HTTP pages only read, so a failed page returns status 500.
 ///
-/// [Membership] stores the cluster's members in the file `members`, so that a restart needs none of
-/// the `--initial-…` flags.
+/// [io.quorate.server.config.Membership] stores the cluster's members in the file `members`, so
+/// that a restart needs none of the `--initial-…` flags.
 @NullMarked
 package io.quorate.server;
 

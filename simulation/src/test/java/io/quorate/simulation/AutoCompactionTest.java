@@ -7,12 +7,13 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
+import io.quorate.node.GroupTasks;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
-import io.quorate.store.command.Retention;
+import io.quorate.store.directory.Retention;
 import org.junit.jupiter.api.Test;
 
 /// etcd-F13.
@@ -34,7 +35,8 @@ class AutoCompactionTest {
     for (var host : world.hosts()) {
       host.onLoop(() -> {
         var node = Scenario.nodeOf(host);
-        new AutoCompactor(node, node.group(), scenario.store(host)).retain(retention);
+        new AutoCompactor(new GroupTasks(node, node.group()), node.group(), scenario.store(host))
+            .retain(retention);
       });
     }
     world.run(SECOND / 2);

@@ -64,7 +64,7 @@ class FitnessTest {
   void idleDiskThatHasRecoveredNoLongerCountsAsSlow() {
     var scenario = ChangeScenario.of(3, Raft.PROTOCOL);
     var world = scenario.world;
-    var states = Scenario.nodeOf(world.host(0)).diskStates();
+    var states = Scenario.nodeOf(scenario.site(1).host).diskStates();
     world.run(5 * SECOND);
     scenario.calls.put(scenario.site(1), "default", "k", "");
     world.run(30 * MILLISECOND);

@@ -4,7 +4,7 @@ import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.raft.Raft;
-import io.quorate.services.upkeep.GroupTasks;
+import io.quorate.node.GroupTasks;
 import io.quorate.simulation.world.World;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -20,6 +20,7 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.machine.Copy;
 import io.quorate.client.core.machine.Reply;
 import io.quorate.client.core.recipes.Keys;
+import io.quorate.node.GroupTasks;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.machines.Digest;
@@ -27,7 +28,7 @@ import io.quorate.simulation.workloads.SimulatedClient;
 import io.quorate.simulation.workloads.SimulatedThread;
 import io.quorate.simulation.world.Draw;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Retention;
+import io.quorate.store.directory.Retention;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -138,7 +139,9 @@ class MachineTest extends ClientScenario {
       var group = node.groups().getLast();
       var retention = new Retention.Time(SECOND);
       host.onLoop(() ->
-          new AutoCompactor(node, group, scenario.store(host, group.number())).retain(retention));
+          new AutoCompactor(
+                  new GroupTasks(node, group), group, scenario.store(host, group.number()))
+              .retain(retention));
     }
     run(5 * SECOND);
 

@@ -13,7 +13,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -18,7 +18,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
-import io.quorate.store.commit.Footprint;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;

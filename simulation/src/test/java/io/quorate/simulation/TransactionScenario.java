@@ -39,10 +39,10 @@ import io.quorate.simulation.world.World;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.commit.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.Participant;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -231,7 +231,7 @@ abstract class TransactionScenario {
     var reads =
         part.getReadsList().stream()
             .map(each ->
-                new io.quorate.store.commit.SeenRange(
+                new io.quorate.store.request.SeenRange(
                     Bytes.of(each.getKey().toByteArray()),
                     Bytes.of(each.getRangeEnd().toByteArray()),
                     each.getCount(),

@@ -1,6 +1,6 @@
 package io.quorate.system;
 
-import io.quorate.server.Version;
+import io.quorate.server.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.client.Placement;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import io.quorate.client.GroupRestore;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.SnapshotFile;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.snapshot.PartWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -159,7 +159,7 @@ public final class Node<R> implements Scheduler {
   private final Checkpoints<R> checkpoints = new Checkpoints<>(this);
   private final List<Consumer<End>> endListeners = new ArrayList<>();
   private final List<Consumer<Service>> serviceListeners = new ArrayList<>();
-  private final PeerCalls calls = new PeerCalls(this, new ForCalls());
+  private final PeerCalls calls = new PeerCalls(new ForCalls());
   private final FailureDetector detector;
   private final Peers peers;
   private final Enrolment enrolment;
@@ -445,6 +445,16 @@ public final class Node<R> implements Scheduler {
   }
 
   private final class ForCalls implements PeerCalls.Links {
+    @Override
+    public Self.Timing timing() {
+      return Node.this.timing();
+    }
+
+    @Override
+    public void after(long delayNanos, Runnable action) {
+      Node.this.after(delayNanos, action);
+    }
+
     @Override
     public long incarnation() {
       return peerDisks.incarnation();

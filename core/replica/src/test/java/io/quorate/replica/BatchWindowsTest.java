@@ -6,6 +6,9 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -173,5 +176,22 @@ class BatchWindowsTest {
             () -> BatchWindows.CODEC.decode(out.toBytes()))
         .isInstanceOf(MalformedException.class)
         .hasMessage("a batch number above 2^63");
+  }
+
+  @Test
+  void batchOfARemovedReplicaHasNoSecondEffect() {
+    var stays = new ReplicaId(1, 1);
+    var leaves = new ReplicaId(2, 1);
+    var before = Era.first("raft", List.of(stays, leaves));
+    var after = Era.first("raft", List.of(stays));
+    var entry = new Entry(1, 1, new Payload.Batch(new BatchId(leaves, 1, 1), Bytes.EMPTY));
+    var applied = new BatchWindows();
+    assertThat(applied.effectOf(entry, before)).isEqualTo(entry.payload());
+
+    applied.onApplied(entry, applied.effectOf(entry, before));
+    assertThat(applied.effectOf(entry, before)).isNull();
+    applied.onApplied(new Entry(2, 1, new Payload.StopSign(after)), null);
+
+    assertThat(applied.effectOf(entry, after)).isNull();
   }
 }

@@ -2,8 +2,8 @@ package io.quorate.store;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.api.errors.WriteLimits;
-import io.quorate.store.command.Alarm;
 import io.quorate.store.memtable.Memtable;
+import io.quorate.store.mvcc.Alarm;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.QuotaCost;
 import io.quorate.store.request.Request;

@@ -2,12 +2,12 @@ package io.quorate.store;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.base.FeatureLevel;
-import io.quorate.store.auth.Policy;
+import io.quorate.store.apply.Directory;
 import io.quorate.store.command.GroupDeletion;
-import io.quorate.store.command.GroupEntry;
-import io.quorate.store.command.GroupSetup;
-import io.quorate.store.command.RestoreStep;
-import io.quorate.store.directory.Directory;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.GroupSetup;
+import io.quorate.store.directory.RestoreStep;
+import io.quorate.store.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the commands that change the directory of groups and the users together. A method

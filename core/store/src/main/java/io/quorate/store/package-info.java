@@ -4,7 +4,9 @@
 /// | package | content |
 /// | --- | --- |
 /// | `request`, `command` | the requests of the etcd API, and the commands that replicas apply |
-/// | `apply` | prepares commands, so that the loop never waits for storage |
+/// | `directory`, `auth` | the records of nodes and groups, and of users and their rights |
+/// | `policy` | the stored users and roles, and the checks of a command |
+/// | `apply` | prepares commands, so that the loop never waits for storage; changes the directory |
 /// | `txn` | applies puts, deletes and transactions of etcd's API |
 /// | `commit` | transactions across groups: locks, prepared writes and decisions |
 /// | `memtable`, `cache` | applied writes that are not in the engine yet; live versions and values on the heap |

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
+import io.quorate.store.directory.NodeEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,8 +8,8 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.InvariantException;
 import io.quorate.base.WireWriter;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
+import io.quorate.store.directory.NodeEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -31,6 +31,7 @@ public record ServerConfig(
     Gateway gateway,
     Monitoring monitoring,
     List<String> warnings) {
+  public static final String WARM_UP_DIRECTORY = "warm-up";
 
   /// The settings for the calls of clients.
   ///
@@ -240,5 +241,10 @@ public record ServerConfig(
       }
     }
     return List.copyOf(directories);
+  }
+
+  /// Holds the data of the nodes that warm up the JVM.
+  public Path warmUpDir() {
+    return dataDir().resolve(WARM_UP_DIRECTORY);
   }
 }

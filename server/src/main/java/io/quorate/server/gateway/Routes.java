@@ -1,6 +1,6 @@
 package io.quorate.server.gateway;
 
-import io.quorate.services.groups.ClientApi;
+import io.quorate.services.ClientApi;
 import java.util.List;
 import java.util.stream.Stream;
 

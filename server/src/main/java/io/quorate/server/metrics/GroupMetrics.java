@@ -1,7 +1,7 @@
 package io.quorate.server.metrics;
 
-import io.quorate.services.etcd.GroupServices;
-import io.quorate.services.groups.ServedGroups;
+import io.quorate.services.ServedGroups;
+import io.quorate.services.groups.GroupServices;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;

@@ -1,9 +1,9 @@
 package io.quorate.server.metrics;
 
 import io.quorate.node.Node;
+import io.quorate.services.ServedGroups;
 import io.quorate.services.commit.TransactionLatencies;
 import io.quorate.services.etcd.ReadLatencies;
-import io.quorate.services.groups.ServedGroups;
 import io.quorate.store.KvStore;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,13 +1,13 @@
 package io.quorate.server.metrics;
 
+import io.quorate.services.ServedGroups;
 import io.quorate.services.groups.GroupKeeper;
-import io.quorate.services.groups.ServedGroups;
 import io.quorate.services.lease.LeaseCounters;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.placement.Reason;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Alarm;
+import io.quorate.store.mvcc.Alarm;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongBiFunction;

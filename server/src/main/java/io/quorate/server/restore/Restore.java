@@ -7,14 +7,13 @@ import io.quorate.journal.DiskException;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
 import io.quorate.node.peers.Members;
-import io.quorate.server.Membership;
+import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.DirectoryLock;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.Trees;
-import io.quorate.server.warmup.WarmUp;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
 import java.io.IOException;
@@ -51,7 +50,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
 
   /// Entries that a directory without data may contain.
   private static final Set<String> REMAINS =
-      Set.of(DirectoryLock.FILE, WarmUp.DIRECTORY, BUILDING, "lost+found");
+      Set.of(DirectoryLock.FILE, ServerConfig.WARM_UP_DIRECTORY, BUILDING, "lost+found");
 
   /// @return what the new cluster contains, by the name of the group, with `default` first. The
   ///   revisions include the removal of the sessions
@@ -109,7 +108,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       var building = place.resolve(BUILDING);
       boolean whole = false;
       try {
-        WarmUp.deleteRemains(config);
+        Trees.delete(config.warmUpDir()); // of a warm-up that was killed
         Trees.delete(building); // left by a restore that was killed: this process has the lock
         var restored = filling.fill(building);
         moveUp(building, place);

@@ -28,8 +28,6 @@ import java.util.stream.Stream;
 /// the code of leaders and of followers is warm. Their data are in a subdirectory of the data
 /// directory, which is deleted afterwards.
 public final class WarmUp {
-  /// The subdirectory of the data directory.
-  public static final String DIRECTORY = "warm-up";
 
   private static final int NODES = 2;
   private static final int PORTS_TO_TRY = 100;
@@ -45,7 +43,7 @@ public final class WarmUp {
   private final List<Server> servers = new ArrayList<>();
 
   private WarmUp(ServerConfig config, long end) {
-    this.directory = config.dataDir().resolve(DIRECTORY);
+    this.directory = config.warmUpDir();
     this.config = config;
     this.end = end;
   }
@@ -139,7 +137,8 @@ public final class WarmUp {
             .mapToObj(i -> new LocalMember("warm" + i, "127.0.0.1", clients.get(i), peers.get(i)))
             .toList();
     var member = members.get(node);
-    var flags = member.flags(members, DIRECTORY, directory.resolve(member.name()));
+    var flags =
+        member.flags(members, ServerConfig.WARM_UP_DIRECTORY, directory.resolve(member.name()));
     flags.add("--protocol=" + config.consensus().firstEra().protocol());
     flags.addAll(
         List.of("--heartbeat-interval=20", "--election-timeout=100", "--segment-bytes=8388608"));
@@ -163,12 +162,5 @@ public final class WarmUp {
     } finally {
       Trees.delete(directory);
     }
-  }
-
-  /// Removes the data of a warm-up that was killed.
-  ///
-  /// @param config of a node that has not started
-  public static void deleteRemains(ServerConfig config) throws IOException {
-    Trees.delete(config.dataDir().resolve(DIRECTORY));
   }
 }

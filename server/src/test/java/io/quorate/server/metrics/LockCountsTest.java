@@ -12,7 +12,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
-import io.quorate.store.command.Lessorship;
+import io.quorate.store.mvcc.Lessorship;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -77,8 +77,8 @@ final class EntryWords {
 
   private String of(Command command, Predicate<String> isEarlier) {
     return switch (command.action()) {
-      case Request.Put put -> pair(put.key(), put.value());
-      case Request.Txn txn -> of(txn);
+      case Action.Write(Request.Put put) -> pair(put.key(), put.value());
+      case Action.Write(Request.Txn txn) -> of(txn);
       case Action.Grant(var grant) -> "lease %s s".formatted(grant.ttlSeconds());
       case LeaseExpiry _ -> "lease expires";
       case TransactionCommands.Prepare prepare -> {

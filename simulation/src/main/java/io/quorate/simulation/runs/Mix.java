@@ -13,7 +13,7 @@ import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.quorate.replica.Worker;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;

@@ -11,7 +11,7 @@ import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.EndRestoreRequest;
 import io.quorate.api.quorate.RestoreResponse;
 import io.quorate.base.Bytes;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.snapshot.PartWriter;
 import io.quorate.store.snapshot.SnapshotFormat;

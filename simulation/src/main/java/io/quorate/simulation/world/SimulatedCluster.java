@@ -16,7 +16,7 @@ import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.era.ClusterWatch;
 import io.quorate.simulation.watch.ViolationException;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

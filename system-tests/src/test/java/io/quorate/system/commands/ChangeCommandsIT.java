@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorate.server.Version;
+import io.quorate.server.config.Version;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.util.ArrayList;

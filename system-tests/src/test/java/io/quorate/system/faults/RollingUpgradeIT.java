@@ -3,7 +3,7 @@ package io.quorate.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
-import io.quorate.server.Version;
+import io.quorate.server.config.Version;
 import io.quorate.system.Built;
 import io.quorate.system.ByteCounter;
 import io.quorate.system.Cluster;

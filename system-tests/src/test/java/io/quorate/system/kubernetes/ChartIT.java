@@ -2,7 +2,7 @@ package io.quorate.system.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.Version;
+import io.quorate.server.config.Version;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.PrivateNetwork;

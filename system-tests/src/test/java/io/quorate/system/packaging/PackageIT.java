@@ -2,7 +2,7 @@ package io.quorate.system.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.Version;
+import io.quorate.server.config.Version;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;

@@ -2,8 +2,10 @@ package io.quorate.system.sources;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -133,6 +135,26 @@ class ArchitectureTest {
                   type -> !moduleOf(type).isEmpty() && !above.contains(moduleOf(type))))
           .check(classesOf(module));
     }
+  }
+
+  @Test
+  void packagesOfAModuleFormNoCircle() {
+    for (var module : MODULES) {
+      slices()
+          .matching("io.quorate.(**)")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(
+              DescribedPredicate.alwaysTrue(),
+              describe(
+                  "are implemented outside of the client", ArchitectureTest::isPortOfTheClient))
+          .check(classesOf(module));
+    }
+  }
+
+  /// These released interfaces stand beside the types that use the client's inner packages.
+  private static boolean isPortOfTheClient(JavaClass type) {
+    return isForMachines(type) || type.getName().startsWith("io.quorate.client.InProcessPort");
   }
 
   @Test

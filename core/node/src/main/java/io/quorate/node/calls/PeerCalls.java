@@ -1,6 +1,6 @@
 package io.quorate.node.calls;
 
-import io.quorate.node.Scheduler;
+import io.quorate.consensus.Self;
 import io.quorate.node.calls.Segment.ConnectionId;
 import java.util.ArrayList;
 import java.util.Map;
@@ -19,6 +19,11 @@ public final class PeerCalls {
 
   /// What the calls need from their node.
   public interface Links {
+    Self.Timing timing();
+
+    /// Runs an action on the loop after a delay.
+    void after(long delayNanos, Runnable action);
+
     /// Rises with each start of this node.
     long incarnation();
 
@@ -29,7 +34,6 @@ public final class PeerCalls {
     void send(long node, Segment segment);
   }
 
-  private final Scheduler node;
   private final Links links;
 
   /// The connections that this node has opened, by the called node.
@@ -42,8 +46,7 @@ public final class PeerCalls {
   private long opened;
   private boolean isTickPlanned;
 
-  public PeerCalls(Scheduler node, Links links) {
-    this.node = node;
+  public PeerCalls(Links links) {
     this.links = links;
   }
 
@@ -116,14 +119,14 @@ public final class PeerCalls {
   private void planTick() {
     if (!isTickPlanned) {
       isTickPlanned = true;
-      node.after(node.timing().heartbeatNanos(), this::tick);
+      links.after(links.timing().heartbeatNanos(), this::tick);
     }
   }
 
   /// Silence is counted in ticks, so a node that was paused does not blame the others.
   private void tick() {
     isTickPlanned = false;
-    var timing = node.timing();
+    var timing = links.timing();
     long patience = PATIENCE_TIMEOUTS * timing.electionNanos() / timing.heartbeatNanos();
     var all = new ArrayList<>(outgoing.values());
     all.addAll(incoming.values());

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Self;
-import io.quorate.node.Scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +56,7 @@ class PeerCallsTest {
     }
   }
 
-  private final class Peer implements Scheduler, PeerCalls.Links {
+  private final class Peer implements PeerCalls.Links {
     final long id;
     final List<Inbox> inboxes = new ArrayList<>();
     final List<Call> accepted = new ArrayList<>();
@@ -70,7 +69,7 @@ class PeerCallsTest {
 
     PeerCalls start() {
       incarnation++;
-      calls = new PeerCalls(this, this);
+      calls = new PeerCalls(this);
       calls.acceptWith(call -> {
         accepted.add(call);
         inboxes.add(new Inbox());
@@ -115,11 +114,6 @@ class PeerCallsTest {
     }
 
     @Override
-    public long now() {
-      return now;
-    }
-
-    @Override
     public Self.Timing timing() {
       return new Self.Timing(SECOND / 10, SECOND);
     }
@@ -135,9 +129,6 @@ class PeerCallsTest {
             }
           });
     }
-
-    @Override
-    public void log(String line) {}
   }
 
   private void at(long time, Runnable action) {

@@ -23,20 +23,20 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Node;
-import io.quorate.services.etcd.ServedGroup;
-import io.quorate.services.groups.GroupRouting;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.auth.Permission;
-import io.quorate.store.auth.Policy;
-import io.quorate.store.auth.PolicyChange;
 import io.quorate.store.auth.Role;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.command.PolicyChange;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.policy.Policy;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -174,7 +174,7 @@ final class AuthService {
     if (entry != null || name.equals(GroupEntry.DEFAULT)) {
       then.accept(call, entry == null ? Node.DEFAULT_GROUP : entry.number());
     } else {
-      call.reply.fail(GroupRouting.unknown(name));
+      call.reply.fail(RpcError.unknownGroup(name));
     }
   }
 

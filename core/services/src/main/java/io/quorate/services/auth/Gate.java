@@ -2,7 +2,7 @@ package io.quorate.services.auth;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
-import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.MethodTable;

@@ -4,14 +4,14 @@ import io.quorate.api.AuthGrpc;
 import io.quorate.api.AuthenticateRequest;
 import io.quorate.api.AuthenticateResponse;
 import io.quorate.api.errors.Failure;
-import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.auth.Policy;
 import io.quorate.store.auth.User;
+import io.quorate.store.policy.Policy;
 
 /// etcd's `Authenticate`: checks a password, and answers with a token (etcd-A16).
 final class LoginService {

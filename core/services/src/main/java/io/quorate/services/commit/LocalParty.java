@@ -6,18 +6,19 @@ import io.quorate.base.FeatureLevel;
 import io.quorate.base.WireWriter;
 import io.quorate.node.Callback;
 import io.quorate.services.contention.Hold;
-import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.Command;
-import io.quorate.store.commit.Footprint;
-import io.quorate.store.commit.SeenRange;
-import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.commit.TransactionRecord.Prepared;
-import io.quorate.store.commit.TransactionRecord.Reserved;
+import io.quorate.store.mvcc.TransactionRecord.Prepared;
+import io.quorate.store.mvcc.TransactionRecord.Reserved;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.request.SeenRange;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -157,7 +158,7 @@ record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements P
           group.store().transactions().holding(each.id()) instanceof Prepared held
               && held.position() == each.position();
       if (isHeld && each.isOverdue()) {
-        TransactionEnd.finish(this, each.id(), each.position(), TransactionEnd.UNOBSERVED);
+        TransactionEnd.finish(this, each.id(), each.position(), Callback.ignored());
       }
       answers.bool(isHeld);
     }

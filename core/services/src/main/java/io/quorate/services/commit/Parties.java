@@ -3,29 +3,22 @@ package io.quorate.services.commit;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.base.MalformedException;
-import io.quorate.base.WireReader;
-import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.groups.Whereabouts;
+import io.quorate.services.peers.NodeApi;
+import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
-import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.request.Outcome;
-import io.quorate.store.request.TransactionId;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reaches any group for the steps of transactions, and takes the steps that other nodes send.
 public final class Parties {
-  // Methods that only nodes can call. Their requests begin with the number of the group.
-  static final String STEP = "node/Step";
-  static final String INSPECT = "node/Inspect";
-
   private final GroupKeeper groups;
   private final Forwarder forwarder;
 
@@ -72,47 +65,37 @@ public final class Parties {
 
   /// Adds the methods for other nodes.
   public void addTo(RpcMethods forNodes) {
-    forNodes.unary().put(STEP, (_, request, reply) -> serve(request, reply, Parties::take));
-    forNodes.unary().put(INSPECT, (_, request, reply) -> serve(request, reply, Parties::inspect));
+    NodeApi.STEP.offer(
+        forNodes,
+        (request, reply, then) ->
+            serve(
+                request.group(),
+                reply,
+                party -> take(party, request.step(), ServedGroup.replyTo(reply, then))));
+    NodeApi.INSPECT.offer(
+        forNodes,
+        (request, reply, then) ->
+            serve(
+                request.group(),
+                reply,
+                party -> party.inspect(request.id(), request.part(), reply, then)));
   }
 
-  private interface Handler {
-    void handle(LocalParty party, WireReader request, Rpc.Reply reply) throws MalformedException;
-  }
-
-  private void serve(Bytes request, Rpc.Reply reply, Handler handler) {
-    try {
-      var in = new WireReader(request);
-      var here = groups.numbered(in.u32());
-      if (here == null) {
-        reply.fail(CallFailure.NO_REPLICA);
-      } else {
-        handler.handle(new LocalParty(here, reply::isCancelled), in, reply);
-      }
-    } catch (MalformedException e) {
-      reply.fail(Failure.MALFORMED_REQUEST);
+  private void serve(int number, Rpc.Reply reply, Consumer<LocalParty> then) {
+    var here = groups.numbered(number);
+    if (here == null) {
+      reply.fail(Failure.NO_REPLICA);
+    } else {
+      then.accept(new LocalParty(here, reply::isCancelled));
     }
   }
 
   /// The command may carry the rights of a user, and a new group may not support them yet.
-  private static void take(LocalParty party, WireReader request, Rpc.Reply reply)
-      throws MalformedException {
-    var step = Step.CODEC.read(request);
-    var call =
-        ServedGroup.replyTo(reply, outcome -> reply.complete(OutcomeCodec.CODEC.encode(outcome)));
+  private static void take(LocalParty party, Step step, Callback<Outcome> call) {
     party
         .group()
         .served()
         .whenSupported(
             FeatureLevel.USERS, Failure.NO_USERS_YET, call, () -> party.take(step, call));
-  }
-
-  private static void inspect(LocalParty party, WireReader request, Rpc.Reply reply)
-      throws MalformedException {
-    party.inspect(
-        TransactionId.CODEC.read(request),
-        TransactionPart.CODEC.read(request),
-        reply,
-        holds -> reply.complete(Bytes.utf8(holds.name())));
   }
 }

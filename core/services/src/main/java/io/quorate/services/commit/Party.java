@@ -2,13 +2,14 @@ package io.quorate.services.commit;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
+import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.store.command.Command;
-import io.quorate.store.commit.Footprint;
-import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.function.Consumer;
 
 /// A group in a transaction, with or without a replica on this node.
@@ -27,6 +28,6 @@ sealed interface Party permits LocalParty, RemoteParty {
   /// Continues if the group has room for a part. Otherwise the call fails.
   void inspect(TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then);
 
-  /// See [io.quorate.services.etcd.ServedGroup#authorize].
+  /// See [io.quorate.services.groups.ServedGroup#authorize].
   void authorize(Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then);
 }

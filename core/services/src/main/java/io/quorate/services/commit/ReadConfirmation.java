@@ -5,6 +5,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Result;
 import io.quorate.services.commit.TransactionCommit.Share;
+import io.quorate.services.peers.Step;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;

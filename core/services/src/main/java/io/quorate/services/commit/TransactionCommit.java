@@ -7,18 +7,19 @@ import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
 import io.quorate.services.contention.Hold;
-import io.quorate.services.etcd.GroupServices;
-import io.quorate.services.etcd.SessionService;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.SessionService;
+import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Prepare;
-import io.quorate.store.commit.Footprint;
-import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.commit.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -202,12 +203,12 @@ final class TransactionCommit {
       return;
     }
     if (coordinator.store().transactions().holding(id) != null) {
-      TransactionEnd.finish(shares.getFirst().group, id, 0, TransactionEnd.UNOBSERVED);
+      TransactionEnd.finish(shares.getFirst().group, id, 0, Callback.ignored());
     }
     if (outcome instanceof Outcome.Settled(Outcome.Done(long revision, _), _)) {
       commit(revision);
     } else {
-      participants.forEach(each -> follow(each, TransactionEnd.UNOBSERVED));
+      participants.forEach(each -> follow(each, Callback.ignored()));
 
       answerAborted(outcome);
     }

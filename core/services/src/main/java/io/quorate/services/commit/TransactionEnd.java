@@ -3,7 +3,8 @@ package io.quorate.services.commit;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
-import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.Caller;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Finish;
@@ -46,7 +47,4 @@ public final class TransactionEnd {
     var request = Finish.CODEC.encode(new Finish(id, position));
     participant.take(new Step.Propose(Command.of(Command.Type.TXN_FINISH, request).encode()), call);
   }
-
-  /// For a step that is repeated later if it fails.
-  public static final Callback<Outcome> UNOBSERVED = Callback.of(_ -> {}, _ -> {});
 }

@@ -2,14 +2,15 @@ package io.quorate.services.commit;
 
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
-import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.groups.GroupKeeper;
-import io.quorate.services.upkeep.GroupTasks;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.peers.Step;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands;
-import io.quorate.store.commit.TransactionRecord.Committed;
-import io.quorate.store.commit.TransactionRecord.Holding;
+import io.quorate.store.mvcc.TransactionRecord.Committed;
+import io.quorate.store.mvcc.TransactionRecord.Holding;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.TransactionId;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ public final class TransactionResolver {
   }
 
   private void finish(TransactionId id, long position) {
-    TransactionEnd.finish(new LocalParty(own), id, position, TransactionEnd.UNOBSERVED);
+    TransactionEnd.finish(new LocalParty(own), id, position, Callback.ignored());
   }
 
   // Decisions
@@ -178,8 +179,7 @@ public final class TransactionResolver {
     if (!followed.isEmpty()) {
       var request = TransactionCommands.FORGET_CODEC.encode(followed);
       own.group()
-          .propose(
-              Command.of(Command.Type.TXN_FORGET, request).encode(), TransactionEnd.UNOBSERVED);
+          .propose(Command.of(Command.Type.TXN_FORGET, request).encode(), Callback.ignored());
     }
   }
 }

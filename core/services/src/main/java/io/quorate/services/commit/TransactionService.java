@@ -19,10 +19,10 @@ import io.quorate.node.Countdown;
 import io.quorate.services.commit.TransactionCommit.Share;
 import io.quorate.services.contention.Hold;
 import io.quorate.services.etcd.EtcdServices;
-import io.quorate.services.etcd.GroupServices;
-import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.groups.GroupKeeper;
-import io.quorate.services.groups.GroupRouting;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.peers.Step;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.MethodTable;
@@ -32,12 +32,12 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.SessionId;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Reserve;
-import io.quorate.store.commit.Footprint;
-import io.quorate.store.commit.SeenRange;
-import io.quorate.store.commit.TransactionPart;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.request.SeenRange;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import io.quorate.store.request.Validation;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,7 +181,7 @@ public final class TransactionService {
         group -> {
           if (group == null) {
             // Another code than for the session, which this call has reached.
-            reply.fail(Code.FAILED_PRECONDITION, GroupRouting.unknown(name).text());
+            reply.fail(Code.FAILED_PRECONDITION, RpcError.unknownGroup(name).text());
           } else {
             then.run();
           }

@@ -6,7 +6,7 @@ import io.quorate.node.Scheduler;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
-import io.quorate.store.commit.Footprint;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

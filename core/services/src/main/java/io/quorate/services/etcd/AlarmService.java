@@ -2,14 +2,15 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.MaintenanceGrpc;
 import io.quorate.base.Bytes;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
+import io.quorate.store.mvcc.Alarm;
 import io.quorate.store.request.Request.ChangeAlarm;
 import java.util.List;
 

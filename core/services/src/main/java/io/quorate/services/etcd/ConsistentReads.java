@@ -2,6 +2,7 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Code;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import io.quorate.api.quorate.PeerStatus;
 import io.quorate.api.quorate.ReplicaStatus;
 import io.quorate.base.Bytes;
 import io.quorate.node.Fitness;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;

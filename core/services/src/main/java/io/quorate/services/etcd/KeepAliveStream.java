@@ -8,6 +8,8 @@ import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.LeaseState;
+import io.quorate.services.groups.LeaderlessStreams;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.lease.Lessor;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;

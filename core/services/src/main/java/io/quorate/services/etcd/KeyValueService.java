@@ -5,6 +5,8 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.services.groups.Quota;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.MethodTable;

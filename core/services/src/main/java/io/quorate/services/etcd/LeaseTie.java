@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.TieLeaseRequest;
 import io.quorate.base.Bytes;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.StreamRpc;
 import java.util.function.LongConsumer;
 

@@ -9,6 +9,8 @@ import io.quorate.api.StatusResponse;
 import io.quorate.api.errors.Code;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.services.groups.Quota;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Reader;

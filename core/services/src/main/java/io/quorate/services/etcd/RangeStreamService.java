@@ -6,6 +6,8 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
+import io.quorate.services.groups.LeaderlessStreams;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.MethodTable;

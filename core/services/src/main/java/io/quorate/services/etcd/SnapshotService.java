@@ -4,6 +4,8 @@ import io.quorate.api.MaintenanceGrpc;
 import io.quorate.api.SnapshotResponse;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.services.groups.LeaderlessStreams;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.MethodTable;

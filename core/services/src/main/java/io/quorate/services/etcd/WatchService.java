@@ -2,6 +2,8 @@ package io.quorate.services.etcd;
 
 import io.quorate.api.WatchGrpc;
 import io.quorate.api.WatchRequest;
+import io.quorate.services.groups.LeaderlessStreams;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.Demand;
@@ -13,7 +15,7 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.watch.WatchHub;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

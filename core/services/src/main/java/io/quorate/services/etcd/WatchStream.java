@@ -6,6 +6,7 @@ import io.quorate.api.WatchCreateRequest.FilterType;
 import io.quorate.api.WatchRequest;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.Shares;

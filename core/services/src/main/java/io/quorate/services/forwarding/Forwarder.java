@@ -28,7 +28,6 @@ public final class Forwarder {
 
   public Forwarder(Node<?> node, Unread unread, Replicas replicas, ReplicaHints hints) {
     this(node, unread, hints, replicas::votersOf);
-    node.onService(_ -> endStreamsIfOut());
   }
 
   private Forwarder(
@@ -39,12 +38,9 @@ public final class Forwarder {
     this.votersOf = votersOf;
   }
 
-  /// Like the streams of its own replicas, so that their clients continue at another node.
-  private void endStreamsIfOut() {
-    var why = node.outOfService();
-    if (why != null) {
-      List.copyOf(streams).forEach(stream -> stream.end(RpcError.outOfService(why)));
-    }
+  /// Ends the streams that are open now.
+  public void endStreams(RpcError why) {
+    List.copyOf(streams).forEach(stream -> stream.end(why));
   }
 
   /// A forwarder that sends each call to one node, whether it votes or not.

@@ -9,14 +9,13 @@ import io.quorate.node.Fitness;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.KnownGroups;
-import io.quorate.services.etcd.GroupServices;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.GroupDirectory;
-import io.quorate.store.command.GroupEntry;
-import io.quorate.store.command.GroupLimits;
 import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.GroupDirectory;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.GroupLimits;
 import io.quorate.store.request.Outcome;
 import java.util.Collection;
 import java.util.Collections;
@@ -79,7 +78,7 @@ public final class GroupKeeper {
   private final Map<Integer, Runnable> limitListeners = new TreeMap<>();
 
   /// @param onLoading takes each replica of a restored group when it is opened
-  GroupKeeper(
+  public GroupKeeper(
       Node<Outcome> node,
       GroupServices ofDefault,
       KvStores stores,
@@ -98,22 +97,13 @@ public final class GroupKeeper {
   /// on.
   ///
   /// @throws DamageException if the data of a group are damaged
-  void open() throws DamageException {
+  public void open() throws DamageException {
     // The groups of a restored cluster begin after `default`, which waits for the node's admission.
     if (node.group().replica().hasBegun()) {
       update();
       node.table().deleteRemains(directory.lastNumber());
     }
     node.group().onProgress(this::check);
-    node.onService(_ -> endStreamsIfOut());
-  }
-
-  /// Watches would fall silent, and leases would expire. Their clients continue at another node.
-  private void endStreamsIfOut() {
-    var why = node.outOfService();
-    if (why != null) {
-      served.values().forEach(each -> each.leaderless().endOpen(RpcError.outOfService(why)));
-    }
   }
 
   private void serve(GroupServices services) {
@@ -132,7 +122,7 @@ public final class GroupKeeper {
   }
 
   /// Passes on the limits of a group, now and after each change.
-  void followLimits(int number, Consumer<GroupLimits> listener) {
+  public void followLimits(int number, Consumer<GroupLimits> listener) {
     limitListeners.put(number, () -> listener.accept(directory.limitsOf(number)));
     listener.accept(directory.limitsOf(number));
   }
@@ -223,7 +213,7 @@ public final class GroupKeeper {
       } else {
         boolean isReplaced = directory.named(name) != null;
         gone.leaderless()
-            .endAll(isReplaced ? GroupRouting.replaced(name) : GroupRouting.unknown(name));
+            .endAll(isReplaced ? RpcError.replacedGroup(name) : RpcError.unknownGroup(name));
       }
     }
     node.table().retire(number);
@@ -326,7 +316,7 @@ public final class GroupKeeper {
   }
 
   /// False if no group that has a name is [Whereabouts.Elsewhere].
-  boolean mayLackSome() {
+  public boolean mayLackSome() {
     var seat = plan.seats().get(node.id());
     return !isComplete()
         || !unfit.isEmpty()
@@ -377,7 +367,7 @@ public final class GroupKeeper {
   }
 
   /// The number of the group that a caller means by a name; empty if this node knows none.
-  OptionalInt numberOf(String name, Caller caller) {
+  public OptionalInt numberOf(String name, Caller caller) {
     boolean isHome = GroupDirectory.meansHome(name, caller.home());
     return isHome ? OptionalInt.of(caller.home()) : numberOf(name);
   }
@@ -433,7 +423,7 @@ public final class GroupKeeper {
     return Collections.unmodifiableCollection(served.values());
   }
 
-  GroupServices ofDefault() {
+  public GroupServices ofDefault() {
     return ofDefault;
   }
 

@@ -73,7 +73,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   }
 
   /// Hands the store of a group over to its services.
-  KvStore take(int group) {
+  public KvStore take(int group) {
     var store = unserved(group);
     forget(group);
     return store;
@@ -85,7 +85,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   }
 
   /// The store of a group that has no services yet.
-  KvStore unserved(int group) {
+  public KvStore unserved(int group) {
     var store = unserved.get(group);
     if (store == null) {
       throw new IllegalStateException(

@@ -1,7 +1,5 @@
 package io.quorate.services.groups;
 
-import io.quorate.services.etcd.GroupServices;
-
 /// Where a group is served, as far as this node's directory knows.
 public sealed interface Whereabouts {
   /// This node has the replica, and no other node is known to serve it better.

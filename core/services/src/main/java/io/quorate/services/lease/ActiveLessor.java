@@ -14,7 +14,7 @@ import io.quorate.store.auth.Authority;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.LeaseTime;
-import io.quorate.store.command.Lessorship;
+import io.quorate.store.mvcc.Lessorship;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;

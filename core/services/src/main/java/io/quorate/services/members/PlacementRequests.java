@@ -5,7 +5,7 @@ import io.quorate.node.Node;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.KvStore;
-import io.quorate.store.directory.PlanChange;
+import io.quorate.store.command.PlanChange;
 import io.quorate.store.request.Outcome;
 import java.util.function.Consumer;
 

@@ -5,12 +5,13 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.NextRun;
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.KvStore;
+import io.quorate.store.command.PlanChange;
 import io.quorate.store.directory.GroupPlan;
 import io.quorate.store.directory.Placement;
-import io.quorate.store.directory.PlanChange;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class Steering {
   private final Node<Outcome> node;
   private final KvStore store;
   private final long deadAfterNanos;
-  private final NextRun nextLook;
+  private final GroupTasks.Timer nextLook;
 
   /// By the number of the group. They count as lost after an election timeout.
   private final Map<Integer, Proposal> stopSigns = new TreeMap<>();
@@ -63,13 +64,12 @@ final class Steering {
 
   private boolean isConfirming;
 
-  /// @param store that of the group `default`
   /// @param deadAfterNanos a node that has been down for this time counts as dead
-  Steering(Node<Outcome> node, KvStore store, long deadAfterNanos) {
+  Steering(ServedGroup ofDefault, long deadAfterNanos) {
     this.deadAfterNanos = deadAfterNanos;
-    this.node = node;
-    this.store = store;
-    this.nextLook = new NextRun(node, this::steer);
+    this.node = ofDefault.node();
+    this.store = ofDefault.store();
+    this.nextLook = ofDefault.tasks().timer(this::steer);
   }
 
   /// The plan or a leader has changed.

@@ -1,13 +1,14 @@
 package io.quorate.services.placement;
 
 import io.quorate.node.Callback;
-import io.quorate.node.NextRun;
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.command.PlanChange;
 import io.quorate.store.directory.ClusterPlan;
-import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
 import java.util.EnumMap;
@@ -34,7 +35,7 @@ public final class PlacerTask {
       ClusterPlan plan, GroupDirectory groups, Set<Long> down, Set<Long> dead) {}
 
   /// Asks all nodes how they are.
-  public interface Survey {
+  public interface NodeReports {
     /// @param then takes the reports of the nodes that are up
     void collect(Consumer<SortedMap<Long, NodeReport>> then);
   }
@@ -55,9 +56,9 @@ public final class PlacerTask {
   private final KvStore store;
   private final long deadAfterNanos;
   private final Consumer<String> info;
-  private final NextRun nextRun;
+  private final GroupTasks.Timer nextRun;
 
-  private final Survey survey;
+  private final NodeReports survey;
   private final Map<Reason.Kind, Long> begunMoves = new EnumMap<>(Reason.Kind.class);
 
   /// The reasons of the last decision; empty unless this node leads.
@@ -77,16 +78,15 @@ public final class PlacerTask {
   /// Whether a survey or a proposal is under way.
   private boolean isBusy;
 
-  /// @param store that of the group `default`
   /// @param info takes a log line for each move
   public PlacerTask(
-      Node<Outcome> node, KvStore store, Settings settings, Survey survey, Consumer<String> info) {
+      ServedGroup ofDefault, Settings settings, NodeReports survey, Consumer<String> info) {
     this.survey = survey;
-    this.node = node;
-    this.store = store;
+    this.node = ofDefault.node();
+    this.store = ofDefault.store();
     this.deadAfterNanos = settings.deadAfterNanos;
     this.info = info;
-    this.nextRun = new NextRun(node, this::run);
+    this.nextRun = ofDefault.tasks().timer(this::run);
     node.group()
         .onLeadership(_ -> {
           if (!node.group().isLeader()) {

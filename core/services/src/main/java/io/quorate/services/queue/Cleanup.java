@@ -5,7 +5,7 @@ import io.quorate.api.TxnRequest;
 import io.quorate.base.Bytes;
 import io.quorate.node.Callback;
 import io.quorate.node.Fitness;
-import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.Caller;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.store.command.Command;

@@ -14,7 +14,7 @@ import io.quorate.api.quorate.PlaceResponse;
 import io.quorate.api.quorate.QueueRange;
 import io.quorate.api.quorate.QueuesGrpc;
 import io.quorate.base.Bytes;
-import io.quorate.services.etcd.ServedGroup;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Demand;
 import io.quorate.services.rpc.KeyUses;

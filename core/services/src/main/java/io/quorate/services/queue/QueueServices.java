@@ -1,6 +1,6 @@
 package io.quorate.services.queue;
 
-import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.groups.GroupServices;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.watch.WatchHub;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.replica.TailReplay;
-import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.groups.GroupServices;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.TransactionCommands.Decide;

@@ -6,17 +6,17 @@ import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.commit.Parties;
-import io.quorate.services.etcd.ServedGroup;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.groups.GroupKeeper;
-import io.quorate.services.groups.GroupRouting;
+import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -78,7 +78,7 @@ public final class RecoveryService {
     var name = request.getName();
     var entry = served.store().groups().named(name);
     if (entry == null) {
-      reply.fail(GroupRouting.unknown(name));
+      reply.fail(RpcError.unknownGroup(name));
       return;
     }
     var survivors = census.survivors(entry.number());

@@ -2,9 +2,9 @@ package io.quorate.services.rpc;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.store.auth.Authority;
-import io.quorate.store.auth.Permit;
 import io.quorate.store.auth.User;
 import io.quorate.store.command.Command;
+import io.quorate.store.policy.Permit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

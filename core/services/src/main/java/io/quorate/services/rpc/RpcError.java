@@ -28,6 +28,20 @@ public record RpcError(Code code, String text, @Nullable Failure reason) {
     return new RpcError(why.code(), text, why);
   }
 
+  public static RpcError unknownGroup(String name) {
+    return of(
+        Failure.GROUP_NOT_FOUND,
+        "quorate: there is no group \"%s\": see quorate group list".formatted(name));
+  }
+
+  /// For the calls of a group whose name has passed to a new group.
+  public static RpcError replacedGroup(String name) {
+    return of(
+        Failure.GROUP_NOT_FOUND,
+        "quorate: the group \"%s\" was replaced, and has other revisions now: read it again"
+            .formatted(name));
+  }
+
   /// The error of a call without a result.
   public static RpcError of(CallFailure why) {
     return switch (why) {

@@ -3,10 +3,10 @@ package io.quorate.services.upkeep;
 import io.quorate.api.errors.Failure;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
-import io.quorate.node.Scheduler;
+import io.quorate.node.GroupTasks;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.Retention;
+import io.quorate.store.directory.Retention;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import java.util.ArrayDeque;
@@ -21,14 +21,11 @@ public final class AutoCompactor {
   /// Checks between two compactions. A failed compaction is retried at the next check.
   private static final int TICKS = 10;
 
-  private final Scheduler node;
+  private final GroupTasks.Timer nextCheck;
   private final Group<Outcome> group;
   private final KvStore store;
   private Retention retention = Retention.EVERYTHING;
   private long tick;
-
-  /// Counts the changes of the retention, so that the timer of an earlier one ends.
-  private long generation;
 
   /// The store's revision at each of the last ticks. The oldest one is as old as the retention
   /// time.
@@ -39,8 +36,8 @@ public final class AutoCompactor {
   private boolean underWay;
 
   /// It keeps all history until [#retain] is called.
-  public AutoCompactor(Scheduler node, Group<Outcome> group, KvStore store) {
-    this.node = node;
+  public AutoCompactor(GroupTasks tasks, Group<Outcome> group, KvStore store) {
+    this.nextCheck = tasks.timer(this::check);
     this.group = group;
     this.store = store;
   }
@@ -51,7 +48,7 @@ public final class AutoCompactor {
       return;
     }
     retention = next;
-    generation++;
+    nextCheck.cancel();
     revisions.clear();
     tick =
         switch (next) {
@@ -61,20 +58,8 @@ public final class AutoCompactor {
         };
     if (tick > 0) {
       noteRevision();
-      checkLater(generation);
+      nextCheck.planIn(tick);
     }
-  }
-
-  private void checkLater(long begun) {
-    node.after(
-        group,
-        tick,
-        () -> {
-          if (begun == generation) {
-            check();
-            checkLater(begun);
-          }
-        });
   }
 
   private void noteRevision() {
@@ -103,6 +88,7 @@ public final class AutoCompactor {
       compact(revision);
     }
     noteRevision();
+    nextCheck.planIn(tick);
   }
 
   private void compact(long revision) {

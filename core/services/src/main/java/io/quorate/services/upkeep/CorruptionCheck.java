@@ -2,13 +2,14 @@ package io.quorate.services.upkeep;
 
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Scheduler;
 import io.quorate.node.StateHash;
 import io.quorate.store.KvStore;
-import io.quorate.store.command.Alarm;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.GroupEntry;
+import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.hash.StoreHash;
+import io.quorate.store.mvcc.Alarm;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
 import java.util.ArrayList;
@@ -110,7 +111,6 @@ public final class CorruptionCheck {
                 .formatted(who, revision)));
     var raise =
         new Request.ChangeAlarm(Request.ChangeAlarm.Action.ACTIVATE, corrupt, Alarm.CORRUPT);
-    group.propose(
-        Command.ofNode(Command.Type.ALARM, raise.encode()).encode(), Callback.of(_ -> {}, _ -> {}));
+    group.propose(Command.ofNode(Command.Type.ALARM, raise.encode()).encode(), Callback.ignored());
   }
 }

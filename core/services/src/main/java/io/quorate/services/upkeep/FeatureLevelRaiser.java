@@ -3,11 +3,12 @@ package io.quorate.services.upkeep;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.NodeEntry;
 import io.quorate.store.command.Publication;
+import io.quorate.store.directory.NodeEntry;
 import io.quorate.store.request.Outcome;
 import java.util.function.Consumer;
 
@@ -56,8 +57,7 @@ public final class FeatureLevelRaiser {
     }
     for (var entry : store.directory()) {
       if (entry.understands() < level) {
-        group.propose(
-            Publication.inNameOf(entry, level).command(), Callback.of(outcome -> {}, why -> {}));
+        group.propose(Publication.inNameOf(entry, level).command(), Callback.ignored());
       }
     }
   }

@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.Callback;
 import io.quorate.node.Group;
+import io.quorate.node.GroupTasks;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
 import io.quorate.store.mvcc.MachineHead;

@@ -1,7 +1,8 @@
 package io.quorate.services.upkeep;
 
+import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
-import io.quorate.services.etcd.GroupServices;
+import io.quorate.services.groups.GroupServices;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -31,11 +32,14 @@ public final class Reclaimer {
   public Reclaimer(Node<?> node, Supplier<Collection<GroupServices>> groups) {
     this.node = node;
     this.groups = groups;
-    node.after(INTERVAL_NANOS, this::run);
+  }
+
+  /// @param tasks those of the group `default`
+  public void addTo(GroupTasks tasks) {
+    tasks.every(INTERVAL_NANOS, () -> true, this::run);
   }
 
   private void run() {
-    node.after(node.group(), INTERVAL_NANOS, this::run);
     var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
     if (measuring == 0) {
       measureSome(open);

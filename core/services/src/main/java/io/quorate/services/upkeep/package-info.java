@@ -7,7 +7,7 @@
 /// | [AutoCompactor] | compacts old revisions |
 /// | [CorruptionCheck] | compares the data of the replicas |
 ///
-/// [GroupTasks] runs them, and also the tasks that end transactions and deletions.
+/// `GroupTasks` runs them, and also the tasks that end transactions and deletions.
 ///
 /// All of them run on every node, but only the leader raises the level, compacts and compares. So a
 /// new leader can continue at once.

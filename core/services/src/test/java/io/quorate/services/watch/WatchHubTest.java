@@ -16,7 +16,7 @@ import io.quorate.consensus.Point;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.NodeEntry;
+import io.quorate.store.directory.NodeEntry;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.watch.Event;

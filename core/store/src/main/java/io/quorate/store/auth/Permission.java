@@ -40,7 +40,7 @@ public record Permission(int group, Type type, Bytes key, Bytes rangeEnd) {
     }
   }
 
-  static final Codec<Permission> CODEC =
+  public static final Codec<Permission> CODEC =
       Codec.of(
           (permission, out) -> {
             out.u32(permission.group);
@@ -57,16 +57,16 @@ public record Permission(int group, Type type, Bytes key, Bytes rangeEnd) {
   }
 
   /// Whether it names at least one key (etcd-A11).
-  boolean isValid() {
+  public boolean isValid() {
     return !key.isEmpty() && !keys().isEmpty();
   }
 
   /// The same permission in another group.
-  Permission in(int other) {
+  public Permission in(int other) {
     return new Permission(other, type, key, rangeEnd);
   }
 
-  boolean hasKeysOf(Permission other) {
+  public boolean hasKeysOf(Permission other) {
     return group == other.group && key.equals(other.key) && rangeEnd.equals(other.rangeEnd);
   }
 }

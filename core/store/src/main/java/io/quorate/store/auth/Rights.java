@@ -26,7 +26,7 @@ public final class Rights {
   private final Map<Integer, KeySet> writable;
 
   /// The rights of an owner.
-  Rights(int home) {
+  public Rights(int home) {
     this.isRoot = false;
     this.home = home;
     this.readable = new TreeMap<>();
@@ -36,7 +36,7 @@ public final class Rights {
     }
   }
 
-  Rights(boolean isRoot, List<Permission> permissions) {
+  public Rights(boolean isRoot, List<Permission> permissions) {
     this.isRoot = isRoot;
     this.home = User.NO_HOME;
     this.readable = keysExcept(Permission.Type.WRITE, permissions);

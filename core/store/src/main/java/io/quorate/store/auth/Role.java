@@ -13,7 +13,7 @@ public record Role(String name, List<Permission> permissions) {
   /// The role that may do everything. Users may have it even if it was never added (etcd-A1).
   public static final String ROOT = "root";
 
-  static final Codec<Role> CODEC =
+  public static final Codec<Role> CODEC =
       Codec.of(
           (role, out) -> {
             out.string(role.name);
@@ -26,7 +26,7 @@ public record Role(String name, List<Permission> permissions) {
   }
 
   /// Adds a permission, or replaces the type of the one with the same keys.
-  Role with(Permission granted) {
+  public Role with(Permission granted) {
     var all = new ArrayList<>(permissions);
     all.replaceAll(each -> each.hasKeysOf(granted) ? granted : each);
     if (!all.contains(granted)) {
@@ -35,7 +35,7 @@ public record Role(String name, List<Permission> permissions) {
     return new Role(name, all);
   }
 
-  Role without(Predicate<Permission> isRevoked) {
+  public Role without(Predicate<Permission> isRevoked) {
     return new Role(name, permissions.stream().filter(isRevoked.negate()).toList());
   }
 }

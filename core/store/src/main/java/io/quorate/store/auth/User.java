@@ -28,7 +28,7 @@ public record User(
   /// The user that must exist while authentication is on.
   public static final String ROOT = "root";
 
-  static final Codec<User> CODEC =
+  public static final Codec<User> CODEC =
       Codec.of(
           (user, out) -> {
             out.string(user.name);
@@ -66,7 +66,7 @@ public record User(
     return home != NO_HOME;
   }
 
-  User withHome(int group) {
+  public User withHome(int group) {
     return new User(name, id, password, passwordVersion, roles, group);
   }
 
@@ -79,13 +79,13 @@ public record User(
     return id == earlier.id && passwordVersion == earlier.passwordVersion;
   }
 
-  User withRole(String role) {
+  public User withRole(String role) {
     var all = new ArrayList<>(roles);
     all.add(role);
     return new User(name, id, password, passwordVersion, all, home);
   }
 
-  User withoutRole(String role) {
+  public User withoutRole(String role) {
     var left = roles.stream().filter(each -> !each.equals(role)).toList();
     return new User(name, id, password, passwordVersion, left, home);
   }

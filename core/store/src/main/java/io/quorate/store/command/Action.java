@@ -5,17 +5,20 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.store.auth.Floor;
-import io.quorate.store.auth.PolicyChange;
 import io.quorate.store.auth.Token;
 import io.quorate.store.command.TransactionCommands.Decide;
 import io.quorate.store.command.TransactionCommands.Finish;
 import io.quorate.store.command.TransactionCommands.Prepare;
 import io.quorate.store.command.TransactionCommands.Reserve;
-import io.quorate.store.commit.Footprint;
-import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.directory.PlanChange;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.GroupSetup;
+import io.quorate.store.directory.NodeEntry;
+import io.quorate.store.directory.RestoreStep;
+import io.quorate.store.mvcc.Lessorship;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -97,24 +100,21 @@ public sealed interface Action {
     }
   }
 
-  /// A put, a delete or a transaction of etcd's API. Its records are the requests themselves, which
-  /// saves an object per write. Java cannot seal it, because they are in another package.
-  non-sealed interface Write extends Writing {
-    Request.Op op();
-
+  /// A put, a delete or a transaction of etcd's API.
+  record Write(Request.Op op) implements Writing {
     @Override
-    default void declareReads(Reads reads) {
-      reads.op(op());
+    public void declareReads(Reads reads) {
+      reads.op(op);
     }
 
     @Override
-    default void declareLeases(Set<Long> leases) {
-      addLeases(op(), leases);
+    public void declareLeases(Set<Long> leases) {
+      addLeases(op, leases);
     }
 
     @Override
-    default Footprint footprint() {
-      return Footprint.of(op());
+    public Footprint footprint() {
+      return Footprint.of(op);
     }
   }
 
@@ -249,7 +249,7 @@ public sealed interface Action {
     try {
       // Puts are the hot path, and the switch is too long to be inlined.
       return type == Command.Type.PUT
-          ? Request.Put.read(request)
+          ? new Write(Request.Put.read(request))
           : type.actionClass().cast(decode(type, request));
     } catch (MalformedException e) {
       return new Malformed();
@@ -258,9 +258,9 @@ public sealed interface Action {
 
   private static Action decode(Command.Type type, Bytes bytes) throws MalformedException {
     return switch (type) {
-      case PUT -> Request.Put.read(bytes);
-      case DELETE_RANGE -> Request.DeleteRange.read(bytes);
-      case TXN -> Request.Txn.read(bytes);
+      case PUT -> new Write(Request.Put.read(bytes));
+      case DELETE_RANGE -> new Write(Request.DeleteRange.read(bytes));
+      case TXN -> new Write(Request.Txn.read(bytes));
       case COMPACT -> new Compact(Request.Compact.read(bytes));
       case LEASE_GRANT -> new Grant(Request.LeaseGrant.read(bytes));
       case LEASE_REVOKE -> new Revoke(Request.LeaseRevoke.read(bytes));

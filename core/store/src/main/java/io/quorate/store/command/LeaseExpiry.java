@@ -2,7 +2,7 @@ package io.quorate.store.command;
 
 import io.quorate.base.Codec;
 import io.quorate.base.WireReader;
-import io.quorate.store.commit.Footprint;
+import io.quorate.store.request.Footprint;
 import java.util.List;
 import java.util.Set;
 

@@ -4,7 +4,7 @@ import io.quorate.base.Codec;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.commit.Footprint;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeyRange;
 
 /// The request of [Command.Type#NOTICE]: asks all nodes to delay some new requests. The response is

@@ -2,6 +2,7 @@ package io.quorate.store.command;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
+import io.quorate.store.directory.NodeEntry;
 import java.util.List;
 
 /// The request of [Command.Type#PUBLISH]: what a node publishes about itself.

@@ -1,11 +1,11 @@
 package io.quorate.store.command;
 
 import io.quorate.base.Codec;
-import io.quorate.store.commit.Footprint;
-import io.quorate.store.commit.TransactionPart;
-import io.quorate.store.commit.TransactionRecord.Participant;
+import io.quorate.store.mvcc.TransactionRecord.Participant;
+import io.quorate.store.request.Footprint;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.List;
 import java.util.Set;
 

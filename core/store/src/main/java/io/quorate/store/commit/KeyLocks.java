@@ -1,13 +1,15 @@
 package io.quorate.store.commit;
 
 import io.quorate.base.Bytes;
-import io.quorate.store.commit.TransactionRecord.Holding;
-import io.quorate.store.commit.TransactionRecord.Prepared;
-import io.quorate.store.commit.TransactionRecord.Reserved;
+import io.quorate.store.mvcc.TransactionRecord.Holding;
+import io.quorate.store.mvcc.TransactionRecord.Prepared;
+import io.quorate.store.mvcc.TransactionRecord.Reserved;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Request;
+import io.quorate.store.request.SeenRange;
 import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

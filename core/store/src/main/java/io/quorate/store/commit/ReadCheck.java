@@ -7,6 +7,7 @@ import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.KeySet;
+import io.quorate.store.request.SeenRange;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package io.quorate.store.commit;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.store.command.TransactionCommands.Finish;
-import io.quorate.store.commit.TransactionRecord.Prepared;
+import io.quorate.store.mvcc.TransactionRecord.Prepared;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

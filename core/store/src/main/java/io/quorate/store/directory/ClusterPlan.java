@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Codec;
 import io.quorate.consensus.Era;
-import io.quorate.store.command.GroupDirectory;
-import io.quorate.store.command.GroupEntry;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.SortedMap;
@@ -148,7 +146,7 @@ public record ClusterPlan(
 
   /// Returns a plan in which exactly those groups are placed that have a number of replicas. They
   /// begin with their present voters, so nothing moves before the placer has decided.
-  ClusterPlan placing(GroupDirectory directory) {
+  public ClusterPlan placing(GroupDirectory directory) {
     if (!hasBegun()
         || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {
       return this;
@@ -206,23 +204,23 @@ public record ClusterPlan(
 
   /// The leaving nodes that no confirmed era names. It must not name them even as learners, whom an
   /// open stop-sign may promote.
-  NavigableSet<Long> finishedLeaving() {
+  public NavigableSet<Long> finishedLeaving() {
     var finished = nodes(Seat::isLeaving);
     finished.removeIf(node -> isInDefault(node) || isInOtherGroup(node));
     return finished;
   }
 
-  ClusterPlan with(long node, Seat seat) {
+  public ClusterPlan with(long node, Seat seat) {
     var changed = new TreeMap<>(seats);
     changed.put(node, seat);
     return new ClusterPlan(changed, removed, groups, topology);
   }
 
-  ClusterPlan with(Topology changed) {
+  public ClusterPlan with(Topology changed) {
     return new ClusterPlan(seats, removed, groups, changed);
   }
 
-  ClusterPlan withRemoved(long node) {
+  public ClusterPlan withRemoved(long node) {
     var left = new TreeMap<>(seats);
     left.remove(node);
     var gone = new TreeSet<>(removed);
@@ -230,7 +228,7 @@ public record ClusterPlan(
     return new ClusterPlan(left, gone, groups, topology.without(node));
   }
 
-  ClusterPlan withGroups(Consumer<SortedMap<Integer, GroupPlan>> change) {
+  public ClusterPlan withGroups(Consumer<SortedMap<Integer, GroupPlan>> change) {
     var changed = new TreeMap<>(groups);
     change.accept(changed);
     return new ClusterPlan(seats, removed, changed, topology);

@@ -7,7 +7,7 @@ import io.quorate.consensus.Era;
 /// @param confirmed the first era, or the newest one that is known to have decided an entry
 
 public record GroupPlan(Target target, Era confirmed) {
-  static GroupPlan of(Era first) {
+  public static GroupPlan of(Era first) {
     return new GroupPlan(Target.of(first), first);
   }
 }

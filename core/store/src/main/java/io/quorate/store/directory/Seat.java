@@ -20,15 +20,15 @@ public record Seat(boolean isLearner, boolean hasJoined, boolean isLeaving, Stri
     return hasJoined && !isLeaving;
   }
 
-  Seat joined() {
+  public Seat joined() {
     return new Seat(isLearner, true, isLeaving, formerName);
   }
 
-  Seat promoted() {
+  public Seat promoted() {
     return new Seat(false, hasJoined, isLeaving, formerName);
   }
 
-  Seat leaving() {
+  public Seat leaving() {
     return new Seat(isLearner, hasJoined, true, formerName);
   }
 

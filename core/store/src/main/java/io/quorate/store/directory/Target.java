@@ -23,7 +23,7 @@ public record Target(String protocol, Era.Options options, int voters) {
     return era.protocol().equals(protocol) && era.options().equals(optionsFor(era.voters().size()));
   }
 
-  static final Codec<Target> CODEC =
+  public static final Codec<Target> CODEC =
       Codec.of(
           (target, out) -> {
             out.string(target.protocol);

@@ -42,14 +42,14 @@ public record Topology(
     return zones.getOrDefault(node, "");
   }
 
-  Topology withZone(long node, String zone) {
+  public Topology withZone(long node, String zone) {
     var changed = new TreeMap<>(zones);
     changed.put(node, zone);
     changed.values().removeIf(String::isEmpty);
     return new Topology(changed, drained, voters);
   }
 
-  Topology withDrained(long node, boolean isDrained) {
+  public Topology withDrained(long node, boolean isDrained) {
     var changed = new TreeSet<>(drained);
     if (isDrained) {
       changed.add(node);
@@ -60,7 +60,7 @@ public record Topology(
   }
 
   /// @param change must not modify the sets
-  Topology withVoters(Consumer<SortedMap<Integer, NavigableSet<Long>>> change) {
+  public Topology withVoters(Consumer<SortedMap<Integer, NavigableSet<Long>>> change) {
     var changed = new TreeMap<>(voters);
     change.accept(changed);
     return new Topology(zones, drained, changed);
@@ -71,7 +71,7 @@ public record Topology(
     return withZone(node, "").withDrained(node, false);
   }
 
-  static final Codec<NavigableSet<Long>> NODES =
+  public static final Codec<NavigableSet<Long>> NODES =
       Codec.of(
           (nodes, out) -> out.list(nodes, (node, to) -> to.u64(node)),
           in -> new TreeSet<>(in.list(Long.BYTES, WireReader::u64)));

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.store.command.LeaseTime;
-import io.quorate.store.command.Lessorship;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
+import io.quorate.store.mvcc.Lessorship;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.StoredLeases;
 import io.quorate.store.request.Request;

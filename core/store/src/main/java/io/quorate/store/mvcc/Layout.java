@@ -4,15 +4,11 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.store.command.Alarm;
-import io.quorate.store.command.GroupDirectory;
-import io.quorate.store.command.Lessorship;
-import io.quorate.store.command.NodeEntry;
-import io.quorate.store.commit.TransactionRecord;
+import io.quorate.store.directory.GroupDirectory;
+import io.quorate.store.directory.NodeEntry;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.request.TransactionId;
-import io.quorate.store.session.SessionState;
 
 /// The layout of the data in an [Engine]. No other class knows it.
 ///

@@ -3,7 +3,6 @@ package io.quorate.store.mvcc;
 import io.quorate.store.engine.Engine.Family;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.request.Outcome.Settled;
-import io.quorate.store.session.SessionState;
 
 /// Iterates over the sessions and their answers in an engine: first all sessions, then all answers.
 /// Initially before the first one.

@@ -1,6 +1,5 @@
 package io.quorate.store.mvcc;
 
-import io.quorate.store.commit.TransactionRecord;
 import io.quorate.store.engine.Engine.Family;
 import io.quorate.store.engine.EngineView;
 import java.util.function.Consumer;

@@ -1,4 +1,5 @@
-/// The multi-version key index: how versions of keys are stored in an engine and read from it.
+/// The multi-version key index, and the records beside it: how they are stored in an engine and
+/// read from it.
 @NullMarked
 package io.quorate.store.mvcc;
 

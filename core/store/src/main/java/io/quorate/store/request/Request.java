@@ -2,7 +2,6 @@ package io.quorate.store.request;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.command.Action;
 import io.quorate.store.proto.ProtoWriter;
 import java.util.List;
 
@@ -11,14 +10,6 @@ public sealed interface Request {
 
   /// An operation in a branch of a transaction.
   sealed interface Op extends Request {}
-
-  /// An operation that is also the action of a command.
-  sealed interface Write extends Op, Action.Write {
-    @Override
-    default Op op() {
-      return this;
-    }
-  }
 
   /// An empty operation.
   record Nothing() implements Op {}
@@ -78,7 +69,7 @@ public sealed interface Request {
 
   record Put(
       Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
-      implements Write {
+      implements Op {
 
     /// @throws MalformedException if the bytes are not an encoded request of this kind
     public static Put read(Bytes encoded) throws MalformedException {
@@ -86,7 +77,7 @@ public sealed interface Request {
     }
   }
 
-  record DeleteRange(Bytes key, Bytes rangeEnd, boolean prevKv) implements Write {
+  record DeleteRange(Bytes key, Bytes rangeEnd, boolean prevKv) implements Op {
     /// @throws MalformedException if the bytes are not an encoded request of this kind
     public static DeleteRange read(Bytes encoded) throws MalformedException {
       return RequestReader.deleteRange(encoded);
@@ -98,7 +89,7 @@ public sealed interface Request {
   }
 
   /// Runs `success` if all compares hold, otherwise `failure`.
-  record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Write {
+  record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Op {
     /// @throws MalformedException if the bytes are not an encoded request of this kind
     public static Txn read(Bytes encoded) throws MalformedException {
       return RequestReader.txn(encoded);

@@ -1,4 +1,5 @@
-/// The requests of the etcd API: decoding, validation and outcomes.
+/// The requests of etcd's API and the parts of transactions across groups: decoding, validation,
+/// keys and outcomes.
 @NullMarked
 package io.quorate.store.request;
 

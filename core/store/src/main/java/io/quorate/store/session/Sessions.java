@@ -9,6 +9,8 @@ import io.quorate.base.WireWriter;
 import io.quorate.store.command.Command;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.memtable.Memtable;
+import io.quorate.store.mvcc.SessionState;
+import io.quorate.store.mvcc.StoredAnswer;
 import io.quorate.store.mvcc.StoredSessions;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Outcome.Settled;
@@ -281,7 +283,12 @@ public final class Sessions {
         || (answer instanceof Outcome.Failed(var why) && isTemporary(why))) {
       return answer;
     }
-    var kept = store(session, acknowledged, number, StoredAnswer.of(command.type(), answer));
+    var kept =
+        store(
+            session,
+            acknowledged,
+            number,
+            StoredAnswer.of(command.type() == Command.Type.TXN, answer));
     return answer instanceof Outcome.Done(_, Bytes body) && body.length() <= maxReply
         ? new Settled(answer, false)
         : kept;

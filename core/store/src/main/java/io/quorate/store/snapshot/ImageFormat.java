@@ -7,11 +7,11 @@ import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
 import io.quorate.journal.FormatException;
 import io.quorate.replica.StateMachine.Durable;
-import io.quorate.store.command.Alarm;
-import io.quorate.store.command.GroupDirectory;
-import io.quorate.store.command.Lessorship;
-import io.quorate.store.command.NodeEntry;
 import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.GroupDirectory;
+import io.quorate.store.directory.NodeEntry;
+import io.quorate.store.mvcc.Alarm;
+import io.quorate.store.mvcc.Lessorship;
 import io.quorate.store.mvcc.Meta;
 import java.util.List;
 

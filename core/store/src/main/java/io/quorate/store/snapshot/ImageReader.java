@@ -3,13 +3,13 @@ package io.quorate.store.snapshot;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
-import io.quorate.store.commit.TransactionRecord;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.SessionState;
+import io.quorate.store.mvcc.StoredAnswer;
 import io.quorate.store.mvcc.StoredSessions;
+import io.quorate.store.mvcc.TransactionRecord;
 import io.quorate.store.mvcc.Version;
-import io.quorate.store.session.SessionState;
-import io.quorate.store.session.StoredAnswer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 

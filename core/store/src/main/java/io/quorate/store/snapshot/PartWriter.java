@@ -2,12 +2,12 @@ package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.command.LoadPart;
-import io.quorate.store.commit.TransactionRecord;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.SessionState;
+import io.quorate.store.mvcc.TransactionRecord;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome;
-import io.quorate.store.session.SessionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.commit.TransactionPart;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Request;
+import io.quorate.store.request.TransactionPart;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

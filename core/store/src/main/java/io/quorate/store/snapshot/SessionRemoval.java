@@ -6,11 +6,11 @@ import io.quorate.store.engine.Engine;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.mvcc.SessionState;
 import io.quorate.store.mvcc.StoredSessions;
 import io.quorate.store.mvcc.StoredTransactions;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.Outcome.Settled;
-import io.quorate.store.session.SessionState;
 import java.util.TreeSet;
 
 /// Removes the sessions from restored data, together with their leases and the keys attached to

@@ -2,16 +2,16 @@ package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.store.auth.Policy;
-import io.quorate.store.commit.TransactionRecord;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.memtable.Memtable;
 import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.SessionState;
+import io.quorate.store.mvcc.TransactionRecord;
 import io.quorate.store.mvcc.Version;
+import io.quorate.store.policy.Policy;
 import io.quorate.store.request.Outcome.Settled;
-import io.quorate.store.session.SessionState;
 import java.util.List;
 
 /// Extracts what etcd can hold from a snapshot while it arrives. It is the reverse of

@@ -2,10 +2,9 @@ package io.quorate.store.snapshot;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
-import io.quorate.store.auth.RestoredPolicy;
 import io.quorate.store.auth.Role;
 import io.quorate.store.auth.User;
-import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.memtable.Memtable;
@@ -14,6 +13,7 @@ import io.quorate.store.mvcc.KeyValues;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Version;
+import io.quorate.store.policy.RestoredPolicy;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
 import java.util.List;
 

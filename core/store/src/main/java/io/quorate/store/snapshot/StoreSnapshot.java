@@ -5,7 +5,7 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.replica.Worker;
-import io.quorate.store.command.GroupDirectory;
+import io.quorate.store.directory.GroupDirectory;
 import java.security.MessageDigest;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -28,6 +28,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
 import io.quorate.store.engine.HeapEngines;
+import io.quorate.store.mvcc.StoredAnswer;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Outcome.Done;
 import io.quorate.store.request.Outcome.Failed;

@@ -11,7 +11,7 @@ import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
-import io.quorate.store.command.NodeEntry;
+import io.quorate.store.directory.NodeEntry;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;

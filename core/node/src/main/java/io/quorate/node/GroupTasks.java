@@ -1,0 +1,121 @@
+package io.quorate.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Runs the background tasks of one group on this node, until the group stops.
+///
+/// Most tasks say whether they are needed. They are asked when the group has applied entries or has
+/// another leadership, and after each of their runs. So a task that is not needed has no timer. Two
+/// runs of a task never overlap. A task that chooses its own times has a [Timer].
+public final class GroupTasks {
+  /// The pause after a run that has not reached its goal.
+  public static final long RETRY_NANOS = 1_000_000_000;
+
+  /// Ends a run.
+  public interface Done {
+    /// @param pauseNanos the least time until the next run
+    void after(long pauseNanos);
+  }
+
+  private final class Task implements Done {
+    private final BooleanSupplier isNeeded;
+    private final Consumer<Done> run;
+    private boolean isBusy;
+
+    Task(BooleanSupplier isNeeded, Consumer<Done> run) {
+      this.isNeeded = isNeeded;
+      this.run = run;
+    }
+
+    void check() {
+      if (!isBusy && !group.isStopped() && isNeeded.getAsBoolean()) {
+        isBusy = true;
+        run.accept(this);
+      }
+    }
+
+    @Override
+    public void after(long pauseNanos) {
+      if (pauseNanos > 0) {
+        node.after(group, pauseNanos, () -> after(0));
+      } else {
+        isBusy = false;
+        check();
+      }
+    }
+  }
+
+  /// The next run of a task. Of several planned runs, only the earliest takes place.
+  public final class Timer {
+    private final Runnable task;
+    private long plannedAt = Long.MAX_VALUE;
+
+    private Timer(Runnable task) {
+      this.task = task;
+    }
+
+    public void planIn(long delayNanos) {
+      long at = node.now() + delayNanos;
+      if (at < plannedAt) {
+        plannedAt = at;
+        node.after(
+            group,
+            delayNanos,
+            () -> {
+              if (plannedAt == at) {
+                cancel();
+                task.run();
+              }
+            });
+      }
+    }
+
+    public void cancel() {
+      plannedAt = Long.MAX_VALUE;
+    }
+  }
+
+  private final Scheduler node;
+  private final Group<?> group;
+  private final List<Task> tasks = new ArrayList<>();
+
+  public GroupTasks(Scheduler node, Group<?> group) {
+    this.node = node;
+    this.group = group;
+    group.onProgress(this::check);
+    group.onLeadership(_ -> check());
+    node.after(0, this::check);
+  }
+
+  private void check() {
+    tasks.forEach(Task::check);
+  }
+
+  /// Adds a task that runs as soon as it is needed.
+  public void whenever(BooleanSupplier isNeeded, Consumer<Done> run) {
+    tasks.add(new Task(isNeeded, run));
+  }
+
+  /// Adds a task that runs at intervals while it is needed. Each interval that has begun ends with
+  /// a run.
+  public void every(long intervalNanos, BooleanSupplier isNeeded, Runnable run) {
+    whenever(
+        isNeeded,
+        done ->
+            node.after(
+                group,
+                intervalNanos,
+                () -> {
+                  run.run();
+                  done.after(0);
+                }));
+  }
+
+  /// Adds a task that runs only when it is planned.
+  public Timer timer(Runnable task) {
+    return new Timer(task);
+  }
+}

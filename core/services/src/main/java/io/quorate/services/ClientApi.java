@@ -1,0 +1,69 @@
+package io.quorate.services;
+
+import io.quorate.services.auth.Gate;
+import io.quorate.services.backup.BackupService;
+import io.quorate.services.backup.RestoreService;
+import io.quorate.services.commit.TransactionService;
+import io.quorate.services.commit.UnfinishedTransactions;
+import io.quorate.services.dev.DevService;
+import io.quorate.services.directory.GroupListService;
+import io.quorate.services.directory.GroupService;
+import io.quorate.services.directory.LeaderMoveService;
+import io.quorate.services.directory.OverviewService;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.members.MemberServices;
+import io.quorate.services.queue.QueueServices;
+import io.quorate.services.recovery.RecoveryService;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The declarations of all methods that clients can call. They need no running node.
+public final class ClientApi {
+  private static final List<MethodTable<?>> OF_ALL_GROUPS =
+      List.of(
+          GroupService.METHODS,
+          GroupListService.METHODS,
+          RestoreService.METHODS,
+          RecoveryService.METHODS,
+          OverviewService.METHODS,
+          LeaderMoveService.METHODS,
+          BackupService.METHODS,
+          DevService.METHODS,
+          TransactionService.METHODS,
+          UnfinishedTransactions.METHODS);
+
+  private static final Map<String, ApiMethod<?>> BY_NAME = new TreeMap<>();
+
+  static {
+    Stream.of(
+            EtcdServices.TABLES,
+            QueueServices.TABLES,
+            MemberServices.TABLES,
+            Gate.TABLES,
+            OF_ALL_GROUPS)
+        .flatMap(List::stream)
+        .forEach(table -> table.rows().forEach(row -> add(row.method())));
+  }
+
+  private ClientApi() {}
+
+  private static void add(ApiMethod<?> method) {
+    if (BY_NAME.put(method.name(), method) != null) {
+      throw new IllegalStateException(method.name() + " is declared twice");
+    }
+  }
+
+  /// @param name a full name, such as `etcdserverpb.KV/Put`
+  /// @throws IllegalArgumentException if the method has no declaration
+  public static ApiMethod<?> named(String name) {
+    var method = BY_NAME.get(name);
+    if (method == null) {
+      throw new IllegalArgumentException(name + " is not declared: add it to a MethodTable");
+    }
+    return method;
+  }
+}

@@ -1,0 +1,329 @@
+package io.quorate.services;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.journal.DamageException;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.GroupTasks;
+import io.quorate.node.Node;
+import io.quorate.services.auth.AuthPorts;
+import io.quorate.services.auth.Floors;
+import io.quorate.services.auth.Gate;
+import io.quorate.services.backup.BackupService;
+import io.quorate.services.backup.CutServer;
+import io.quorate.services.backup.RestoreService;
+import io.quorate.services.backup.RestoreTimeout;
+import io.quorate.services.commit.Parties;
+import io.quorate.services.commit.TransactionLatencies;
+import io.quorate.services.commit.TransactionResolver;
+import io.quorate.services.commit.TransactionService;
+import io.quorate.services.commit.UnfinishedTransactions;
+import io.quorate.services.contention.LockWaits;
+import io.quorate.services.dev.DevService;
+import io.quorate.services.directory.DeletionResolver;
+import io.quorate.services.directory.GroupListService;
+import io.quorate.services.directory.GroupService;
+import io.quorate.services.directory.LeaderHistory;
+import io.quorate.services.directory.LeaderMoveService;
+import io.quorate.services.directory.OverviewService;
+import io.quorate.services.etcd.EtcdServices;
+import io.quorate.services.etcd.ReadLatencies;
+import io.quorate.services.forwarding.ForwardedServer;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.forwarding.ReplicaHints;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.KvStores;
+import io.quorate.services.groups.LoadingReplica;
+import io.quorate.services.lease.Lessor;
+import io.quorate.services.members.MemberServices;
+import io.quorate.services.placement.PlacerTask;
+import io.quorate.services.queue.QueueServices;
+import io.quorate.services.recovery.RecoveryService;
+import io.quorate.services.routing.GroupRouting;
+import io.quorate.services.routing.KnownReplicas;
+import io.quorate.services.routing.ReplicaRouting;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Shares;
+import io.quorate.services.rpc.Unread;
+import io.quorate.services.upkeep.AutoCompactor;
+import io.quorate.services.upkeep.CorruptionCheck;
+import io.quorate.services.upkeep.DirectoryPublisher;
+import io.quorate.services.upkeep.FeatureLevelRaiser;
+import io.quorate.services.upkeep.MachineCompactor;
+import io.quorate.services.upkeep.Reclaimer;
+import io.quorate.services.watch.WatchHub;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Publication;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.GroupLimits;
+import io.quorate.store.directory.Retention;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Starts the services and background tasks of each group of a node.
+public final class ServedGroups {
+  /// The settings of all groups.
+  ///
+  /// @param nodeName the name that the node publishes
+  /// @param clientUrls the addresses that the node publishes
+  /// @param retention what automatic compactions keep, unless a group has limits of its own
+  /// @param corruptionCheckNanos the interval of the corruption check; 0 if there is none
+  public record Settings(
+      String nodeName,
+      List<String> clientUrls,
+      EtcdServices.Settings services,
+      Retention retention,
+      long corruptionCheckNanos,
+      PlacerTask.Settings placement) {
+    GroupLimits limits() {
+      return new GroupLimits(services.quotaBytes(), retention);
+    }
+  }
+
+  /// Where the groups report to.
+  ///
+  /// @param info takes log lines about normal operation
+  public record Reports(
+      ReadLatencies reads, TransactionLatencies transactions, Consumer<String> info) {}
+
+  /// The parts that serve one group.
+  public record Parts(KvStore store, WatchHub watches, Lessor lessor, GroupServices services) {}
+
+  private final Node<Outcome> node;
+  private final KvStores stores;
+  private final Unread unread;
+  private final Shares watchMemory;
+  private final Settings settings;
+  private final Reports reports;
+  private final LeaderHistory history = new LeaderHistory();
+  private final DevService dev = new DevService();
+  private final Parts ofDefault;
+  private final GroupKeeper keeper;
+  private final MemberServices members;
+  private final KnownReplicas replicas;
+  private final Forwarder forwarder;
+  private final Parties parties;
+  private final Floors floors;
+  private final RpcMethods rpcs;
+
+  /// Serves the groups that a started node knows, and all that are created later.
+  ///
+  /// @param stores the node's state machines
+  /// @param unread the node's account of unread responses
+  /// @param auth the cryptography for users, and the audit log
+  /// @throws DamageException if the data of a group are damaged
+  public ServedGroups(
+      Node<Outcome> node,
+      KvStores stores,
+      Unread unread,
+      Settings settings,
+      Reports reports,
+      AuthPorts auth)
+      throws DamageException {
+    this.node = node;
+    this.stores = stores;
+    this.unread = unread;
+    this.watchMemory = new Shares(stores.unserved(Node.DEFAULT_GROUP).heldBytes());
+    this.settings = settings;
+    this.reports = reports;
+    this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
+    this.keeper =
+        new GroupKeeper(node, ofDefault.services(), stores, this::start, this::startLoading);
+    this.replicas = new KnownReplicas(node, keeper);
+    this.forwarder = new Forwarder(node, unread, replicas, new ReplicaHints(ofDefault.store()));
+    this.parties = new Parties(keeper, forwarder);
+    this.floors = new Floors(ofDefault.services().served(), keeper, parties);
+    this.members =
+        new MemberServices(
+            ofDefault.services().served(),
+            keeper::all,
+            settings.services(),
+            settings.placement(),
+            reports.info());
+    complete(ofDefault.services());
+    keeper.open();
+    new Reclaimer(node, keeper::all).addTo(ofDefault.services().served().tasks());
+    node.onService(_ -> endStreamsIfOut());
+    this.rpcs = ofAll(auth);
+  }
+
+  /// The methods of `default` and of the whole cluster, checked, and routed by the group that a
+  /// call names.
+  private RpcMethods ofAll(AuthPorts auth) {
+    var served = ofDefault.services().served();
+    var gate = new Gate(served, floors, auth, settings.services().maxTxnOps());
+
+    served.offer(GroupService.METHODS, new GroupService(served, keeper, floors));
+    var lists = new GroupListService(served, keeper, forwarder, settings.limits());
+    served.offer(GroupListService.METHODS, lists);
+    served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
+    var recoveries = new RecoveryService(served, keeper, parties, forwarder, this::rpcs);
+    served.offer(RecoveryService.METHODS, recoveries);
+    served.offer(OverviewService.METHODS, new OverviewService(served, history));
+    served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
+    served.offer(
+        TransactionService.METHODS,
+        new TransactionService(
+            served, keeper, parties, reports.transactions(), settings.services()));
+    served.offer(
+        UnfinishedTransactions.METHODS, new UnfinishedTransactions(served, keeper, parties));
+    served.offer(BackupService.METHODS, new BackupService(ofDefault.services(), keeper, forwarder));
+    served.offer(DevService.METHODS, dev);
+    var own = GroupRouting.of(node, served.rpcs(), keeper, ClientApi::named);
+    var forNodes = gate.guard(own, ClientApi::named);
+    CutServer.addTo(forNodes, keeper);
+    parties.addTo(forNodes);
+    lists.addTo(forNodes);
+    recoveries.addTo(forNodes);
+    ForwardedServer.listen(node, unread, replicas, forNodes);
+    return gate.guard(
+        ReplicaRouting.of(node, own, keeper, forwarder, ClientApi::named), ClientApi::named);
+  }
+
+  /// Watches would fall silent, and leases would expire. Their clients continue at another node.
+  private void endStreamsIfOut() {
+    var why = node.outOfService();
+    if (why != null) {
+      var error = RpcError.outOfService(why);
+      forwarder.endStreams(error);
+      keeper.all().forEach(each -> each.leaderless().endOpen(error));
+    }
+  }
+
+  private GroupServices start(String name, Group<Outcome> group) {
+    var services = serve(name, group).services();
+    services
+        .served()
+        .continueTermsAfter(ofDefault.store().groups().restores().erasBefore(group.number()));
+    complete(services);
+    return services;
+  }
+
+  private void startLoading(LoadingReplica replica) {
+    members.steer(replica.group());
+    new RestoreTimeout(node, ofDefault.store(), replica)
+        .addTo(new GroupTasks(node, replica.group()));
+  }
+
+  /// Starts those parts of a group that need other groups.
+  private void complete(GroupServices services) {
+    members.serve(services);
+    floors.serve(services);
+    startTasks(services);
+  }
+
+  private Parts serve(String name, Group<Outcome> group) {
+    var store = stores.take(group.number());
+    group.onElectionEvent(event -> {
+      if (node.table().get(group.number()) == null) {
+        return; // the replica has moved or is deleted, which is no event of an election
+      }
+      reports.info().accept(GroupEntry.logLine(name, event.describe(this::nameOf)));
+      history.add(node.now(), group, name, event, this::nameOf);
+    });
+    var hub = new WatchHub(store);
+    var locks = new LockWaits(node, group, store);
+    var lessor = new Lessor(node, group, store, locks);
+    var services =
+        EtcdServices.of(
+            node,
+            name,
+            group,
+            store,
+            hub,
+            watchMemory,
+            locks,
+            lessor,
+            reports.reads(),
+            settings.services());
+    QueueServices.addTo(services, hub, this::proposeElsewhere);
+    return new Parts(store, hub, lessor, services);
+  }
+
+  private boolean proposeElsewhere(int group, Bytes command, Callback<Outcome> call) {
+    boolean exists = keeper.exists(group);
+    if (exists) {
+      parties.proposeElsewhere(group, command, call);
+    }
+    return exists;
+  }
+
+  private void startTasks(GroupServices services) {
+    var group = services.group();
+    var store = services.store();
+    var tasks = services.served().tasks();
+    var publication =
+        new Publication(
+            node.id(),
+            settings.nodeName(),
+            settings.clientUrls(),
+            settings.services().version(),
+            FeatureLevel.UNDERSTOOD);
+    new DirectoryPublisher(node, group, store, publication).addTo(tasks);
+    // Operators only need to know the feature level of `default`.
+    new FeatureLevelRaiser(
+            node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
+        .addTo(tasks);
+    var compactor = new AutoCompactor(tasks, group, store);
+    keeper.followLimits(
+        group.number(),
+        own -> {
+          var limits = own.or(settings.limits());
+          services.quota().setLimit(limits.quotaBytes());
+          compactor.retain(limits.retention());
+        });
+    if (group.number() != Node.DEFAULT_GROUP) {
+      new MachineCompactor(group, store).addTo(tasks);
+    }
+    if (settings.corruptionCheckNanos() > 0) {
+      new CorruptionCheck(node, services.name(), group, store)
+          .addTo(tasks, settings.corruptionCheckNanos());
+    }
+    new TransactionResolver(node, keeper, parties, services).addTo(tasks);
+    new DeletionResolver(node, services).addTo(tasks);
+  }
+
+  private String nameOf(ReplicaId replica) {
+    return node.members().label(replica.node());
+  }
+
+  /// The methods for the clients of all groups.
+  public RpcMethods rpcs() {
+    return rpcs;
+  }
+
+  public DevService dev() {
+    return dev;
+  }
+
+  public Parts ofDefault() {
+    return ofDefault;
+  }
+
+  public GroupKeeper keeper() {
+    return keeper;
+  }
+
+  public Unread unread() {
+    return unread;
+  }
+
+  public MemberServices members() {
+    return members;
+  }
+
+  public Forwarder forwarder() {
+    return forwarder;
+  }
+
+  /// Whether the node has got all votes that its role gives it. A rollout should wait for that
+  /// before it stops the next node.
+  public boolean isSettled() {
+    return node.outOfService() == null && members.hasItsRole();
+  }
+}

@@ -1,0 +1,147 @@
+package io.quorate.services.backup;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.quorate.BackupsGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.IgnoredRequests;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.StreamRpc;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Streams the snapshots of a [ConsistentCut]. It serves the whole cluster.
+public final class BackupService {
+  public static final MethodTable<BackupService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(BackupsGrpc.getSaveMethod(), Scope.CLUSTER, Right.ROOT_READS).stream(
+              Right.ToOpen.ROOT, (service, _, responses) -> service.open(responses)));
+
+  /// Maximum number of running backups. Each keeps the files of all groups.
+  private static final int MAX_STREAMS = 4;
+
+  private final GroupServices ofDefault;
+  private final GroupKeeper groups;
+  private final Forwarder forwarder;
+  private final Set<Stream> streams = new LinkedHashSet<>();
+
+  public BackupService(GroupServices ofDefault, GroupKeeper groups, Forwarder forwarder) {
+    this.forwarder = forwarder;
+    this.ofDefault = ofDefault;
+    this.groups = groups;
+    ofDefault.notices().onPause(pause -> groups.all().forEach(group -> group.notices().add(pause)));
+  }
+
+  private StreamRpc.Requests open(StreamRpc.Responses responses) {
+    if (streams.size() >= MAX_STREAMS) {
+      responses.fail(
+          Code.RESOURCE_EXHAUSTED,
+          "quorate: this node is already sending %s backups: try again later"
+              .formatted(MAX_STREAMS));
+      return IgnoredRequests.INSTANCE;
+    }
+    var stream = new Stream(responses);
+    streams.add(stream);
+    responses.requestNext();
+    return stream;
+  }
+
+  private final class Stream implements StreamRpc.Requests {
+    private final StreamRpc.Responses responses;
+
+    /// The first one is being sent.
+    private final ArrayDeque<CutPart> unsent = new ArrayDeque<>();
+
+    private @Nullable ConsistentCut cut;
+
+    Stream(StreamRpc.Responses responses) {
+      this.responses = responses;
+    }
+
+    @Override
+    public void onRequest(Bytes request) {
+      if (cut == null) {
+        cut = new ConsistentCut(ofDefault, groups, forwarder, this::onCut, this::fail);
+        cut.begin();
+      }
+    }
+
+    private void onCut(List<CutPart> parts) {
+      unsent.addAll(parts);
+      sendNextGroup();
+    }
+
+    private void fail(String why) {
+      streams.remove(this);
+      responses.fail(Code.FAILED_PRECONDITION, "quorate: " + why);
+    }
+
+    private void sendNextGroup() {
+      if (unsent.isEmpty()) {
+        streams.remove(this);
+        responses.complete();
+      } else {
+        unsent.getFirst().send(new OfGroup());
+      }
+    }
+
+    @Override
+    public void onReady() {
+      if (!unsent.isEmpty()) {
+        unsent.getFirst().onReady();
+      }
+    }
+
+    /// The only request has arrived.
+    @Override
+    public void onEnd() {}
+
+    @Override
+    public void onCancel() {
+      streams.remove(this);
+      if (cut != null) {
+        cut.close();
+      }
+      unsent.forEach(CutPart::close);
+      unsent.clear();
+    }
+
+    /// Takes the snapshot of one group.
+    private final class OfGroup implements StreamRpc.Responses {
+      @Override
+      public void requestNext() {}
+
+      @Override
+      public boolean isReady() {
+        return responses.isReady();
+      }
+
+      @Override
+      public void send(Bytes response) {
+        responses.send(response);
+      }
+
+      @Override
+      public void complete() {
+        if (unsent.poll() != null) {
+          sendNextGroup();
+        }
+      }
+
+      @Override
+      public void fail(RpcError why) {
+        onCancel();
+        responses.fail(why);
+      }
+    }
+  }
+}

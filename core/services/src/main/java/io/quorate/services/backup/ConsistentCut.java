@@ -1,0 +1,276 @@
+package io.quorate.services.backup;
+
+import io.quorate.node.Countdown;
+import io.quorate.node.Node;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.Whereabouts;
+import io.quorate.services.peers.Cut.Report;
+import io.quorate.services.peers.Cut.State;
+import io.quorate.services.peers.Cut.Step;
+import io.quorate.store.command.Notice;
+import io.quorate.store.request.Outcome;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Takes snapshots of all groups that show the same moment. It works like a transaction that reads
+/// all keys:
+///
+/// 1. Take a snapshot of each group that has none, or has changed.
+/// 2. When all snapshots exist, run a barrier in each group. Confirm that the group still has the
+///    revision of its snapshot, and no prepared writes.
+///
+/// If all groups confirm, the snapshots show the moment between the two steps. Otherwise the steps
+/// are repeated while all nodes pause new writes. The pause only helps to succeed: the result does
+/// not depend on it.
+///
+/// For a group that this node lacks, another node takes the steps. If a replica is lost, another
+/// one begins with a new snapshot.
+final class ConsistentCut {
+  private static final long SECOND = 1_000_000_000;
+
+  /// The maximum length of each pause. They are shorter than the usual timeouts of clients.
+  private static final List<Long> PAUSES = List.of(2 * SECOND, 4 * SECOND, 4 * SECOND);
+
+  /// Writes run for this time between two pauses.
+  private static final long REST_NANOS = SECOND;
+
+  /// After this time without a write, the writes from before the pause have probably ended.
+  private static final long QUIET_NANOS = SECOND / 100;
+
+  private static final long TIMEOUT_NANOS = 60 * SECOND;
+
+  /// The delay before another replica replaces a lost one.
+  private static final long REPLACE_NANOS = SECOND / 2;
+
+  /// How many replicas of one group may be lost.
+  private static final int MAX_LOSSES = 16;
+
+  private final Node<Outcome> node;
+  private final GroupServices ofDefault;
+  private final GroupKeeper groups;
+  private final Forwarder forwarder;
+  private final Consumer<List<CutPart>> then;
+  private final Consumer<String> failed;
+  private final LocalCutPart directory;
+
+  /// By the number of the group.
+  private final TreeMap<Integer, CutPart> parts = new TreeMap<>();
+
+  private final Map<Integer, Integer> losses = new TreeMap<>();
+  private int pauses;
+  private long pausedUntil;
+  private Runnable resume = () -> {};
+  private boolean isOver;
+
+  /// @param then takes the parts, with that of `default` first, and has to close them
+  /// @param failed takes the reason if there is no cut
+  ConsistentCut(
+      GroupServices ofDefault,
+      GroupKeeper groups,
+      Forwarder forwarder,
+      Consumer<List<CutPart>> then,
+      Consumer<String> failed) {
+    this.node = ofDefault.served().node();
+    this.ofDefault = ofDefault;
+    this.groups = groups;
+    this.forwarder = forwarder;
+    this.then = then;
+    this.failed = failed;
+    this.directory = new LocalCutPart(ofDefault);
+    parts.put(Node.DEFAULT_GROUP, directory);
+  }
+
+  void begin() {
+    node.after(TIMEOUT_NANOS, () -> fail("the snapshots were not ready within a minute"));
+    run(Step.BARRIER, _ -> take());
+  }
+
+  /// Runs a step in all parts.
+  ///
+  /// @param next takes the reports, unless the cut has failed or has to replace a part
+  private void run(Step step, Consumer<Collection<Report>> next) {
+    var reports = new TreeMap<Integer, Report>();
+    Countdown.forAll(
+        List.copyOf(parts.keySet()),
+        (number, done) -> {
+          var part = parts.get(number);
+          if (part != null) {
+            part.run(
+                step,
+                report -> {
+                  reports.put(number, report);
+                  done.run();
+                });
+          }
+        },
+        () -> {
+          reports.forEach(this::dropIfUseless);
+          if (isOver) {
+            return;
+          } else if (parts.size() == reports.size()) {
+            next.accept(reports.values());
+          } else {
+            node.after(REPLACE_NANOS, this::take);
+          }
+        });
+  }
+
+  private void dropIfUseless(int number, Report report) {
+    if (isOver || (report.state() != State.LOST && report.state() != State.LEADERLESS)) {
+      return;
+    }
+    var name = ofDefault.store().groups().nameOf(number);
+    if (name != null && (report.state() == State.LEADERLESS || number == Node.DEFAULT_GROUP)) {
+      fail("this node did not reach a leader of group " + name);
+    } else if (name != null && losses.merge(number, 1, Integer::sum) > MAX_LOSSES) {
+      fail("this node did not reach a replica of group " + name);
+    } else {
+      drop(number);
+    }
+  }
+
+  private void drop(int number) {
+    var part = parts.remove(number);
+    if (part != null) {
+      part.close();
+    }
+  }
+
+  private void take() {
+    groups.whenCurrent(() -> {
+      if (isOver) {
+        return;
+      } else if (addParts()) {
+        // The snapshots also need recent leases, which have no revision.
+        run(Step.BARRIER, _ -> take());
+      } else {
+        run(Step.TAKE, _ -> confirm());
+      }
+    });
+  }
+
+  /// Gives exactly the groups of the directory a part.
+  ///
+  /// @return whether a part is new
+  private boolean addParts() {
+    var listed = ofDefault.store().groups();
+    List.copyOf(parts.keySet()).stream().filter(each -> !listed.exists(each)).forEach(this::drop);
+    int before = parts.size();
+    for (var entry : listed.groups()) {
+      parts.computeIfAbsent(
+          entry.number(),
+          number ->
+              groups.locate(number) instanceof Whereabouts.Here(var here)
+                  ? new LocalCutPart(here)
+                  : new RemoteCutPart(forwarder, number, entry.name()));
+    }
+    return parts.size() > before;
+  }
+
+  private void confirm() {
+    if (!matchesDirectory()) {
+      take();
+    } else if (parts.size() == 1) {
+      succeed();
+    } else {
+      // The first step saves the barriers if a group is known to have changed.
+      ifConfirmed(Step.LOOK, () -> ifConfirmed(Step.BARRIER, this::succeed));
+    }
+  }
+
+  private void ifConfirmed(Step step, Runnable next) {
+    run(
+        step,
+        reports -> {
+          if (reports.stream().allMatch(report -> report.state() == State.CONFIRMED)) {
+            next.run();
+          } else {
+            retry();
+          }
+        });
+  }
+
+  /// Whether the snapshot of `default` lists exactly the other groups that have a snapshot.
+  private boolean matchesDirectory() {
+    var listed = directory.groups().groups();
+    return listed.size() == parts.size() - 1
+        && listed.stream().allMatch(entry -> parts.containsKey(entry.number()));
+  }
+
+  private void retry() {
+    if (isOver) {
+      return;
+    }
+    if (pauses == 0) {
+      pause();
+    } else if (node.now() < pausedUntil) {
+      takeWhenQuiet();
+    } else if (pauses < PAUSES.size()) {
+      resume.run();
+      node.after(REST_NANOS, this::pause);
+    } else {
+      fail(
+          "writes or transactions did not pause: check that all nodes run version 0.3.0 or later,"
+              + " and see quorate txn list");
+    }
+  }
+
+  private void pause() {
+    if (!isOver) {
+      long nanos = PAUSES.get(pauses++);
+      pausedUntil = node.now() + nanos;
+      resume = ofDefault.notices().publish(new Notice.Pause(nanos));
+      takeWhenQuiet();
+    }
+  }
+
+  private void takeWhenQuiet() {
+    run(Step.LOOK, before -> node.after(QUIET_NANOS, () -> takeIfQuiet(sumOfRevisions(before))));
+  }
+
+  private void takeIfQuiet(long before) {
+    run(
+        Step.LOOK,
+        reports -> {
+          if (sumOfRevisions(reports) == before
+              && reports.stream().noneMatch(report -> report.state() == State.PREPARED)) {
+            take();
+          } else {
+            retry();
+          }
+        });
+  }
+
+  private static long sumOfRevisions(Collection<Report> reports) {
+    return reports.stream().mapToLong(Report::revision).sum();
+  }
+
+  private void succeed() {
+    if (!isOver) {
+      var taken = List.copyOf(parts.values());
+      parts.clear();
+      close();
+      then.accept(taken);
+    }
+  }
+
+  private void fail(String why) {
+    if (!isOver) {
+      close();
+      failed.accept(why);
+    }
+  }
+
+  /// Lets writes continue, and closes the snapshots that were not passed on. No callback follows.
+  void close() {
+    isOver = true;
+    resume.run();
+    parts.values().forEach(CutPart::close);
+    parts.clear();
+  }
+}

@@ -1,0 +1,208 @@
+package io.quorate.services.backup;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.BeginRestoreRequest;
+import io.quorate.api.quorate.BeginRestoreResponse;
+import io.quorate.api.quorate.ContinueRestoreRequest;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.EndRestoreRequest;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.RestoreResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.services.directory.NewGroups;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.LoadingReplica;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.groups.Whereabouts;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.Command;
+import io.quorate.store.directory.GroupDirectory;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.RestoreStep;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/// Restores a group from a snapshot while the cluster runs. The snapshot passes through the log of
+/// a group without a name, so this service keeps no state. See
+/// `docs/decisions/0011-a-restore-goes-through-the-log.md`.
+public final class RestoreService {
+  public static final MethodTable<RestoreService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getBeginRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getGroup().getName()))
+              .auditTarget((request, _) -> request.getGroup().getSettings().getOwner())
+              .unary(RestoreService::begin),
+          ApiMethod.of(GroupsGrpc.getContinueRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .needsReplica((request, _) -> OptionalInt.of(request.getId()))
+              .unary(RestoreService::load),
+          ApiMethod.of(GroupsGrpc.getFinishRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .needsReplica((request, _) -> OptionalInt.of(request.getId()))
+              .unary(RestoreService::finish),
+          ApiMethod.of(GroupsGrpc.getCancelRestoreMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, directory) -> nameOf(request.getId(), directory))
+              .unary(RestoreService::cancel));
+
+  private final ServedGroup served;
+  private final GroupKeeper groups;
+
+  /// @param served that of the group `default`
+  public RestoreService(ServedGroup served, GroupKeeper groups) {
+    this.served = served;
+    this.groups = groups;
+  }
+
+  private static List<String> nameOf(int number, GroupDirectory directory) {
+    return directory.withReplicas().stream()
+        .filter(entry -> entry.number() == number)
+        .map(GroupEntry::name)
+        .toList();
+  }
+
+  private void begin(Rpc.Metadata metadata, BeginRestoreRequest request, Rpc.Reply reply) {
+    served.afterBarrier(
+        reply,
+        () -> {
+          var creation = new NewGroups(served).of(inheriting(request.getGroup()), reply);
+          if (creation != null) {
+            propose(
+                metadata.caller(),
+                new RestoreStep.Begin(
+                    creation.group(),
+                    creation.setup(),
+                    request.getReplace(),
+                    request.getRecoveredGroup()),
+                reply,
+                done ->
+                    reply.complete(
+                        BeginRestoreResponse.newBuilder()
+                            .setHeader(served.header(done.revision()))
+                            .setId((int) done.position())));
+          }
+        });
+  }
+
+  /// By default, a group has the protocol and the number of replicas of the one that it replaces.
+  private CreateGroupRequest inheriting(CreateGroupRequest request) {
+    var directory = served.store().groups();
+    var replaced = directory.named(request.getName());
+    var complete = request.toBuilder();
+    if (replaced != null && request.getProtocol().isEmpty()) {
+      complete.setProtocol(served.store().plan().confirmed(replaced).protocol());
+    }
+    int replicas = replaced == null ? 0 : directory.replicasOf(replaced.number());
+    if (replicas > 0 && !request.getSettings().hasReplicas()) {
+      complete.getSettingsBuilder().setReplicas(replicas);
+    }
+    return complete.build();
+  }
+
+  private void load(Rpc.Metadata metadata, ContinueRestoreRequest request, Rpc.Reply reply) {
+    var command = Command.of(Command.Type.LOAD_PART, Bytes.of(request.getPart().toByteArray()));
+    findReplica(
+        request.getId(),
+        reply,
+        replica -> {
+          var era = replica.group().replica().era();
+          if (served.node().diskStates().fullNodeOf(era).isPresent()) {
+            reply.fail(Failure.NO_SPACE);
+          } else {
+            replica.group().propose(command.encode(), whenDone(reply, _ -> answer(reply)));
+          }
+        });
+  }
+
+  /// A replica applies only decided entries. So if this one is complete, a quorum has all parts on
+  /// disk.
+  private void finish(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
+    var step = new RestoreStep.Finish(request.getId());
+    findReplica(
+        request.getId(),
+        reply,
+        replica ->
+            replica
+                .group()
+                .barrier(
+                    Callback.of(
+                        _ -> {
+                          if (replica.isComplete()) {
+                            end(metadata.caller(), step, reply);
+                          } else {
+                            reply.fail(Failure.PARTS_MISSING);
+                          }
+                        },
+                        reply::fail)));
+  }
+
+  private void cancel(Rpc.Metadata metadata, EndRestoreRequest request, Rpc.Reply reply) {
+    end(metadata.caller(), new RestoreStep.Cancel(request.getId()), reply);
+  }
+
+  private void end(Caller caller, RestoreStep step, Rpc.Reply reply) {
+    propose(caller, step, reply, _ -> groups.whenCurrent(() -> answer(reply)));
+  }
+
+  /// Finds the replica of a restore that this node may not have heard of yet. If the restore is
+  /// finished, the call is a repetition, and succeeds.
+  private void findReplica(int number, Rpc.Reply reply, Consumer<LoadingReplica> then) {
+    if (groups.locate(number) instanceof Whereabouts.Loading(var known)) {
+      then.accept(known);
+      return;
+    }
+    served.afterBarrier(
+        reply,
+        () ->
+            groups.whenCurrent(() -> {
+              var restores = served.store().groups().restores();
+              if (groups.locate(number) instanceof Whereabouts.Loading(var found)) {
+                then.accept(found);
+              } else if (restores.finished().contains(number)) {
+                answer(reply);
+              } else if (restores.contains(number)) {
+                reply.fail(CallFailure.NO_REPLICA);
+              } else {
+                reply.fail(Failure.RESTORE_NOT_FOUND);
+              }
+            }));
+  }
+
+  private void propose(
+      Caller caller, RestoreStep step, Rpc.Reply reply, Consumer<Outcome.Done> then) {
+    var call = whenDone(reply, then);
+    boolean isRecovery = step instanceof RestoreStep.Begin begin && begin.recovered() != 0;
+    served.whenSupported(
+        isRecovery ? FeatureLevel.PLACEMENT : FeatureLevel.HOMES,
+        Failure.NO_RESTORES_YET,
+        call,
+        () -> served.propose(caller, new Action.RestoreGroup(step).command(), call));
+  }
+
+  private Callback<Outcome> whenDone(Rpc.Reply reply, Consumer<Outcome.Done> then) {
+    return ServedGroup.replyTo(
+        reply,
+        outcome -> {
+          if (outcome instanceof Outcome.Done done) {
+            then.accept(done);
+          } else {
+            served.answer(outcome, reply);
+          }
+        });
+  }
+
+  private void answer(Rpc.Reply reply) {
+    reply.complete(
+        RestoreResponse.newBuilder().setHeader(served.header(served.store().revision())));
+  }
+}

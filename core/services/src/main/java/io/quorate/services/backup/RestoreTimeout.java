@@ -1,0 +1,67 @@
+package io.quorate.services.backup;
+
+import io.quorate.node.Callback;
+import io.quorate.node.GroupTasks;
+import io.quorate.node.Node;
+import io.quorate.services.groups.LoadingReplica;
+import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.command.Action;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.RestoreStep;
+import io.quorate.store.request.Outcome;
+
+/// Cancels a restore whose command has stopped sending, so that its group does not stay forever.
+///
+/// The group's leader decides, because a follower may merely lag. If the group has no leader, that
+/// of `default` does. All replicas count the time, so that a change of leader does not restart it.
+public final class RestoreTimeout {
+  private static final long INTERVAL_NANOS = 2_000_000_000;
+  private static final long PATIENCE_NANOS = 30_000_000_000L;
+
+  private final Node<Outcome> node;
+  private final KvStore ofDefault;
+  private final LoadingReplica replica;
+  private long parts;
+  private long idleNanos;
+  private boolean wasInCharge;
+
+  public RestoreTimeout(Node<Outcome> node, KvStore ofDefault, LoadingReplica replica) {
+    this.node = node;
+    this.ofDefault = ofDefault;
+    this.replica = replica;
+  }
+
+  /// Repeats until the restore has ended.
+  public void addTo(GroupTasks tasks) {
+    tasks.every(INTERVAL_NANOS, this::isPending, this::check);
+  }
+
+  private boolean isPending() {
+    return ofDefault.groups().restores().pending().containsKey(replica.group().number());
+  }
+
+  private void check() {
+    if (!isPending()) {
+      return;
+    }
+    long before = parts;
+    parts = replica.store().loadProgress().parts();
+    idleNanos = parts == before ? idleNanos + INTERVAL_NANOS : 0;
+    // A new leader gets one interval to apply the parts that it has missed.
+    boolean mayCancel = wasInCharge && isInCharge();
+    wasInCharge = isInCharge();
+    if (mayCancel && idleNanos >= PATIENCE_NANOS) {
+      node.log(
+          GroupEntry.logLine(replica.entry().name(), "cancelling a restore that gets no data"));
+      var cancel =
+          new Action.RestoreGroup(new RestoreStep.Cancel(replica.group().number())).command();
+      node.group().propose(cancel.by(Authority.NODE).encode(), Callback.ignored());
+    }
+  }
+
+  private boolean isInCharge() {
+    var group = replica.group();
+    return group.leadership().leader() == null ? node.group().isLeader() : group.isLeader();
+  }
+}

@@ -1,0 +1,35 @@
+package io.quorate.services.directory;
+
+import io.quorate.node.Callback;
+import io.quorate.node.GroupTasks;
+import io.quorate.node.Node;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
+import io.quorate.store.request.Outcome;
+
+/// Finishes the deletion of a group. A deletion first closes the group in its own log, and then
+/// removes it from the directory in `default`. Its node may fail between the two steps.
+public final class DeletionResolver {
+  /// The time that the node of the deletion gets, and the time between two attempts.
+  private static final long PATIENCE_NANOS = 2_000_000_000;
+
+  private final Node<Outcome> node;
+  private final GroupServices own;
+
+  public DeletionResolver(Node<Outcome> node, GroupServices own) {
+    this.node = node;
+    this.own = own;
+  }
+
+  /// Repeats until the group has stopped on this node.
+  public void addTo(GroupTasks tasks) {
+    tasks.every(PATIENCE_NANOS, () -> own.store().transactions().isClosedFinally(), this::remove);
+  }
+
+  private void remove() {
+    var request = GroupDeletion.CODEC.encode(new GroupDeletion(own.name(), own.number()));
+    node.group()
+        .propose(Command.ofNode(Command.Type.DELETE_GROUP, request).encode(), Callback.ignored());
+  }
+}

@@ -1,0 +1,147 @@
+package io.quorate.services.directory;
+
+import io.quorate.api.AlarmMember;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.GroupSettings;
+import io.quorate.api.quorate.GroupStatus;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.ListGroupsRequest;
+import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.consensus.Era;
+import io.quorate.node.Countdown;
+import io.quorate.node.Node;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.peers.NodeApi;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.directory.GroupLimits;
+import java.util.ArrayList;
+
+/// Lists the groups that a caller may use, with the state of their replicas on this node. For a
+/// placed group without a replica here, a voter reports the state.
+public final class GroupListService {
+  public static final MethodTable<GroupListService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getListMethod(), Scope.CLUSTER, Right.OWN_GROUPS)
+              .unary(GroupListService::list));
+
+  private final ServedGroup served;
+  private final Forwarder forwarder;
+  private final GroupKeeper groups;
+  private final GroupLimits ofNode;
+
+  /// @param served that of the group `default`
+  /// @param ofNode the limits of groups that have none of their own
+  public GroupListService(
+      ServedGroup served, GroupKeeper groups, Forwarder forwarder, GroupLimits ofNode) {
+    this.forwarder = forwarder;
+    this.served = served;
+    this.groups = groups;
+    this.ofNode = ofNode;
+  }
+
+  private void list(Rpc.Metadata metadata, ListGroupsRequest request, Rpc.Reply reply) {
+    if (request.getSerializable()) {
+      list(metadata.caller(), reply);
+    } else {
+      served.afterBarrier(reply, () -> groups.whenCurrent(() -> list(metadata.caller(), reply)));
+    }
+  }
+
+  private void list(Caller caller, Rpc.Reply reply) {
+    var store = served.store();
+    var rights = caller.permit().rights();
+    var owners = store.policy().owners();
+    var response = ListGroupsResponse.newBuilder().setHeader(served.header(store.revision()));
+    if (rights.mayUse(Node.DEFAULT_GROUP)) {
+      response.addGroups(status(groups.ofDefault()).setSettings(settings(Node.DEFAULT_GROUP, "")));
+    }
+    for (var entry : store.groups().groups()) {
+      int number = entry.number();
+      if (rights.mayUse(number)) {
+        var here = groups.numbered(number);
+        var status =
+            here == null ? statusOf(entry.name(), store.plan().confirmed(entry)) : status(here);
+        response.addGroups(status.setSettings(settings(number, owners.getOrDefault(number, ""))));
+      }
+    }
+    var elsewhere = new ArrayList<>(response.getGroupsBuilderList());
+    elsewhere.removeIf(
+        each -> !store.plan().topology().isInUse() || groups.named(each.getName()) != null);
+    Countdown.forAll(elsewhere, this::askVoter, () -> reply.complete(response));
+  }
+
+  /// Without an answer, the group shows no leader.
+  private void askVoter(GroupStatus.Builder status, Runnable done) {
+    var number = groups.numberOf(status.getName());
+    if (number.isEmpty()) {
+      done.run();
+      return;
+    }
+    NodeApi.GROUP_STATUS.call(
+        forwarder,
+        number.getAsInt(),
+        status.getName(),
+        _ -> done.run(),
+        answer -> {
+          status.mergeFrom(answer).clearApplied();
+          done.run();
+        });
+  }
+
+  /// Adds the method for other nodes.
+  public void addTo(RpcMethods forNodes) {
+    NodeApi.GROUP_STATUS.offer(
+        forNodes,
+        (name, reply, then) -> {
+          var here = groups.named(name);
+          if (here == null) {
+            reply.fail(Failure.NO_REPLICA);
+          } else {
+            then.accept(status(here).build());
+          }
+        });
+  }
+
+  private GroupSettings.Builder settings(int group, String owner) {
+    return GroupSettingsMessages.messageOf(
+        owner, served.store().groups().limitsOf(group).or(ofNode));
+  }
+
+  private GroupStatus.Builder status(GroupServices here) {
+    var replica = here.group().replica();
+    var store = here.store();
+    var leader = here.group().leadership().leader();
+    var status =
+        statusOf(here.name(), replica.era())
+            .setLeaderNodeId(leader == null ? 0 : leader.node())
+            .setRevision(store.revision())
+            .setSizeOnDisk(store.bytesOnDisk())
+            .setSizeInUse(store.bytesInUse())
+            .setApplied(replica.applied())
+            .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
+    for (var alarm : store.alarms()) {
+      status.addAlarms(
+          AlarmMember.newBuilder()
+              .setMemberID(alarm.node())
+              .setAlarmValue((int) alarm.type())); // clients may have used any number
+    }
+    return status;
+  }
+
+  private static GroupStatus.Builder statusOf(String name, Era era) {
+    return GroupStatus.newBuilder()
+        .setName(name)
+        .setProtocol(era.protocol())
+        .setEra(era.number())
+        .setOptions(era.options().describe());
+  }
+}

@@ -1,0 +1,223 @@
+package io.quorate.services.directory;
+
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.ConfigureGroupRequest;
+import io.quorate.api.quorate.ConfigureGroupResponse;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.CreateGroupResponse;
+import io.quorate.api.quorate.DeleteGroupRequest;
+import io.quorate.api.quorate.DeleteGroupResponse;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.services.auth.Floors;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.Command;
+import io.quorate.store.command.GroupDeletion;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.GroupSetup;
+import io.quorate.store.request.Outcome;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/// Creates, configures and deletes groups. Only the group `default` has this service, because it
+/// holds the directory of groups.
+public final class GroupService {
+  public static final MethodTable<GroupService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(GroupsGrpc.getCreateMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .auditTarget((request, _) -> request.getSettings().getOwner())
+              .unary(GroupService::create),
+          ApiMethod.of(GroupsGrpc.getDeleteMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .needsReplica((request, numberOf) ->
+                  request.getForce() ? OptionalInt.empty() : numberOf.apply(request.getName()))
+              .unary(GroupService::delete),
+          ApiMethod.of(GroupsGrpc.getConfigureMethod(), Scope.CLUSTER, Right.ROOT)
+              .auditGroups((request, _) -> List.of(request.getName()))
+              .auditTarget((request, _) -> request.getSettings().getOwner())
+              .unary(GroupService::configure));
+
+  private static final long CLOSE_RETRY_NANOS = 200_000_000;
+
+  private final ServedGroup served;
+  private final GroupKeeper groups;
+
+  private final Floors floors;
+
+  public GroupService(ServedGroup served, GroupKeeper groups, Floors floors) {
+    this.floors = floors;
+    this.served = served;
+    this.groups = groups;
+  }
+
+  private void create(Rpc.Metadata metadata, CreateGroupRequest request, Rpc.Reply reply) {
+    var creation = new NewGroups(served).of(request, reply);
+    if (creation == null) {
+      return;
+    }
+    propose(
+        metadata.caller(),
+        Command.of(Command.Type.CREATE_GROUP, Action.CreateGroup.CODEC.encode(creation)),
+        creation.setup(),
+        header ->
+            reply.complete(
+                CreateGroupResponse.newBuilder()
+                    .setHeader(header)
+                    .setHasSettings(request.hasSettings())),
+        reply);
+  }
+
+  /// A former owner has lost its rights everywhere when the call is answered.
+  private void configure(Rpc.Metadata metadata, ConfigureGroupRequest request, Rpc.Reply reply) {
+    GroupSetup setup;
+    try {
+      setup = GroupSettingsMessages.setupOf(request.getSettings());
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      return;
+    }
+    var change = Action.SetUpGroup.CODEC.encode(new Action.SetUpGroup(request.getName(), setup));
+    propose(
+        metadata.caller(),
+        Command.of(Command.Type.SET_UP_GROUP, change),
+        setup,
+        header -> {
+          Runnable answer =
+              () -> reply.complete(ConfigureGroupResponse.newBuilder().setHeader(header));
+          if (setup.owner() == null) {
+            groups.whenCurrent(answer);
+          } else {
+            floors.whenRaised(answer, reply::fail);
+          }
+        },
+        reply);
+  }
+
+  private void delete(Rpc.Metadata metadata, DeleteGroupRequest request, Rpc.Reply reply) {
+    if (request.getName().equals(GroupEntry.DEFAULT)) {
+      reply.fail(
+          Code.INVALID_ARGUMENT,
+          "quorate: the group %s cannot be deleted".formatted(GroupEntry.DEFAULT));
+      return;
+    }
+    if (request.getForce()) {
+      served.afterBarrier(reply, () -> deleteByForce(metadata.caller(), request.getName(), reply));
+      return;
+    }
+    groups.find(
+        request.getName(),
+        reply::fail,
+        services -> {
+          if (services == null) {
+            reply.fail(Failure.GROUP_NOT_FOUND);
+          } else {
+            endTransactions(
+                metadata.caller(),
+                services,
+                served.node().now(),
+                reply,
+                // The closed group is as good as deleted, whatever becomes of the caller's rights.
+                () -> delete(Caller.NODE, services.name(), services.number(), reply));
+          }
+        });
+  }
+
+  /// Waits until no transaction across groups needs the group, and closes it for further ones.
+  private void endTransactions(
+      Caller caller, GroupServices deleted, long since, Rpc.Reply reply, Runnable then) {
+    var close = Command.of(Command.Type.TXN_CLOSE, Bytes.EMPTY);
+    var call =
+        ServedGroup.replyTo(
+            reply,
+            outcome -> {
+              long now = served.node().now();
+              if (outcome instanceof Outcome.Done) {
+                then.run();
+              } else if (!outcome.equals(new Outcome.Failed(Failure.POLICY_CHANGED))
+                  && now - since < served.group().timeoutNanos()) {
+                served
+                    .node()
+                    .after(
+                        CLOSE_RETRY_NANOS,
+                        () -> endTransactions(caller, deleted, since, reply, then));
+              } else {
+                served.answer(outcome, reply);
+              }
+            });
+    deleted
+        .served()
+        .whenSupported(
+            FeatureLevel.TRANSACTIONS,
+            Failure.NO_TRANSACTIONS_YET,
+            call,
+            () ->
+                deleted
+                    .served()
+                    .authorize(
+                        caller, close, call, encoded -> deleted.group().propose(encoded, call)));
+  }
+
+  private void deleteByForce(Caller caller, String name, Rpc.Reply reply) {
+    var entry = served.store().groups().named(name);
+    if (entry == null) {
+      reply.fail(Failure.GROUP_NOT_FOUND);
+    } else {
+      delete(caller, name, entry.number(), reply);
+    }
+  }
+
+  private void delete(Caller caller, String name, int group, Rpc.Reply reply) {
+    long number =
+        FeatureLevel.NUMBERED_DELETIONS.isReachedAt(served.store().featureLevel())
+            ? group
+            : GroupDeletion.ANY;
+    propose(
+        caller,
+        Command.of(
+            Command.Type.DELETE_GROUP, GroupDeletion.CODEC.encode(new GroupDeletion(name, number))),
+        GroupSetup.NOTHING,
+        header -> reply.complete(DeleteGroupResponse.newBuilder().setHeader(header)),
+        reply);
+  }
+
+  /// @param setup that of the command
+  private void propose(
+      Caller caller,
+      Command command,
+      GroupSetup setup,
+      Consumer<ResponseHeader> done,
+      Rpc.Reply reply) {
+    var call =
+        ServedGroup.replyTo(
+            reply,
+            outcome -> {
+              if (outcome instanceof Outcome.Done(long revision, _)) {
+                done.accept(served.header(revision));
+              } else {
+                served.answer(outcome, reply);
+              }
+            });
+    Runnable proposing = () -> served.propose(caller, command, call);
+    if (setup.replicas() != null) {
+      served.whenSupported(FeatureLevel.PLACEMENT, Failure.NO_PLACEMENT_YET, call, proposing);
+    } else if (!setup.equals(GroupSetup.NOTHING)) {
+      served.whenSupported(FeatureLevel.HOMES, Failure.NO_HOMES_YET, call, proposing);
+    } else {
+      served.whenSupported(FeatureLevel.GROUPS, Failure.NO_GROUPS_YET, call, proposing);
+    }
+  }
+}

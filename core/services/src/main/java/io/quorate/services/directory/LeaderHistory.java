@@ -1,0 +1,68 @@
+package io.quorate.services.directory;
+
+import io.quorate.api.quorate.LeaderEvent;
+import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Group;
+import io.quorate.node.Protocols;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+
+/// The latest changes of leader that this node has seen, in all its groups.
+public final class LeaderHistory {
+  private static final int KEPT = 1_000;
+  private static final int SHOWN = 100;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private record Entry(long at, int group, LeaderEvent event) {}
+
+  private final Deque<Entry> newestFirst = new ArrayDeque<>();
+
+  /// Ignores refused votes and the start of a consensus machine, which change no leader.
+  ///
+  /// @param names returns the name of a member
+  public void add(
+      long now,
+      Group<?> group,
+      String groupName,
+      ElectionEvent event,
+      Function<ReplicaId, String> names) {
+    var era = group.replica().era();
+    var shown =
+        LeaderEvent.newBuilder()
+            .setGroup(groupName)
+            .setDescription(event.describe(names))
+            .setProtocol(era.protocol())
+            .setEra(era.number());
+    if (event instanceof ElectionEvent.HandedOver || event instanceof ElectionEvent.Relieved) {
+      shown.setReason("BALANCE");
+    } else if (event instanceof ElectionEvent.LeaderChanged(var leadership, var cause)
+        && cause.reason() != ElectionEvent.Reason.STARTED) {
+      var leader = leadership.leader();
+      shown
+          .setReason(cause.reason().name())
+          .setCause(cause.describe(names))
+          .setTerm(Protocols.named(era.protocol()).describeTerm(leadership.term()))
+          .setLeader(leader == null ? "" : names.apply(leader));
+    } else {
+      return;
+    }
+    newestFirst.addFirst(new Entry(now, group.number(), shown.build()));
+    if (newestFirst.size() > KEPT) {
+      newestFirst.removeLast();
+    }
+  }
+
+  /// @param isShown takes the number of a group
+  List<LeaderEvent> latest(long now, IntPredicate isShown) {
+    return newestFirst.stream()
+        .filter(entry -> isShown.test(entry.group))
+        .limit(SHOWN)
+        .map(entry ->
+            entry.event.toBuilder().setAgeMillis((now - entry.at) / NANOS_PER_MILLI).build())
+        .toList();
+  }
+}

@@ -1,0 +1,112 @@
+package io.quorate.services.directory;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.node.Protocols;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.placement.NodeLoads;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.command.Action;
+import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.directory.GroupLimits;
+import io.quorate.store.directory.Target;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Checks a request for a new group, and chooses the group's first era.
+public final class NewGroups {
+  private final ServedGroup served;
+
+  /// @param served that of the group `default`
+  public NewGroups(ServedGroup served) {
+    this.served = served;
+  }
+
+  /// Returns null after it has failed the call.
+  public Action.@Nullable CreateGroup of(CreateGroupRequest request, Rpc.Reply reply) {
+    var own = served.group().replica().era();
+    var voters = staying(own.voters());
+    // The removal of another node would wait forever for a group without a quorum.
+    if (served.store().plan().hasBegun()
+        && voters.stream().filter(voter -> served.node().isReachable(voter.node())).count()
+            <= voters.size() / 2) {
+      reply.fail(Failure.MEMBERS_CHANGED);
+      return null;
+    }
+    try {
+      var setup = GroupSettingsMessages.setupOf(request.getSettings());
+      int replicas = setup.appliedTo(GroupLimits.OF_NODE).replicas();
+      var era =
+          replicas == 0
+              ? firstEra(request.getProtocol(), own, voters, learners(own))
+              : firstEra(request.getProtocol(), own, placed(replicas, own, voters), List.of());
+      return new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      return null;
+    }
+  }
+
+  /// If all nodes that are up are drained or full, the group begins on the voters of `default`.
+  private List<ReplicaId> placed(int replicas, Era own, List<ReplicaId> ofDefault) {
+    var store = served.store();
+    var plan = store.plan().hasBegun() ? store.plan() : ClusterPlan.first(own, store.groups());
+    var chosen =
+        new NodeLoads(
+                plan,
+                node -> served.node().isReachable(node) && !served.node().diskStates().isFull(node))
+            .choose(replicas);
+    return chosen.isEmpty()
+        ? ofDefault
+        : chosen.stream().map(node -> new ReplicaId(node, 1)).sorted().toList();
+  }
+
+  /// With placement, `default` has a learner on each further node. Other groups have not.
+  private List<ReplicaId> learners(Era own) {
+    boolean isPlacing = served.store().plan().topology().isInUse();
+    return staying(own.learners()).stream()
+        .filter(each -> !isPlacing || served.node().isLearner(each.node()))
+        .toList();
+  }
+
+  /// The named voter leads without an election.
+  ///
+  /// @param protocol empty for that of the group `default`, with the same options
+  private Era firstEra(String protocol, Era own, List<ReplicaId> voters, List<ReplicaId> learners) {
+    boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
+    var era =
+        new Era(
+            1,
+            isSame ? own.protocol() : Protocols.named(protocol).name(),
+            0,
+            voters,
+            learners,
+            firstLeader(voters),
+            1,
+            0,
+            isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
+    Protocols.named(era.protocol()).requireMayBegin(era);
+    return era;
+  }
+
+  /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads
+  /// two groups more than another, which would cause a hand-over a few seconds later.
+  private ReplicaId firstLeader(List<ReplicaId> voters) {
+    var leader = served.group().leadership().leader();
+    int place = leader == null ? 0 : voters.indexOf(new ReplicaId(leader.node(), 1));
+    return voters.get(Math.floorMod(place + served.store().groups().lastNumber(), voters.size()));
+  }
+
+  /// The first replicas of a new group on those nodes that are not leaving.
+  private List<ReplicaId> staying(List<ReplicaId> ofDefault) {
+    var plan = served.store().plan();
+    return ofDefault.stream()
+        .filter(each -> !plan.hasBegun() || plan.isMember(each.node()))
+        .map(each -> new ReplicaId(each.node(), 1))
+        .toList();
+  }
+}

@@ -1,0 +1,142 @@
+package io.quorate.services.groups;
+
+import static java.util.stream.Collectors.joining;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.api.errors.WriteLimits;
+import io.quorate.node.Callback;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.SessionId;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.session.Sessions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Shares a group's memory for stored answers among its users.
+///
+/// The check comes before the proposal, so that replicas of all versions apply alike. It uses this
+/// node's state, and counts the commands under way with their largest answers.
+///
+/// Settling has more room than writing. A client whose write was refused may have to settle it
+/// before it can acknowledge later answers.
+public final class AnswerRoom {
+  private static final long ONLY_FOR_SETTLING = WriteLimits.MAX_ANSWER_BYTES / 16;
+  private static final long WARNING_BYTES = WriteLimits.MAX_ANSWER_BYTES / 4;
+  private static final int NAMED_LEASES = 5;
+  private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+
+  /// Stands for all callers who have all rights.
+  private static final long UNRESTRICTED = 0;
+
+  private final ServedGroup served;
+
+  /// By the id of the user.
+  private final Map<Long, Long> underWayBy = new TreeMap<>();
+
+  private long underWay;
+  private long nextLogAt = Long.MIN_VALUE;
+
+  AnswerRoom(ServedGroup served) {
+    this.served = served;
+  }
+
+  /// Continues if there is room for the answer to a command. Otherwise the call fails.
+  ///
+  /// @param then takes the callback for the command. The answer counts until that is called
+  void admit(
+      Caller caller,
+      SessionId.Sequence sequence,
+      boolean isSettling,
+      Callback<Outcome> call,
+      Consumer<Callback<Outcome>> then) {
+    if (!hasRoom(caller, sequence, isSettling)) {
+      call.onResult(new Outcome.Failed(Failure.TOO_MANY_ANSWERS));
+      return;
+    }
+    long user = userOf(caller);
+    long bytes = largestAnswer(isSettling);
+    count(user, bytes);
+    then.accept(
+        Callback.of(
+            outcome -> {
+              count(user, -bytes);
+              call.onResult(outcome);
+            },
+            why -> {
+              count(user, -bytes);
+              call.onFailure(why);
+            }));
+  }
+
+  /// A repeated command always has room. So has one that acknowledges as much as it may add.
+  boolean hasRoom(Caller caller, SessionId.Sequence sequence, boolean isSettling) {
+    var sessions = served.store().sessions();
+    long user = userOf(caller);
+    long free = WriteLimits.MAX_ANSWER_BYTES - sessions.answerBytes() - underWay;
+    long needed = 0;
+    if (user != UNRESTRICTED) {
+      // The user may have as many commands under way at each other node.
+      long nodes = served.node().members().nodes().size();
+      needed = sessions.answerBytesOf(user) + nodes * underWayBy.getOrDefault(user, 0L);
+    }
+    if (free > (isSettling ? needed : Math.max(2 * needed, ONLY_FOR_SETTLING))
+        || sessions.growthBy(
+                sequence.session().number(),
+                sequence.number(),
+                sequence.acknowledged(),
+                largestAnswer(isSettling))
+            <= 0) {
+      return true;
+    }
+    logRefusal();
+    return false;
+  }
+
+  private static long largestAnswer(boolean isSettling) {
+    return isSettling ? Sessions.ANSWER_OVERHEAD : Sessions.LARGEST_ANSWER;
+  }
+
+  private static long userOf(Caller caller) {
+    var user = caller.permit().user();
+    return user == null || user.isRoot() ? UNRESTRICTED : user.id();
+  }
+
+  private void count(long user, long bytes) {
+    underWay += bytes;
+    if (underWayBy.merge(user, bytes, Long::sum) == 0) {
+      underWayBy.remove(user);
+    }
+  }
+
+  private void logRefusal() {
+    if (served.node().now() >= nextLogAt) {
+      nextLogAt = served.node().now() + LOG_INTERVAL_NANOS;
+      warning().ifPresent(text -> served.log("numbered writes are refused: " + text));
+    }
+  }
+
+  /// Names the leases whose sessions take up most, if the answers fill much of the room.
+  public Optional<String> warning() {
+    var sessions = served.store().sessions();
+    if (sessions.answerBytes() < WARNING_BYTES) {
+      return Optional.empty();
+    }
+    var leases =
+        sessions.answerBytesByLease().entrySet().stream()
+            .filter(each -> each.getValue() > 0)
+            .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+            .limit(NAMED_LEASES)
+            .map(each -> Long.toHexString(each.getKey()))
+            .collect(joining(", "));
+    return Optional.of(
+        ("unacknowledged answers of sessions take up %s of %s MiB in the group %s, most of all"
+                + " under the leases %s: stop the clients that hold them, and revoke these leases")
+            .formatted(
+                sessions.answerBytes() >> 20,
+                WriteLimits.MAX_ANSWER_BYTES >> 20,
+                served.groupName(),
+                leases));
+  }
+}

@@ -1,0 +1,41 @@
+package io.quorate.services.groups;
+
+/// Counts the calls that this node passes to a group. It needs no timer, so an idle group sleeps.
+public final class GroupLoad {
+  private static final long WINDOW_NANOS = 10_000_000_000L;
+
+  private long calls;
+
+  /// The number of the current window, and the calls in it and in the one before.
+  private long window;
+
+  private long current;
+  private long previous;
+
+  public void onCall(long now) {
+    advance(now);
+    calls++;
+    current++;
+  }
+
+  private void advance(long now) {
+    long number = Math.floorDiv(now, WINDOW_NANOS);
+    if (number != window) {
+      previous = number == window + 1 ? current : 0;
+      current = 0;
+      window = number;
+    }
+  }
+
+  /// Since the group was opened.
+  public long calls() {
+    return calls;
+  }
+
+  /// The rate of the last ten seconds. It assumes that the previous window's calls came evenly.
+  public double callsPerSecond(long now) {
+    advance(now);
+    double elapsed = (double) Math.floorMod(now, WINDOW_NANOS) / WINDOW_NANOS;
+    return (current + previous * (1 - elapsed)) * 1e9 / WINDOW_NANOS;
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.services.groups;
+
+import io.quorate.node.Group;
+import io.quorate.services.contention.Notices;
+import io.quorate.store.KvStore;
+import io.quorate.store.request.Outcome;
+
+/// What serves the clients of one group on this node.
+public final class GroupServices {
+  private final ServedGroup served;
+  private final Quota quota;
+  private final GroupLoad load = new GroupLoad();
+  private final LeaderlessStreams leaderless;
+
+  public GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless) {
+    this.served = served;
+    this.quota = quota;
+    this.leaderless = leaderless;
+  }
+
+  /// The name of the group.
+  public String name() {
+    return served.groupName();
+  }
+
+  public ServedGroup served() {
+    return served;
+  }
+
+  /// The streams that end when no leader is known.
+  public LeaderlessStreams leaderless() {
+    return leaderless;
+  }
+
+  public Group<Outcome> group() {
+    return served.group();
+  }
+
+  public int number() {
+    return served.group().number();
+  }
+
+  public KvStore store() {
+    return served.store();
+  }
+
+  public Notices notices() {
+    return served.locks().notices();
+  }
+
+  public GroupLoad load() {
+    return load;
+  }
+
+  public Quota quota() {
+    return quota;
+  }
+}

@@ -1,0 +1,60 @@
+package io.quorate.services.groups;
+
+import io.quorate.node.Group;
+import io.quorate.node.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Moves the leader of a group for an operator, and waits for the new one.
+public final class LeaderMoves {
+  /// How long no other leader moves by itself after an operator has moved one, who may have a plan
+  /// for all of them.
+  private static final long LEADERS_STAY_NANOS = 600_000_000_000L;
+
+  private record Move(long target, Consumer<Boolean> then) {}
+
+  private final Node<?> node;
+  private final Group<?> group;
+  private final List<Move> moves = new ArrayList<>();
+
+  LeaderMoves(Node<?> node, Group<?> group) {
+    this.node = node;
+    this.group = group;
+    group.onLeadership(_ -> onLeadership());
+  }
+
+  /// A leader silently cancels the transfer after an election timeout. If the target took over at
+  /// the last moment, this node learns of it within another one.
+  ///
+  /// @param target the node of a voter
+  /// @param then takes whether the target has taken over
+  public void moveTo(long target, Consumer<Boolean> then) {
+    node.keepLeaders(LEADERS_STAY_NANOS);
+    var leader = group.leadership().leader();
+    if (leader != null && leader.node() == target) {
+      then.accept(true);
+      return;
+    }
+    var move = new Move(target, then);
+    moves.add(move);
+    node.after(
+        2 * node.timing().electionNanos(),
+        () -> {
+          if (moves.remove(move)) {
+            then.accept(false);
+          }
+        });
+    group.askForTransfer(target);
+  }
+
+  /// A transfer ends when any node becomes the leader.
+  private void onLeadership() {
+    var leader = group.leadership().leader();
+    if (leader != null) {
+      var over = List.copyOf(moves);
+      moves.clear();
+      over.forEach(move -> move.then.accept(leader.node() == move.target));
+    }
+  }
+}

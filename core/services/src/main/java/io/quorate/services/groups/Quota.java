@@ -1,0 +1,182 @@
+package io.quorate.services.groups;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.store.command.Command;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.mvcc.Alarm;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.QuotaCost;
+import io.quorate.store.request.Request;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Keeps a group below its quota, and out of the reserve of any member's disk.
+///
+/// At the quota, this node first raises the alarm `NOSPACE`, so that all nodes refuse puts, and
+/// then refuses the put itself (etcd-23, M6). A full disk needs no alarm, because its node tells
+/// the others. So the refusals end by themselves when the disk has room again, or its node is down.
+///
+/// Both are checked only before a request is proposed: entries in the log take effect on all nodes.
+/// The writes that are under way at one node may exceed the quota by an eighth, or by 4 MiB.
+public final class Quota {
+  private static final int SLACK_PART = 8;
+  private static final long MIN_SLACK_BYTES = 4 << 20;
+
+  /// Writes that may wait for those under way.
+  private static final int MAX_WAITING = 10_000;
+
+  private record Write(
+      Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
+
+  private final ServedGroup served;
+  private final int maxValueBytes;
+  private long limitBytes;
+  private final List<Runnable> refused = new ArrayList<>();
+  private boolean isRaisingAlarm;
+
+  /// The most that the writes under way may store.
+  private long reservedBytes;
+
+  private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+  private boolean isStartingWrites;
+
+  /// @param bytes the quota; negative: none
+  /// @param maxValueBytes the size that a stored value may have
+  public Quota(ServedGroup served, long bytes, int maxValueBytes) {
+    this.served = served;
+    this.limitBytes = bytes;
+    this.maxValueBytes = maxValueBytes;
+  }
+
+  /// Negative: no quota.
+  public long limitBytes() {
+    return limitBytes;
+  }
+
+  /// A raised alarm stays until somebody disarms it.
+  public void setLimit(long bytes) {
+    limitBytes = bytes;
+  }
+
+  /// The size up to which a conversion of old data may let the storage grow. Writes keep a quarter
+  /// of the quota, and half of the disk's room.
+  public long bytesForConversion() {
+    long byDisk = served.store().bytesInUse() + served.node().diskStates().space().roomBytes() / 2;
+    return limitBytes < 0 ? byDisk : Math.min(byDisk, limitBytes / 4 * 3);
+  }
+
+  /// Whether there is space for a request. Otherwise the call fails, at the quota after the alarm
+  /// has been raised.
+  public boolean admits(Request request, Rpc.Reply reply) {
+    long cost = QuotaCost.cost(request);
+    return cost == 0 || admits(cost, () -> reply.fail(Failure.NO_SPACE));
+  }
+
+  private boolean admits(long cost, Runnable refuse) {
+    if (served.node().diskStates().fullNodeOf(served.group().replica().era()).isPresent()) {
+      refuse.run();
+      return false;
+    } else if (limitBytes >= 0 && served.store().bytesInUse() + cost >= limitBytes) {
+      refuseWithAlarm(refuse);
+      return false;
+    }
+    return true;
+  }
+
+  /// Proposes an admitted write. It waits if the writes under way might exceed the quota, because
+  /// only applying shows what a write stores.
+  public void propose(
+      Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
+    if (limitBytes < 0 || QuotaCost.cost(request) == 0) {
+      propose.accept(call);
+    } else if (waiting.isEmpty() && hasRoomBesideOthers()) {
+      start(new Write(request, call, propose));
+    } else if (waiting.size() < MAX_WAITING) {
+      waiting.add(new Write(request, call, propose));
+    } else {
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+    }
+  }
+
+  private boolean hasRoomBesideOthers() {
+    long slack = Math.max(limitBytes / SLACK_PART, MIN_SLACK_BYTES);
+    return reservedBytes == 0 || served.store().bytesInUse() + reservedBytes - slack < limitBytes;
+  }
+
+  private void start(Write write) {
+    long bytes = QuotaCost.mostStored(write.request, maxValueBytes);
+    reservedBytes += bytes;
+    write.propose.accept(
+        Callback.of(
+            outcome -> {
+              write.call.onResult(outcome);
+              release(bytes);
+            },
+            why -> {
+              write.call.onFailure(why);
+              release(bytes);
+            }));
+  }
+
+  private void release(long bytes) {
+    reservedBytes -= bytes;
+    if (isStartingWrites) {
+      return;
+    }
+    isStartingWrites = true;
+    while (!waiting.isEmpty() && hasRoomBesideOthers()) {
+      var next = waiting.remove();
+      Runnable refuse = () -> next.call.onResult(new Outcome.Failed(Failure.NO_SPACE));
+      if (admits(QuotaCost.cost(next.request), refuse)) {
+        start(next);
+      }
+    }
+    isStartingWrites = false;
+  }
+
+  /// Raises the alarm first, so that a client that was refused finds it raised.
+  private void refuseWithAlarm(Runnable refuse) {
+    if (served.store().alarms().contains(noSpaceAlarm())) {
+      refuse.run();
+      return;
+    }
+    refused.add(refuse);
+    if (!isRaisingAlarm) {
+      isRaisingAlarm = true;
+      raiseAlarm();
+    }
+  }
+
+  private Alarm noSpaceAlarm() {
+    return new Alarm(served.node().id(), Alarm.NO_SPACE);
+  }
+
+  private void raiseAlarm() {
+    var option = GroupEntry.option(served.groupName());
+    served.log(
+        ("storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is"
+             + " raised, and writes are refused; delete keys, then run quorate compact REVISION%s"
+             + " and quorate alarm disarm%s")
+            .formatted(served.store().bytesInUse(), limitBytes, option, option));
+    var raise =
+        new Request.ChangeAlarm(
+            Request.ChangeAlarm.Action.ACTIVATE, served.node().id(), Alarm.NO_SPACE);
+    served
+        .group()
+        .propose(
+            Command.ofNode(Command.Type.ALARM, raise.encode()).encode(),
+            Callback.of(_ -> answer(), _ -> answer()));
+  }
+
+  private void answer() {
+    isRaisingAlarm = false;
+    var due = List.copyOf(refused);
+    refused.clear();
+    due.forEach(Runnable::run);
+  }
+}

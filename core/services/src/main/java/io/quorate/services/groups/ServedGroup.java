@@ -1,0 +1,375 @@
+package io.quorate.services.groups;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.ResponseHeader;
+import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.WireWriter;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Callback;
+import io.quorate.node.Group;
+import io.quorate.node.GroupTasks;
+import io.quorate.node.Node;
+import io.quorate.services.contention.LockWaits;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.store.KvStore;
+import io.quorate.store.auth.Authority;
+import io.quorate.store.command.Command;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.Request;
+import io.quorate.store.request.Validation;
+import java.util.function.Consumer;
+
+/// One group on this node, as its services use it: proposes the commands of callers, waits for
+/// barriers and feature levels, and encodes answers with the group's header.
+public final class ServedGroup {
+  private static final int CLUSTER_ID_TAG = 1 << 3;
+  private static final int MEMBER_ID_TAG = 2 << 3;
+  private static final int REVISION_TAG = 3 << 3;
+  private static final int TERM_TAG = 4 << 3;
+  private static final int DISKS_TAG = 14 << 3 | 2;
+  private static final int GROUP_TAG = 15 << 3;
+  private static final int HEADER_TAG = 1 << 3 | 2;
+
+  /// Decided entries that may wait to be applied before new requests are refused (etcd-14).
+  private static final long MAX_UNAPPLIED = 5_000;
+
+  private static final long LEVEL_PATIENCE_NANOS = 3_000_000_000L;
+
+  private final Node<Outcome> node;
+  private final String groupName;
+  private final Group<Outcome> group;
+  private final KvStore store;
+  private final int maxRequestBytes;
+  private final SessionService sessions = new SessionService(this);
+  private final LockWaits locks;
+  private final SeniorDisks disks;
+  private final LeaderMoves leaderMoves;
+  private final GroupTasks tasks;
+  private final RpcMethods rpcs = new RpcMethods();
+  private long termsBefore;
+
+  /// @param maxRequestBytes maximum size of a command
+  public ServedGroup(
+      Node<Outcome> node,
+      String groupName,
+      Group<Outcome> group,
+      KvStore store,
+      LockWaits locks,
+      int maxRequestBytes) {
+    this.node = node;
+    this.groupName = groupName;
+    this.group = group;
+    this.store = store;
+    this.maxRequestBytes = maxRequestBytes;
+    this.locks = locks;
+    this.leaderMoves = new LeaderMoves(node, group);
+    this.disks = new SeniorDisks(node);
+    this.tasks = new GroupTasks(node, group);
+  }
+
+  public Node<Outcome> node() {
+    return node;
+  }
+
+  public String groupName() {
+    return groupName;
+  }
+
+  public Group<Outcome> group() {
+    return group;
+  }
+
+  /// Logs something about the group.
+  public void log(String text) {
+    node.log(GroupEntry.logLine(groupName, text));
+  }
+
+  public SessionService sessions() {
+    return sessions;
+  }
+
+  public LeaderMoves leaderMoves() {
+    return leaderMoves;
+  }
+
+  public GroupTasks tasks() {
+    return tasks;
+  }
+
+  public LockWaits locks() {
+    return locks;
+  }
+
+  public KvStore store() {
+    return store;
+  }
+
+  /// The group has replaced others, which have had this many eras.
+  public void continueTermsAfter(int eras) {
+    termsBefore = (long) eras << Integer.SIZE;
+  }
+
+  /// The term that clients see. Those that know a group only by its name never see it fall.
+  public long term() {
+    return termsBefore + group.leadership().term();
+  }
+
+  /// Encodes a response with a current header.
+  public Bytes response(long revision, Bytes body) {
+    return headerField(revision).concat(body);
+  }
+
+  private Bytes headerField(long revision) {
+    var header = new WireWriter(80);
+    field(header, CLUSTER_ID_TAG, node.members().cluster());
+    field(header, MEMBER_ID_TAG, node.id());
+    field(header, REVISION_TAG, revision);
+    field(header, TERM_TAG, term());
+    field(header, DISKS_TAG, disks.encoded());
+    field(header, GROUP_TAG, shownNumber());
+    var out = new WireWriter(header.length() + 2);
+    out.u8(HEADER_TAG);
+    out.varint(header.length());
+    out.raw(header.array(), 0, header.length());
+    return Bytes.of(out.array(), 0, out.length());
+  }
+
+  private static void field(WireWriter out, int tag, long value) {
+    if (value != 0) {
+      out.u8(tag);
+      out.varint(value);
+    }
+  }
+
+  private static void field(WireWriter out, int tag, Bytes value) {
+    out.u8(tag);
+    out.varint(value.length());
+    out.raw(value);
+  }
+
+  /// A header for responses that use generated classes.
+  ///
+  /// @param revision 0 for a header without a revision
+  public ResponseHeader header(long revision) {
+    return ResponseHeader.newBuilder()
+        .setClusterId(node.members().cluster())
+        .setMemberId(node.id())
+        .setRevision(revision)
+        .setRaftTerm(term())
+        .setDisks(ByteString.copyFrom(disks.encoded().asByteBuffer()))
+        .setGroup(shownNumber())
+        .build();
+  }
+
+  /// The group's number in headers. That of the default group is left out, as in etcd.
+  private int shownNumber() {
+    return group().number() == Node.DEFAULT_GROUP ? 0 : group().number();
+  }
+
+  /// Lets clients call the methods of a service.
+  public <S> void offer(MethodTable<S> methods, S service) {
+    methods.rows().forEach(row -> row.binder().bind(service, group, rpcs));
+  }
+
+  /// The offered methods, without a check of rights.
+  public RpcMethods rpcs() {
+    return rpcs;
+  }
+
+  public void answer(Outcome outcome, Rpc.Reply reply) {
+    switch (outcome) {
+      case Outcome.Done(long revision, Bytes body) -> reply.complete(headerField(revision), body);
+      case Outcome.Failed(var why) -> reply.fail(why);
+      case Outcome.Settled(var answer, boolean isCut) -> {
+        if (answer instanceof Outcome.Failed) {
+          reply.metadata(Headers.SETTLED, "true");
+        }
+        if (isCut) {
+          reply.metadata(Headers.CUT, "true");
+        }
+        answer(answer, reply);
+      }
+      case Outcome.Locked _ -> reply.fail(Failure.LOCKED);
+    }
+  }
+
+  /// Proposes a client's request, unless it is too large (etcd-12) or an alarm forbids it.
+  ///
+  /// @param bytes the encoded request
+  public void propose(
+      Command.Type type,
+      Rpc.Metadata metadata,
+      Request request,
+      Bytes bytes,
+      Callback<Outcome> call) {
+    var sequence = metadata.sequence();
+    if (sequence == null) {
+      propose(metadata.caller(), Command.of(type, bytes), request, call);
+    } else {
+      var caller = metadata.caller();
+      var command = SessionService.command(type, sequence, bytes);
+      Consumer<Callback<Outcome>> propose = counted -> propose(caller, command, request, counted);
+      sessions.admit(
+          sequence.session(),
+          call,
+          () -> sessions.room().admit(caller, sequence, false, call, propose));
+    }
+  }
+
+  private void propose(Caller caller, Command command, Request request, Callback<Outcome> call) {
+    var tooLarge = Validation.checkSize(command.lengthWithoutUser(), maxRequestBytes);
+    if (tooLarge != null) {
+      call.onResult(new Outcome.Failed(tooLarge));
+    } else if (store.refusal(request) == null) {
+      propose(caller, command, call);
+    } else {
+      // The alarm may already have been disarmed at another node.
+      afterBarrier(
+          call,
+          () -> {
+            var refusal = store.refusal(request);
+            if (refusal == null) {
+              propose(caller, command, call);
+            } else {
+              call.onResult(new Outcome.Failed(refusal));
+            }
+          });
+    }
+  }
+
+  /// Proposes a command, unless too many decided entries wait to be applied (etcd-14). If it meets
+  /// a lock of a transaction across groups, it is proposed again after that transaction.
+  public void propose(Caller caller, Command command, Callback<Outcome> call) {
+    var replica = group().replica();
+    if (!isFit(call)) {
+      return;
+    } else if (replica.decided() - replica.applied() > MAX_UNAPPLIED) {
+      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+      return;
+    }
+    authorize(caller, command, call, encoded -> locks.propose(encoded, call));
+  }
+
+  /// Encodes a command with the authority of its caller.
+  ///
+  /// A check that is older than this node's policy does not count. So a new group needs no floor at
+  /// first: a node that serves it knows the policy of its creation.
+  ///
+  /// @param call gets the failure if the command must not be proposed
+  public void authorize(
+      Caller caller, Command command, Callback<Outcome> call, Consumer<Bytes> then) {
+    var authority = caller.authority(group.number(), command);
+    if (!isUsable(caller, authority, call)) {
+      return;
+    } else if (authority.version() == 0 || FeatureLevel.USERS.isReachedAt(store.featureLevel())) {
+      then.accept(command.by(authority).encode());
+    } else {
+      whenSupported(
+          FeatureLevel.USERS,
+          Failure.NO_USERS_YET,
+          call,
+          () -> authorize(caller, command, call, then));
+    }
+  }
+
+  /// Whether a command may carry an authority. Otherwise the call gets the failure.
+  public static boolean isUsable(Caller caller, Authority authority, Callback<Outcome> call) {
+    if (caller.isOutdated()) {
+      call.onResult(new Outcome.Failed(Failure.POLICY_CHANGED));
+      return false;
+    } else if (authority.isTooLarge()) {
+      call.onResult(new Outcome.Failed(Failure.TOO_MANY_WRITABLE_RANGES));
+      return false;
+    }
+    return true;
+  }
+
+  /// Whether this replica may take a call that needs the leader. Otherwise the call fails without
+  /// effect.
+  public boolean isFit(Callback<?> call) {
+    var refusal = group.fitness().refusal();
+    if (refusal != null) {
+      call.onFailure(refusal);
+    }
+    return refusal == null;
+  }
+
+  /// Answers a call with the result of its command.
+  public Callback<Outcome> replyTo(Rpc.Reply reply) {
+    return replyTo(reply, outcome -> answer(outcome, reply));
+  }
+
+  /// Passes the result of a command on. A failure fails the call.
+  public static Callback<Outcome> replyTo(Rpc.Reply reply, Consumer<Outcome> then) {
+    return new Callback<>() {
+      @Override
+      public void onResult(Outcome outcome) {
+        then.accept(outcome);
+      }
+
+      @Override
+      public void onFailure(CallFailure why) {
+        reply.fail(why);
+      }
+    };
+  }
+
+  /// Continues once the state has a feature level. Nodes with an earlier version would apply the
+  /// following command differently.
+  ///
+  /// A new cluster reaches the level soon after its start, so the call waits a little for that.
+  ///
+  /// @param otherwise the failure if some nodes do not support the level
+  public void whenSupported(
+      FeatureLevel level, Failure otherwise, Callback<Outcome> call, Runnable then) {
+    if (level.isReachedAt(store.featureLevel())) {
+      then.run();
+    } else {
+      long until = node.now() + LEVEL_PATIENCE_NANOS;
+      afterBarrier(call, () -> awaitLevel(level, until, otherwise, call, then));
+    }
+  }
+
+  private void awaitLevel(
+      FeatureLevel level, long until, Failure otherwise, Callback<Outcome> call, Runnable then) {
+    if (level.isReachedAt(store.featureLevel())) {
+      then.run();
+    } else if (node.now() < until && node.allSupport(level.number())) {
+      node.after(LEVEL_PATIENCE_NANOS / 50, () -> awaitLevel(level, until, otherwise, call, then));
+    } else {
+      call.onResult(new Outcome.Failed(otherwise));
+    }
+  }
+
+  /// Continues when this node has applied everything that was completed before this call. If the
+  /// barrier fails, the call fails.
+  public void afterBarrier(Rpc.Reply reply, Runnable then) {
+    afterBarrier(replyTo(reply), then);
+  }
+
+  public void afterBarrier(Callback<Outcome> call, Runnable then) {
+    if (!isFit(call)) {
+      return;
+    }
+    group()
+        .barrier(
+            new Callback<>() {
+              @Override
+              public void onResult(Long index) {
+                then.run();
+              }
+
+              @Override
+              public void onFailure(CallFailure why) {
+                call.onFailure(why);
+              }
+            });
+  }
+}

@@ -1,0 +1,234 @@
+package io.quorate.services.groups;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.AcknowledgeRequest;
+import io.quorate.api.quorate.AcknowledgeResponse;
+import io.quorate.api.quorate.OpenSessionRequest;
+import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.api.quorate.SettleRequest;
+import io.quorate.api.quorate.SettleResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.node.Callback;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.SessionId;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Outcome;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Opens sessions, and settles and acknowledges their requests. A node keeps no state of a session
+/// outside the store, so each request may go to any node.
+///
+/// Whether a session still exists is decided when the command is applied. This node's own state may
+/// be behind.
+public final class SessionService {
+  public static final MethodTable<SessionService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(SessionsGrpc.getOpenMethod(), Scope.GROUP, Right.USER)
+              .unary(SessionService::open),
+          ApiMethod.of(SessionsGrpc.getSettleMethod(), Scope.GROUP, Right.USER)
+              .unary(SessionService::settle),
+          ApiMethod.of(SessionsGrpc.getAcknowledgeMethod(), Scope.GROUP, Right.USER)
+              .unary(SessionService::acknowledge));
+
+  private final ServedGroup served;
+  private final AnswerRoom room;
+
+  SessionService(ServedGroup served) {
+    this.served = served;
+    this.room = new AnswerRoom(served);
+  }
+
+  public AnswerRoom room() {
+    return room;
+  }
+
+  /// Whether a transaction across groups may begin, whose outcome will be stored here.
+  public boolean hasRoom(Caller caller, SessionId.Sequence sequence) {
+    return room.hasRoom(caller, sequence, false);
+  }
+
+  /// The command for a request of a session.
+  public static Command command(Command.Type type, SessionId.Sequence sequence, Bytes request) {
+    return new Command(
+        type, sequence.session().number(), sequence.number(), sequence.acknowledged(), request);
+  }
+
+  /// Continues if a command of this session may be proposed.
+  ///
+  /// @param call gets the failure otherwise
+  public void admit(SessionId session, Callback<Outcome> call, Runnable then) {
+    if (session.cluster() != served.node().members().cluster()) {
+      call.onResult(new Outcome.Failed(Failure.FOREIGN_SESSION));
+    } else if (session.group() != served.group().number()) {
+      call.onResult(new Outcome.Failed(Failure.SESSION_OF_ANOTHER_GROUP));
+    } else {
+      admit(call, then);
+    }
+  }
+
+  private void admit(Callback<Outcome> call, Runnable then) {
+    served.whenSupported(FeatureLevel.SESSIONS, Failure.NO_SESSIONS_YET, call, then);
+  }
+
+  /// Continues if the caller may use a session. Other groups than the session's own cannot check
+  /// that.
+  ///
+  /// @param call gets the failure otherwise
+  public void requireOwner(Caller caller, long session, Callback<Outcome> call, Runnable then) {
+    var user = caller.permit().user();
+    if (user == null || user.isRoot()) {
+      then.run();
+      return;
+    }
+    Runnable check =
+        () -> {
+          var guard = served.store().guard();
+          if (!guard.isOpen(session)) {
+            call.onResult(new Outcome.Failed(Failure.SESSION_ENDED));
+          } else if (guard.belongsToAnother(session, user.id())) {
+            call.onResult(new Outcome.Failed(Failure.PERMISSION_DENIED));
+          } else {
+            then.run();
+          }
+        };
+    if (served.store().guard().isOpen(session)) {
+      check.run();
+    } else {
+      served.afterBarrier(call, check);
+    }
+  }
+
+  private void open(Rpc.Metadata metadata, OpenSessionRequest request, Rpc.Reply reply) {
+    var lease = new WireWriter(Long.BYTES);
+    lease.u64(request.getLeaseId());
+    var command = Command.of(Command.Type.OPEN_SESSION, lease.toBytes());
+    var call = ServedGroup.replyTo(reply, outcome -> onOpened(outcome, reply));
+    admit(call, () -> served.propose(metadata.caller(), command, call));
+  }
+
+  private void onOpened(Outcome outcome, Rpc.Reply reply) {
+    if (!(outcome instanceof Outcome.Done(long revision, Bytes id))) {
+      served.answer(outcome, reply);
+      return;
+    }
+    var session =
+        new SessionId(served.node().members().cluster(), served.group().number(), numberIn(id));
+    reply.complete(
+        Bytes.of(
+            OpenSessionResponse.newBuilder()
+                .setHeader(served.header(revision))
+                .setSession(session.toString())
+                .build()
+                .toByteArray()));
+  }
+
+  private static long numberIn(Bytes id) {
+    try {
+      return new WireReader(id).u64();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the store returned an invalid session id: " + id, e);
+    }
+  }
+
+  private void settle(Rpc.Metadata metadata, SettleRequest request, Rpc.Reply reply) {
+    var sequence =
+        sequence(request.getSession(), request.getSequence(), request.getAcknowledged(), reply);
+    if (sequence != null) {
+      propose(
+          metadata.caller(),
+          Command.Type.SETTLE,
+          sequence,
+          reply,
+          outcome -> onSettled(outcome, reply));
+    }
+  }
+
+  /// Parses the place of a request. Returns null and fails the call if it is not valid.
+  private static SessionId.@Nullable Sequence sequence(
+      String session, long number, long acknowledged, Rpc.Reply reply) {
+    try {
+      return SessionId.Sequence.of(SessionId.parse(session), number, acknowledged);
+    } catch (IllegalArgumentException e) {
+      reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
+      return null;
+    }
+  }
+
+  private void onSettled(Outcome outcome, Rpc.Reply reply) {
+    if (!(outcome instanceof Outcome.Settled(var answer, _))) {
+      served.answer(outcome, reply);
+      return;
+    }
+    boolean tookEffect = answer instanceof Outcome.Done;
+    long revision =
+        answer instanceof Outcome.Done(long written, _) ? written : served.store().revision();
+    reply.complete(
+        Bytes.of(
+            SettleResponse.newBuilder()
+                .setHeader(served.header(revision))
+                .setTookEffect(tookEffect)
+                .build()
+                .toByteArray()));
+  }
+
+  private void acknowledge(Rpc.Metadata metadata, AcknowledgeRequest request, Rpc.Reply reply) {
+    long upTo = request.getAcknowledged();
+    // The command has no number of its own.
+    var sequence = sequence(request.getSession(), upTo + 1, upTo, reply);
+    if (sequence != null) {
+      propose(
+          metadata.caller(),
+          Command.Type.ACKNOWLEDGE,
+          sequence,
+          reply,
+          outcome -> onAcknowledged(outcome, reply));
+    }
+  }
+
+  private void onAcknowledged(Outcome outcome, Rpc.Reply reply) {
+    if (outcome instanceof Outcome.Done(long revision, _)) {
+      reply.complete(
+          Bytes.of(
+              AcknowledgeResponse.newBuilder()
+                  .setHeader(served.header(revision))
+                  .build()
+                  .toByteArray()));
+    } else {
+      served.answer(outcome, reply);
+    }
+  }
+
+  /// Neither the quota nor an alarm refuses these commands, because they free space.
+  private void propose(
+      Caller caller,
+      Command.Type type,
+      SessionId.Sequence sequence,
+      Rpc.Reply reply,
+      Consumer<Outcome> then) {
+    var call = ServedGroup.replyTo(reply, then);
+    var command = command(type, sequence, Bytes.EMPTY);
+    admit(
+        sequence.session(),
+        call,
+        () -> {
+          if (type == Command.Type.SETTLE) {
+            room.admit(
+                caller, sequence, true, call, counted -> served.propose(caller, command, counted));
+          } else {
+            served.propose(caller, command, call);
+          }
+        });
+  }
+}

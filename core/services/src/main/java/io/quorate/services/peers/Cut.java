@@ -1,0 +1,37 @@
+package io.quorate.services.peers;
+
+/// The messages by which a backup takes the snapshot of one group. Their names are sent between
+/// nodes.
+public final class Cut {
+  public enum Step {
+    /// Only reports.
+    LOOK,
+    /// Reports after a barrier.
+    BARRIER,
+    /// Takes a snapshot, unless the replica holds one and has not changed since.
+    TAKE,
+    /// Sends the snapshot in place of a report. No step follows.
+    SEND
+  }
+
+  public enum State {
+    /// The replica is as its snapshot shows it, and has no prepared writes.
+    CONFIRMED,
+    /// It has no prepared writes, but it has changed or has no snapshot.
+    CHANGED,
+    PREPARED,
+    /// The barrier has failed.
+    LEADERLESS,
+    /// The replica has stopped, or its node does not answer. The part is useless from now on.
+    LOST
+  }
+
+  public record Request(int group, Step step) {}
+
+  /// A replica after a step.
+  public record Report(State state, long revision) {
+    public static final Report LOST = new Report(State.LOST, 0);
+  }
+
+  private Cut() {}
+}

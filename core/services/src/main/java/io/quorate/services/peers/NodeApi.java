@@ -1,0 +1,103 @@
+package io.quorate.services.peers;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.quorate.GroupStatus;
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.request.TransactionId;
+import io.quorate.store.request.TransactionPart;
+import java.util.List;
+
+/// All methods that only nodes can call.
+public final class NodeApi {
+  public record StepRequest(int group, Step step) {}
+
+  public record Inspection(int group, TransactionId id, TransactionPart part) {}
+
+  /// The rest of a message, without a length.
+  private static final Codec<Bytes> REST =
+      Codec.of((bytes, out) -> out.raw(bytes), in -> in.raw(in.remaining()));
+
+  /// Takes a step of a transaction in a group.
+  public static final NodeMethod<StepRequest, Outcome> STEP =
+      new NodeMethod<>(
+          "node/Step",
+          Codec.of(
+              (request, out) -> {
+                out.u32(request.group);
+                Step.CODEC.write(request.step, out);
+              },
+              in -> new StepRequest(in.u32(), Step.CODEC.read(in))),
+          OutcomeCodec.CODEC);
+
+  /// Checks that a group has room for its part of a transaction.
+  public static final NodeMethod<Inspection, Step.Holds> INSPECT =
+      new NodeMethod<>(
+          "node/Inspect",
+          Codec.of(
+              (request, out) -> {
+                out.u32(request.group);
+                TransactionId.CODEC.write(request.id, out);
+                TransactionPart.CODEC.write(request.part, out);
+              },
+              in ->
+                  new Inspection(
+                      in.u32(), TransactionId.CODEC.read(in), TransactionPart.CODEC.read(in))),
+          Codec.of(
+              (holds, out) -> out.raw(Bytes.utf8(holds.name())),
+              in -> named(Step.Holds.values(), REST.read(in).toUtf8())));
+
+  /// The state of the group with a name.
+  public static final NodeMethod<String, GroupStatus> GROUP_STATUS =
+      new NodeMethod<>(
+          "node/GroupStatus",
+          Codec.of((name, out) -> out.raw(Bytes.utf8(name)), in -> REST.read(in).toUtf8()),
+          Codec.of((status, out) -> out.raw(Bytes.of(status.toByteArray())), NodeApi::readStatus));
+
+  /// The nodes that answer the called one. The request is empty.
+  public static final NodeMethod<Bytes, List<Long>> WHO_IS_UP =
+      new NodeMethod<>(
+          "node/WhoIsUp",
+          REST,
+          Codec.<Long>of((node, out) -> out.u64(node), WireReader::u64).list(Long.BYTES));
+
+  /// A stream for one group of a backup. Each step gets a report, and the last request the
+  /// snapshot.
+  public static final NodeMethod<Cut.Request, Cut.Report> CUT =
+      new NodeMethod<>(
+          "node/Cut",
+          Codec.of(
+              (request, out) -> {
+                out.u32(request.group());
+                out.string(request.step().name());
+              },
+              in -> new Cut.Request(in.u32(), named(Cut.Step.values(), in.string()))),
+          Codec.of(
+              (report, out) -> {
+                out.string(report.state().name());
+                out.varint(report.revision());
+              },
+              in -> new Cut.Report(named(Cut.State.values(), in.string()), in.count())));
+
+  private NodeApi() {}
+
+  private static GroupStatus readStatus(WireReader in) throws MalformedException {
+    try {
+      return GroupStatus.parseFrom(REST.read(in).asByteBuffer());
+    } catch (InvalidProtocolBufferException e) {
+      throw new MalformedException("the status of a group: " + e.getMessage());
+    }
+  }
+
+  private static <E extends Enum<E>> E named(E[] constants, String name) throws MalformedException {
+    for (var each : constants) {
+      if (each.name().equals(name)) {
+        return each;
+      }
+    }
+    throw new MalformedException("unknown word in a call of a node: " + name);
+  }
+}

@@ -1,0 +1,141 @@
+package io.quorate.services.peers;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Codec;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.store.command.Notice;
+import io.quorate.store.request.Footprint;
+import io.quorate.store.request.SeenRange;
+import io.quorate.store.request.TransactionId;
+import java.util.List;
+
+/// What a transaction does in one group. A node with a replica takes it. Each step may be taken any
+/// number of times.
+public sealed interface Step {
+  /// Proposes an encoded command.
+  record Propose(Bytes command) implements Step {}
+
+  /// Proposes a command until it meets no lock.
+  record ProposeUnlocked(Bytes command) implements Step {}
+
+  /// The same while a transaction holds its reservation.
+  record ProposeReserved(TransactionId id, Bytes command) implements Step {}
+
+  /// Waits for the present claims on some keys.
+  record AwaitClaims(Footprint keys) implements Step {}
+
+  /// Confirms after a barrier that no read key has changed or is locked.
+  record Confirm(List<SeenRange> reads) implements Step {}
+
+  /// Has the coordinator settle a transaction. Once it is decided, the answer is the position of
+  /// the prepare that a participant has to commit; 0 for none.
+  record Settle(TransactionId id, long acknowledged, int participant) implements Step {}
+
+  /// Looks for prepares after a barrier. The answer has a byte for each: 1 if it is still held.
+  record FindHeld(List<Decided> prepares) implements Step {}
+
+  /// Asks one replica of a coordinator for a decision, without a quorum. The answer is that of
+  /// [Settle], but 0 only means that this replica knows none.
+  record Recall(TransactionId id, int participant) implements Step {}
+
+  /// Asks for the open transactions of a group, after a barrier if the group has a leader.
+  record ListOpen() implements Step {}
+
+  /// A prepare that its coordinator has decided to commit.
+  ///
+  /// @param isOverdue whether to commit it now if it is still held
+  record Decided(TransactionId id, long position, boolean isOverdue) {}
+
+  /// What a transaction holds in a group. The names are sent between nodes.
+  enum Holds {
+    NOTHING,
+    /// Nothing, and other requests have claimed some of its keys.
+    NOTHING_BESIDE_CLAIMS,
+    SOME_LOCKS,
+    /// A reservation of all keys of its part.
+    RESERVATION;
+
+    public boolean hasLocks() {
+      return this == SOME_LOCKS || this == RESERVATION;
+    }
+  }
+
+  Codec<Step> CODEC = Codec.of(Step::write, Step::read);
+
+  private static void write(Step step, WireWriter out) {
+    switch (step) {
+      case Propose(var command) -> {
+        out.u8(1);
+        out.bytes(command);
+      }
+      case ProposeUnlocked(var command) -> {
+        out.u8(2);
+        out.bytes(command);
+      }
+      case ProposeReserved(var id, var command) -> {
+        out.u8(3);
+        TransactionId.CODEC.write(id, out);
+        out.bytes(command);
+      }
+
+      case AwaitClaims(var keys) -> {
+        out.u8(4);
+        Notice.CODEC.write(new Notice.Claim(keys), out);
+      }
+      case Confirm(var reads) -> {
+        out.u8(5);
+        out.list(reads, SeenRange.CODEC::write);
+      }
+      case Settle(var id, long acknowledged, int participant) -> {
+        out.u8(6);
+        TransactionId.CODEC.write(id, out);
+        out.u64(acknowledged);
+        out.u32(participant);
+      }
+      case FindHeld(var prepares) -> {
+        out.u8(7);
+        out.list(prepares, Step::write);
+      }
+      case ListOpen _ -> out.u8(9);
+      case Recall(var id, int participant) -> {
+        out.u8(8);
+        TransactionId.CODEC.write(id, out);
+        out.u32(participant);
+      }
+    }
+  }
+
+  private static void write(Decided prepare, WireWriter out) {
+    TransactionId.CODEC.write(prepare.id, out);
+    out.u64(prepare.position);
+    out.bool(prepare.isOverdue);
+  }
+
+  private static Step read(WireReader in) throws MalformedException {
+    int kind = in.u8();
+    return switch (kind) {
+      case 1 -> new Propose(in.bytes());
+      case 2 -> new ProposeUnlocked(in.bytes());
+      case 3 -> new ProposeReserved(TransactionId.CODEC.read(in), in.bytes());
+
+      case 4 -> {
+        if (Notice.CODEC.read(in) instanceof Notice.Claim(var keys)) {
+          yield new AwaitClaims(keys);
+        }
+        throw new MalformedException("a step waits for a notice that is no claim");
+      }
+      case 5 -> new Confirm(in.list(4, SeenRange.CODEC::read));
+      case 6 -> new Settle(TransactionId.CODEC.read(in), in.u64(), in.u32());
+      case 7 -> new FindHeld(in.list(Long.BYTES, Step::readDecided));
+      case 8 -> new Recall(TransactionId.CODEC.read(in), in.u32());
+      case 9 -> new ListOpen();
+      default -> throw new MalformedException("unknown step of a transaction: " + kind);
+    };
+  }
+
+  private static Decided readDecided(WireReader in) throws MalformedException {
+    return new Decided(TransactionId.CODEC.read(in), in.u64(), in.bool());
+  }
+}

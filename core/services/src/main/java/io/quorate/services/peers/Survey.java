@@ -1,0 +1,65 @@
+package io.quorate.services.peers;
+
+import io.quorate.node.Node;
+import io.quorate.node.Questions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/// Asks this node and all that it reaches one kind of question. This wakes no group. An open link
+/// does not prove that a node is up, but an answer does.
+///
+/// @param <A> the answer of a node
+public final class Survey<A> {
+  /// A lost question is repeated this often within a round.
+  private static final int ATTEMPTS = 5;
+
+  private final Node<?> node;
+  private final Questions<A> questions;
+  private final long timeoutNanos;
+  private final List<Consumer<SortedMap<Long, A>>> sharing = new ArrayList<>();
+
+  /// @param questions of the group `default`
+  /// @param timeoutNanos the longest time of a round
+  public Survey(Node<?> node, Questions<A> questions, long timeoutNanos) {
+    this.node = node;
+    this.questions = questions;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /// Begins a round, so that all answers are newer than this call.
+  ///
+  /// @param isAsked chooses among the other nodes
+  /// @param then takes the answers by node
+  public void ask(LongPredicate isAsked, Consumer<SortedMap<Long, A>> then) {
+    ask(isAsked, ATTEMPTS, then);
+  }
+
+  /// Joins the round that is under way, or begins one. It asks only once, so that many clients who
+  /// watch the cluster cause little traffic. A node whose version lacks the question gives no
+  /// answer.
+  public void share(Consumer<SortedMap<Long, A>> then) {
+    sharing.add(then);
+    if (sharing.size() == 1) {
+      ask(
+          _ -> true,
+          1,
+          answers -> {
+            var callers = List.copyOf(sharing);
+            sharing.clear();
+            callers.forEach(caller -> caller.accept(answers));
+          });
+    }
+  }
+
+  private void ask(LongPredicate isAsked, int attempts, Consumer<SortedMap<Long, A>> then) {
+    var replica = node.group().replica();
+    var asked = new ArrayList<>(replica.era().members());
+    asked.removeIf(each ->
+        each.node() == node.id() || !node.isReachable(each.node()) || !isAsked.test(each.node()));
+    asked.add(replica.id());
+    questions.ask(node, questions.newNumber(), asked, timeoutNanos, attempts, then);
+  }
+}

@@ -1,0 +1,133 @@
+package io.quorate.services.routing;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.node.CallFailure;
+import io.quorate.node.Node;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.IgnoredRequests;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.auth.User;
+import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.request.Outcome;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Passes each call to the group that its metadata name. For an owner, `default` means the home.
+public final class GroupRouting {
+  private static final RpcError JUST_STARTED =
+      new RpcError(Code.UNAVAILABLE, "quorate: the group has just started on this node: try again");
+
+  private final Node<Outcome> node;
+  private final GroupKeeper groups;
+
+  private GroupRouting(Node<Outcome> node, GroupKeeper groups) {
+    this.node = node;
+    this.groups = groups;
+  }
+
+  /// The methods of all groups.
+  ///
+  /// @param ofDefault those of the group `default`
+  public static RpcMethods of(
+      Node<Outcome> node,
+      RpcMethods ofDefault,
+      GroupKeeper groups,
+      Function<String, ApiMethod<?>> declared) {
+    var routing = new GroupRouting(node, groups);
+    return ofDefault.map(declared, routing::unary, routing::stream);
+  }
+
+  private static boolean namesDefault(Rpc.Metadata metadata) {
+    return metadata.group() == null || metadata.group().equals(GroupEntry.DEFAULT);
+  }
+
+  private static boolean isDefault(Rpc.Metadata metadata) {
+    return namesDefault(metadata) && metadata.caller().home() == User.NO_HOME;
+  }
+
+  private Rpc unary(ApiMethod<?> method, Rpc ofDefault) {
+    boolean isRouted = method.scope().isRouted();
+    boolean hasTerm = WithoutTerm.appliesTo(method);
+    boolean isDiagnostic = method.scope() == Scope.DIAGNOSTIC;
+    return (metadata, request, reply) -> {
+      var why = node.outOfService();
+      if (why != null && !(isDiagnostic && isDefault(metadata))) {
+        reply.fail(RpcError.outOfService(why));
+      } else if (!isRouted) {
+        boolean hidesTerm = hasTerm && metadata.caller().home() != User.NO_HOME;
+        ofDefault.call(metadata, request, hidesTerm ? new WithoutTerm(reply) : reply);
+      } else if (isDefault(metadata)) {
+        groups.ofDefault().load().onCall(node.now());
+        ofDefault.call(metadata, request, reply);
+      } else {
+        find(
+            metadata,
+            reply::fail,
+            services -> {
+              services.load().onCall(node.now());
+              var rpc = services.served().rpcs().unary().get(method.name());
+              Objects.requireNonNull(rpc).call(metadata, request, reply);
+            });
+      }
+    };
+  }
+
+  /// Finds a group beside `default`. The name may have passed to a new group since the check.
+  private void find(
+      Rpc.Metadata metadata, Consumer<RpcError> failed, Consumer<GroupServices> then) {
+    var caller = metadata.caller();
+    boolean isHome = namesDefault(metadata);
+    Consumer<CallFailure> missed = why -> failed.accept(RpcError.of(why));
+    Consumer<@Nullable GroupServices> found =
+        services -> {
+          if (services == null) {
+            failed.accept(
+                isHome
+                    ? RpcError.of(Failure.HOME_LOST)
+                    : RpcError.unknownGroup(metadata.groupName()));
+          } else if (!isHome && !caller.permit().rights().mayUse(services.number())) {
+            failed.accept(RpcError.of(Failure.PERMISSION_DENIED));
+          } else {
+            then.accept(services);
+          }
+        };
+    if (isHome) {
+      groups.find(caller.home(), missed, found);
+    } else {
+      groups.find(metadata.groupName(), missed, found);
+    }
+  }
+
+  private StreamRpc stream(ApiMethod<?> method, StreamRpc ofDefault) {
+    return (metadata, responses) -> {
+      var why = node.outOfService();
+      if (why != null) {
+        responses.fail(RpcError.outOfService(why));
+        return IgnoredRequests.INSTANCE;
+      } else if (!method.scope().isRouted() || isDefault(metadata)) {
+        return ofDefault.open(metadata, responses);
+      }
+      var services =
+          namesDefault(metadata)
+              ? groups.numbered(metadata.caller().home())
+              : groups.named(metadata.groupName());
+      if (services != null) {
+        services.load().onCall(node.now());
+        var rpc = services.served().rpcs().streams().get(method.name());
+        return Objects.requireNonNull(rpc).open(metadata, responses);
+      }
+      // If the group exists, it is open here when the client tries again.
+      find(metadata, responses::fail, _ -> responses.fail(JUST_STARTED));
+      return IgnoredRequests.INSTANCE;
+    };
+  }
+}

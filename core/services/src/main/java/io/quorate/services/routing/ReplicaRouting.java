@@ -1,0 +1,89 @@
+package io.quorate.services.routing;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Node;
+import io.quorate.services.forwarding.Forwarder;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.Whereabouts;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.StreamRpc;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/// Chooses the node that serves a call: this one, unless it lacks a fit replica that the call
+/// needs.
+public final class ReplicaRouting {
+  /// Stands for a name that this node does not know. No group has this number.
+  private static final int UNKNOWN = Integer.MAX_VALUE;
+
+  private final Node<?> node;
+  private final GroupKeeper groups;
+  private final Forwarder forwarder;
+
+  private ReplicaRouting(Node<?> node, GroupKeeper groups, Forwarder forwarder) {
+    this.node = node;
+    this.groups = groups;
+    this.forwarder = forwarder;
+  }
+
+  /// @param own the methods as this node serves them itself
+  public static RpcMethods of(
+      Node<?> node,
+      RpcMethods own,
+      GroupKeeper groups,
+      Forwarder forwarder,
+      Function<String, ApiMethod<?>> declared) {
+    var routing = new ReplicaRouting(node, groups, forwarder);
+    return own.map(declared, routing::unary, routing::stream);
+  }
+
+  private Rpc unary(ApiMethod<?> method, Rpc own) {
+    return (metadata, request, reply) -> {
+      if (isLocal(method, metadata)) {
+        own.call(metadata, request, reply);
+        return;
+      }
+      IntConsumer route =
+          number -> {
+            var rpc = groups.isElsewhere(number) ? forwarder.unary(method.name(), number) : own;
+            rpc.call(metadata, request, reply);
+          };
+      int number = neededGroup(method, metadata, request);
+      if (groups.locate(number) instanceof Whereabouts.NotYetKnown) {
+        Runnable again = () -> route.accept(neededGroup(method, metadata, request));
+        groups.ofDefault().served().afterBarrier(reply, () -> groups.whenCurrent(again));
+      } else {
+        route.accept(number);
+      }
+    };
+  }
+
+  /// A stream for a group that this node has not heard of fails, and its client tries again.
+  private StreamRpc stream(ApiMethod<?> method, StreamRpc own) {
+    return (metadata, responses) -> {
+      int number =
+          isLocal(method, metadata)
+              ? Node.DEFAULT_GROUP
+              : neededGroup(method, metadata, Bytes.EMPTY);
+      var rpc = groups.isElsewhere(number) ? forwarder.stream(method.name(), number) : own;
+      return rpc.open(metadata, responses);
+    };
+  }
+
+  private boolean isLocal(ApiMethod<?> method, Rpc.Metadata metadata) {
+    return !groups.mayLackSome() || !method.mayBeForwarded(metadata) || node.outOfService() != null;
+  }
+
+  /// The group whose replica a call needs; `default`, which each node has, if it needs none.
+  private int neededGroup(ApiMethod<?> method, Rpc.Metadata metadata, Bytes request) {
+    return method
+        .neededGroup(
+            metadata,
+            request,
+            name -> OptionalInt.of(groups.numberOf(name, metadata.caller()).orElse(UNKNOWN)))
+        .orElse(Node.DEFAULT_GROUP);
+  }
+}
