@@ -241,6 +241,12 @@ public final class Journal {
   }
 
   private void written(long number, boolean full) {
+    require(
+        number >= durable && number < nextFrame,
+        "frame %d is durable after %d, before %d",
+        number,
+        durable,
+        nextFrame);
     flushing = false;
     durable = number;
     proofDue = full ? now + PROOF_DELAY : NEVER;

@@ -1,5 +1,7 @@
 package io.quorate.node;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
@@ -102,6 +104,9 @@ public final class Group<R> {
     }
   }
 
+  /// @param decided the index that was known here to be decided when the request arrived
+  private record OpenBarrier(ReplicaId from, long number, long decided) {}
+
   private final int number;
   private final ReplicaId self;
   private final long incarnation;
@@ -121,7 +126,7 @@ public final class Group<R> {
   private final FitnessJudge judge;
 
   /// Barriers that the replica was asked for, by the number of their [ReadId].
-  private final Map<Long, RequestId> openBarriers = new TreeMap<>();
+  private final Map<Long, OpenBarrier> openBarriers = new TreeMap<>();
 
   private final Set<RequestId> openLeaseRequests = new TreeSet<>();
   private final List<Runnable> progressListeners = new ArrayList<>();
@@ -488,7 +493,7 @@ public final class Group<R> {
   private void openBarrier(RequestId request) {
     leaderLoad++;
     var id = new ReadId(incarnation, nextRead++);
-    openBarriers.put(id.number(), request);
+    openBarriers.put(id.number(), new OpenBarrier(request.from, request.number, replica.decided()));
     replica.barrier(id);
   }
 
@@ -602,7 +607,14 @@ public final class Group<R> {
       var request = openBarriers.remove(id.number());
       if (request == null) {
         return;
-      } else if (request.from.equals(self)) {
+      }
+      require(
+          index >= request.decided,
+          "group %d confirmed the read index %d, but %d was decided before",
+          number,
+          index,
+          request.decided);
+      if (request.from.equals(self)) {
         onBarrierReady(request.number, index);
       } else {
         sender.send(request.from, new GroupMessage.BarrierReady(request.number, index));

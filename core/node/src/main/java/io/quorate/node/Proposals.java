@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
@@ -217,6 +218,12 @@ public final class Proposals<R> {
     if (flight == null) {
       return; // its calls have already failed
     }
+    require(
+        results.size() == flight.commands.size(),
+        "batch %s has %d commands, but %d results",
+        id,
+        flight.commands.size(),
+        results.size());
     for (int i = 0; i < results.size(); i++) {
       var result = requireNonNull(results.get(i));
       flight.commands.get(i).call.onResult(requireNonNull(result));

@@ -244,6 +244,12 @@ final class Applier<R> {
 
   private void finish(InProgress done) {
     var entry = queue.removeFirst();
+    require(
+        entry.index() == applied.index() + 1 && entry.index() <= decided.index(),
+        "applied entry %d after %s, with %s decided",
+        entry.index(),
+        applied,
+        decided);
     room.add(-entry.size());
     applied = entry.point();
     windows.onApplied(entry, done.batch);

@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.consensus.Message;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.Journal;
@@ -47,6 +49,11 @@ final class DurabilityGate {
     if (frame <= journal.durable()) {
       delivery.deliver(to, message);
     } else {
+      require(
+          queue.isEmpty() || queue.getLast().frame <= frame,
+          "%s waits for frame %d behind a later one",
+          message,
+          frame);
       queue.addLast(new HeldMessage(frame, to, message));
     }
   }

@@ -20,6 +20,9 @@ final class Participation {
   private EraMachine machine;
   private Leadership leadership = Leadership.NONE;
 
+  /// The highest term so far, with its leader if this replica has known one.
+  private Leadership highest = Leadership.NONE;
+
   /// Not a state: the node may withhold a replica in any state, and transitions continue meanwhile.
   private boolean isWithheld;
 
@@ -127,10 +130,30 @@ final class Participation {
 
   void onLeadership(Leadership inEra) {
     var now = new Leadership(inEra.leader(), era().visibleTerm(inEra.term()));
+    checkOrder(now);
     if (!now.equals(leadership)) {
       leadership = now;
       listener.onLeadership(now);
     }
+  }
+
+  /// E6, E8: terms never fall, and each has one leader.
+  private void checkOrder(Leadership now) {
+    require(
+        now.term() >= highest.term(),
+        "the term of group %d fell from %s to %s",
+        settings.group(),
+        highest,
+        now);
+    if (now.term() > highest.term() || highest.leader() == null) {
+      highest = now;
+    }
+    require(
+        now.leader() == null || now.equals(highest),
+        "group %d has two leaders in one term: %s and %s",
+        settings.group(),
+        highest,
+        now);
   }
 
   /// Tells the listener of a new era. At its base, callers turn to its first leader at once. Its

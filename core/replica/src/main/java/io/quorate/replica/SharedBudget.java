@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import static io.quorate.base.InvariantException.require;
+
 /// A limit in bytes that the groups of a node share. A part may grow while it holds no more than
 /// what is free. So one busy part gets half of the budget, and two get a third each. Each part may
 /// hold a thousandth in any case, so full ones cannot starve it.
@@ -31,6 +33,7 @@ public final class SharedBudget {
     public void add(long more) {
       own += more;
       held += more;
+      require(own >= 0, "a group holds %d bytes of a budget, after a change by %d", own, more);
     }
 
     /// Replaces what the part holds.

@@ -457,6 +457,7 @@ final class KvState {
   }
 
   private void onWrite(long revision, List<Change> changes, List<PendingDelete> pending) {
+    require(revision == revisions.newest() + 1, "revision %d follows %s", revision, revisions);
     revisions = new Revisions(revision, revisions.compacted());
     counts.add(changes, pending);
     pendingDeletes.add(pending);
@@ -609,7 +610,10 @@ final class KvState {
       featureLevel = FeatureLevel.HOMES.number();
       memtables.active().putFeatureLevel(featureLevel);
     }
-    revisions = loader.load(part, revisions);
+    var loaded = loader.load(part, revisions);
+    require(
+        loaded.newest() >= revisions.newest(), "a restore went from %s to %s", revisions, loaded);
+    revisions = loaded;
     return done();
   }
 
@@ -658,6 +662,11 @@ final class KvState {
               return Meta.durable(to);
             },
             now -> {
+              require(
+                  now.applied().index() >= durable.applied().index(),
+                  "the durable state fell from %s to %s",
+                  durable.applied(),
+                  now.applied());
               durable = now;
               done.run();
             }));

@@ -1,5 +1,6 @@
 package io.quorate.node.calls;
 
+import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
@@ -183,6 +184,11 @@ final class Connection {
       unacknowledgedBytes -= sizeOf(unacknowledged.removeFirst().bytes());
       ticksWithoutProgress = 0;
     }
+    require(
+        unacknowledgedBytes >= 0 && backlogBytes >= 0,
+        "a connection holds %d and %d bytes",
+        unacknowledgedBytes,
+        backlogBytes);
     if (segment.content() instanceof Piece piece) {
       onPiece(piece);
     }

@@ -1,5 +1,7 @@
 package io.quorate.services.forwarding;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.node.calls.Call;
 import io.quorate.services.rpc.Unread;
@@ -101,6 +103,7 @@ final class ResponseQueue {
       var next = queued.remove();
       credit -= next.bytes;
       queuedBytes -= next.bytes;
+      require(queuedBytes >= 0, "a forwarded call holds %d bytes", queuedBytes);
       call.send(next.message, () -> unread.remove(next.home, next.bytes));
     }
     if (!queued.isEmpty() && !hasAsked) {

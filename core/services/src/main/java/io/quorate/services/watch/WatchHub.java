@@ -1,5 +1,7 @@
 package io.quorate.services.watch;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.KeyRange;
@@ -200,6 +202,11 @@ public final class WatchHub {
 
     @Override
     public void onWrite(WriteEvent write) {
+      require(
+          write.revision() > complete,
+          "watchers get revision %d after %d",
+          write.revision(),
+          complete);
       complete = write.revision();
       if (isLarge(write)) {
         readBack(write.revision(), write::mayChange);

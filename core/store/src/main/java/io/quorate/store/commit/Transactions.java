@@ -140,6 +140,11 @@ public final class Transactions {
     holding.remove(held.id());
     heldBytes -= sizeOf(held);
     heapBytes -= heapSizeOf(held);
+    require(
+        heldBytes >= 0 && heapBytes >= 0,
+        "transactions hold %d and %d bytes",
+        heldBytes,
+        heapBytes);
     locks.remove(held);
   }
 

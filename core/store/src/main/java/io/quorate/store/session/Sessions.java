@@ -1,5 +1,6 @@
 package io.quorate.store.session;
 
+import static io.quorate.base.InvariantException.require;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.errors.Failure;
@@ -103,6 +104,7 @@ public final class Sessions {
   private void count(Session session, long bytes) {
     answerBytes += bytes;
     session.answerBytes += bytes;
+    require(session.answerBytes >= 0, "session %x holds %d bytes", session.id, session.answerBytes);
     if (session.owner != 0 && bytesByOwner.merge(session.owner, bytes, Long::sum) == 0) {
       bytesByOwner.remove(session.owner);
     }
