@@ -1,7 +1,6 @@
 package io.quorate.consensus;
 
 import io.quorate.base.Codec;
-import java.util.ArrayList;
 import java.util.List;
 
 /// An entry of a group's log.
@@ -20,22 +19,7 @@ public record Entry(long index, long term, Payload payload) {
           in -> new Entry(in.count(), in.count(), Payload.CODEC.read(in)));
 
   /// A list of entries, in the given order.
-  public static final Codec<List<Entry>> LIST_CODEC =
-      Codec.of(
-          (entries, out) -> {
-            out.varint(entries.size());
-            for (var entry : entries) {
-              CODEC.write(entry, out);
-            }
-          },
-          in -> {
-            int count = in.size(3);
-            var entries = new ArrayList<Entry>(count);
-            for (int i = 0; i < count; i++) {
-              entries.add(CODEC.read(in));
-            }
-            return List.copyOf(entries);
-          });
+  public static final Codec<List<Entry>> LIST_CODEC = CODEC.list(3);
 
   public Point point() {
     return new Point(index, term);

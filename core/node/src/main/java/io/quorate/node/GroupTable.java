@@ -177,6 +177,7 @@ public final class GroupTable<R> {
     var closed = byNumber.remove(number);
     if (closed != null) {
       onChange();
+      closed.onElectionEvent(_ -> {}); // its end is no event of an election
       closed.replica().withhold(true); // its listeners learn that it has no leader any more
       closed.leave();
       retired.put(number, closed);

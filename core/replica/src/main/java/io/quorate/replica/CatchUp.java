@@ -261,7 +261,7 @@ final class CatchUp implements ImageLimits.Receiver {
     } else if (state == Waiting.FOR_ROOM) {
       askElsewhere();
     } else if (replica.isReceivingFrom(source())) {
-      deadline = now + timeoutNanos / 4; // the answer may be in this frame, or behind it
+      deadline = now + timeoutNanos / 4; // the answer may be in this frame, or after it
     } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
       retries++;
       repeat();
@@ -401,7 +401,7 @@ final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
-  /// Gives up the image if the rest of it does not fit on the disk.
+  /// Drops the image if the rest of it does not fit on the disk.
   private boolean hasRoom(ReplicaMessage.Offer offer, long storedBytes) {
     long now = clock.getAsLong();
     boolean fits = limits.fits(this, replica.group(), offer.bytes(), storedBytes, now);

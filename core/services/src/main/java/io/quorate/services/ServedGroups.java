@@ -220,9 +220,6 @@ public final class ServedGroups {
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
     group.onElectionEvent(event -> {
-      if (node.table().get(group.number()) == null) {
-        return; // the replica has moved or is deleted, which is no event of an election
-      }
       reports.info().accept(GroupEntry.logLine(name, event.describe(this::nameOf)));
       history.add(node.now(), group, name, event, this::nameOf);
     });

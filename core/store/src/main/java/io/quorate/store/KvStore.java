@@ -358,7 +358,7 @@ public final class KvStore implements StateMachine<Outcome> {
     }
   }
 
-  /// The same for a caller who waits to the end.
+  /// The same for a caller that never cancels.
   public void range(Request.Range range, Consumer<Outcome> then) {
     range(range, () -> false, then);
   }
@@ -493,7 +493,7 @@ public final class KvStore implements StateMachine<Outcome> {
     }
   }
 
-  /// The same for a caller who waits to the end.
+  /// The same for a caller that never cancels.
   public void hash(long revision, Consumer<HashOutcome> then) {
     hash(revision, () -> false, then);
   }

@@ -33,7 +33,11 @@ final class AnnotatedCall {
 
   private final Supplier<CacheErrorHandler> errors;
   private CompletableFuture<?> writes = CompletableFuture.completedFuture(null);
-  private volatile boolean mayBlock;
+  private final boolean mayBlock;
+
+  /// Whether the future of an asynchronous method has completed.
+  private volatile boolean hasCompleted;
+
   private volatile boolean usesQuorate;
   private volatile boolean hasReturned;
   private volatile @Nullable RuntimeException failure;
@@ -63,9 +67,10 @@ final class AnnotatedCall {
             onFailure.accept(errors.get(), e);
           }
         };
-    if (mayBlock && use.isBeforeInvocation()) {
+    boolean isImmediate = mayBlock || hasCompleted;
+    if (isImmediate && use.isBeforeInvocation()) {
       write.run(); // its failure prevents the change of the source
-    } else if (mayBlock) {
+    } else if (isImmediate) {
       writeNow(handled);
     } else {
       writeLater(threads, handled);
@@ -120,7 +125,7 @@ final class AnnotatedCall {
     } else if (result instanceof CompletableFuture<?> future) {
       return future.thenCompose(value -> {
         // A later write comes from the end of a transaction, and no result can wait for it.
-        mayBlock = true;
+        hasCompleted = true;
         return takeWrites().thenApply(ended -> value);
       });
     }

@@ -33,7 +33,7 @@ final class Meanings {
 
   private Meanings() {}
 
-  /// Null if there is nothing simpler than the value itself.
+  /// Null if no value is simpler than this one.
   @SuppressWarnings("JavaUtilDate") // users' machines may use it
   static @Nullable Object of(Object value) {
     if (value instanceof Date date) {

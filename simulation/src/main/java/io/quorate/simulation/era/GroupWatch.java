@@ -169,7 +169,7 @@ final class GroupWatch implements Watch {
     fewestPlanned.merge(confirmed.number(), voters.size(), Math::min);
   }
 
-  /// The fewest voters that any plan has wanted after an era; 0 without placement.
+  /// The fewest voters that any plan has required after an era; 0 without placement.
   int fewestPlannedVoters(Era era) {
     return fewestPlanned.getOrDefault(era.number(), 0);
   }

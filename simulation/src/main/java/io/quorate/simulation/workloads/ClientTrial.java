@@ -149,6 +149,10 @@ final class ClientTrial {
 
           @Override
           public void onEnd(CallError why, long oldest) {
+            if (oldest > 0) {
+              watch(client); // it has lagged behind an automatic compaction
+              return;
+            }
             throw new ViolationException("K6", "a watch ends: " + why);
           }
         });

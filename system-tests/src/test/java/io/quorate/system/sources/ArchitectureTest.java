@@ -152,7 +152,7 @@ class ArchitectureTest {
     }
   }
 
-  /// These released interfaces stand beside the types that use the client's inner packages.
+  /// The inner packages of the client use these interfaces, which are released and cannot move.
   private static boolean isPortOfTheClient(JavaClass type) {
     return isForMachines(type) || type.getName().startsWith("io.quorate.client.InProcessPort");
   }

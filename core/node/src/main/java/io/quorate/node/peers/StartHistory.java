@@ -22,15 +22,13 @@ record StartHistory(long incarnation, List<Start> starts) {
   /// @param frame the journal frame that holds the start
   record Start(long random, long frame) {
     static final Codec<List<Start>> LIST =
-        Codec.of(
-            (starts, out) -> {
-              out.varint(starts.size());
-              for (var start : starts) {
-                out.u64(start.random);
-                out.varint(start.frame);
-              }
-            },
-            in -> in.list(Long.BYTES + 1, _ -> new Start(in.u64(), in.count())));
+        Codec.<Start>of(
+                (start, out) -> {
+                  out.u64(start.random);
+                  out.varint(start.frame);
+                },
+                in -> new Start(in.u64(), in.count()))
+            .list(Long.BYTES + 1);
   }
 
   StartHistory {

@@ -26,7 +26,6 @@ import io.quorate.services.rpc.Scope;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.directory.GroupDirectory;
-import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.directory.RestoreStep;
 import io.quorate.store.request.Outcome;
 import java.util.List;
@@ -65,10 +64,8 @@ public final class RestoreService {
   }
 
   private static List<String> nameOf(int number, GroupDirectory directory) {
-    return directory.withReplicas().stream()
-        .filter(entry -> entry.number() == number)
-        .map(GroupEntry::name)
-        .toList();
+    var entry = directory.withReplicas(number);
+    return entry == null ? List.of() : List.of(entry.name());
   }
 
   private void begin(Rpc.Metadata metadata, BeginRestoreRequest request, Rpc.Reply reply) {

@@ -469,9 +469,8 @@ public final class TransactionService {
   private void reserve(
       Caller caller, TransactionId id, long acknowledged, List<Reservation> left, Rpc.Reply reply) {
     if (left.isEmpty()) {
-      var response =
-          ReserveResponse.newBuilder().setHeader(served.header(served.store().revision())).build();
-      reply.complete(Bytes.of(response.toByteArray()));
+      reply.complete(
+          ReserveResponse.newBuilder().setHeader(served.header(served.store().revision())));
       return;
     }
     var next = left.getFirst();

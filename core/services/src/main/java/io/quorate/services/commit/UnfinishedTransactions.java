@@ -10,7 +10,6 @@ import io.quorate.api.quorate.ResolveTransactionRequest;
 import io.quorate.api.quorate.ResolveTransactionResponse;
 import io.quorate.api.quorate.TransactionStatus;
 import io.quorate.api.quorate.TransactionsGrpc;
-import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.Callback;
 import io.quorate.node.Countdown;
@@ -241,7 +240,6 @@ public final class UnfinishedTransactions {
   }
 
   private static void answer(boolean isCommitted, Rpc.Reply reply) {
-    var response = ResolveTransactionResponse.newBuilder().setCommitted(isCommitted).build();
-    reply.complete(Bytes.of(response.toByteArray()));
+    reply.complete(ResolveTransactionResponse.newBuilder().setCommitted(isCommitted));
   }
 }

@@ -126,7 +126,7 @@ final class LeaseService {
     return new LeaseTie(served, responses, lease -> revokeTied(metadata.caller(), lease));
   }
 
-  /// Nobody waits for the outcome. After a failure, the lease expires.
+  /// No caller waits for the outcome. After a failure, the lease expires.
   private void revokeTied(Caller caller, long lease) {
     var request = LeaseRevokeRequest.newBuilder().setID(lease).build().toByteArray();
     served.propose(

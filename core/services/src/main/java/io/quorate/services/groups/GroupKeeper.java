@@ -157,7 +157,9 @@ public final class GroupKeeper {
 
   private void update() throws DamageException {
     var limits = directory.limits();
-    index(store.groups());
+    if (!store.groups().equals(directory)) {
+      index(store.groups());
+    }
     plan = store.plan();
     mayOpenSuccessor = false;
     if (!limits.equals(directory.limits())) {

@@ -126,12 +126,9 @@ public final class SessionService {
     var session =
         new SessionId(served.node().members().cluster(), served.group().number(), numberIn(id));
     reply.complete(
-        Bytes.of(
-            OpenSessionResponse.newBuilder()
-                .setHeader(served.header(revision))
-                .setSession(session.toString())
-                .build()
-                .toByteArray()));
+        OpenSessionResponse.newBuilder()
+            .setHeader(served.header(revision))
+            .setSession(session.toString()));
   }
 
   private static long numberIn(Bytes id) {
@@ -175,12 +172,7 @@ public final class SessionService {
     long revision =
         answer instanceof Outcome.Done(long written, _) ? written : served.store().revision();
     reply.complete(
-        Bytes.of(
-            SettleResponse.newBuilder()
-                .setHeader(served.header(revision))
-                .setTookEffect(tookEffect)
-                .build()
-                .toByteArray()));
+        SettleResponse.newBuilder().setHeader(served.header(revision)).setTookEffect(tookEffect));
   }
 
   private void acknowledge(Rpc.Metadata metadata, AcknowledgeRequest request, Rpc.Reply reply) {
@@ -199,12 +191,7 @@ public final class SessionService {
 
   private void onAcknowledged(Outcome outcome, Rpc.Reply reply) {
     if (outcome instanceof Outcome.Done(long revision, _)) {
-      reply.complete(
-          Bytes.of(
-              AcknowledgeResponse.newBuilder()
-                  .setHeader(served.header(revision))
-                  .build()
-                  .toByteArray()));
+      reply.complete(AcknowledgeResponse.newBuilder().setHeader(served.header(revision)));
     } else {
       served.answer(outcome, reply);
     }

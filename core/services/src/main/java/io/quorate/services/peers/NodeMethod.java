@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 public record NodeMethod<Q, A>(String name, Codec<Q> request, Codec<A> answer) {
   /// Serves a well-formed request.
   public interface Handler<Q, A> {
-    /// @param reply fails the call, and tells whether it is cancelled
+    /// @param reply fails the call, and reports whether it is cancelled
     /// @param then takes the answer
     void handle(Q request, Rpc.Reply reply, Consumer<A> then);
   }

@@ -15,7 +15,6 @@ import io.quorate.api.election.ProclaimResponse;
 import io.quorate.api.election.ResignRequest;
 import io.quorate.api.election.ResignResponse;
 import io.quorate.api.errors.Code;
-import io.quorate.base.Bytes;
 import io.quorate.services.groups.LeaderlessStreams;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.rpc.ApiMethod;
@@ -137,8 +136,7 @@ final class ElectionService {
         reply,
         done -> {
           if (done.getSucceeded()) {
-            var response = ProclaimResponse.newBuilder().setHeader(done.getHeader()).build();
-            reply.complete(Bytes.of(response.toByteArray()));
+            reply.complete(ProclaimResponse.newBuilder().setHeader(done.getHeader()));
           } else {
             fail(NOT_LEADER, reply);
           }
@@ -157,8 +155,7 @@ final class ElectionService {
         OwnerQueue.delete(leader.getKey()),
         reply,
         done -> {
-          var response = ResignResponse.newBuilder().setHeader(done.getHeader()).build();
-          reply.complete(Bytes.of(response.toByteArray()));
+          reply.complete(ResignResponse.newBuilder().setHeader(done.getHeader()));
         });
   }
 

@@ -6,7 +6,6 @@ import io.quorate.api.lock.LockRequest;
 import io.quorate.api.lock.LockResponse;
 import io.quorate.api.lock.UnlockRequest;
 import io.quorate.api.lock.UnlockResponse;
-import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.KeyUses;
 import io.quorate.services.rpc.MethodTable;
@@ -53,8 +52,7 @@ final class LockService {
             DeleteRangeRequest.newBuilder().setKey(unlock.getKey()).build(),
             why -> reply.fail(LocalCalls.forClient(why)),
             done -> {
-              var response = UnlockResponse.newBuilder().setHeader(done.getHeader()).build();
-              reply.complete(Bytes.of(response.toByteArray()));
+              reply.complete(UnlockResponse.newBuilder().setHeader(done.getHeader()));
             });
   }
 }

@@ -127,11 +127,8 @@ final class Recovery {
   /// Null if the group is deleted.
   private @Nullable Era confirmed(int group) {
     var store = ports.served.store();
-    return store.groups().groups().stream()
-        .filter(entry -> entry.number() == group)
-        .findAny()
-        .map(store.plan()::confirmed)
-        .orElse(null);
+    var entry = store.groups().numbered(group);
+    return entry == null ? null : store.plan().confirmed(entry);
   }
 
   private LastTransactions.@Nullable Survivors survivorsIfLost(int group, Census census) {

@@ -6,10 +6,8 @@ import io.quorate.node.Node;
 import io.quorate.services.forwarding.Replicas;
 import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.Whereabouts;
-import io.quorate.store.directory.GroupEntry;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// Finds the replicas of groups in this node's directory.
 public final class KnownReplicas implements Replicas {
@@ -25,13 +23,9 @@ public final class KnownReplicas implements Replicas {
   public List<Long> votersOf(int number) {
     var store = groups.ofDefault().store();
     var planned = store.plan().groups().get(number);
-    var eras =
-        planned != null
-            ? Stream.of(planned.confirmed())
-            : store.groups().withReplicas().stream()
-                .filter(entry -> entry.number() == number)
-                .map(GroupEntry::firstEra);
-    return eras.flatMap(era -> era.voters().stream()).map(ReplicaId::node).toList();
+    var entry = planned == null ? store.groups().withReplicas(number) : null;
+    var era = planned != null ? planned.confirmed() : entry == null ? null : entry.firstEra();
+    return era == null ? List.of() : era.voters().stream().map(ReplicaId::node).toList();
   }
 
   @Override

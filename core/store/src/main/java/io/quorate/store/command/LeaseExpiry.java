@@ -35,12 +35,7 @@ public record LeaseExpiry(long lessor, List<Long> leases) implements Action.Writ
       Codec.of(
           (expiry, out) -> {
             out.varint(expiry.lessor);
-            out.varint(expiry.leases.size());
-            expiry.leases.forEach(out::u64);
+            out.list(expiry.leases, (lease, to) -> to.u64(lease));
           },
-          in -> {
-            long lessor = in.count();
-            var leases = in.list(Long.BYTES, WireReader::u64);
-            return new LeaseExpiry(lessor, leases);
-          });
+          in -> new LeaseExpiry(in.count(), in.list(Long.BYTES, WireReader::u64)));
 }

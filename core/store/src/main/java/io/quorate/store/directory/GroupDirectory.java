@@ -45,14 +45,28 @@ public record GroupDirectory(
     return all;
   }
 
-  /// The name of a group; null if it does not exist.
-  public @Nullable String nameOf(int number) {
+  /// A group beside `default` that has a name, or is being restored; null if there is none.
+  public @Nullable GroupEntry withReplicas(int number) {
+    var begun = restores.pending().get(number);
+    return begun == null ? numbered(number) : begun.group();
+  }
+
+  /// A group beside `default` that has a name; null if there is none.
+  public @Nullable GroupEntry numbered(int number) {
     for (var group : groups) {
       if (group.number() == number) {
-        return group.name();
+        return group;
       }
     }
-    return number == Permission.DEFAULT_GROUP ? GroupEntry.DEFAULT : null;
+    return null;
+  }
+
+  /// The name of a group; null if it does not exist.
+  public @Nullable String nameOf(int number) {
+    var entry = numbered(number);
+    return entry != null
+        ? entry.name()
+        : number == Permission.DEFAULT_GROUP ? GroupEntry.DEFAULT : null;
   }
 
   /// The number of a group; empty if it does not exist.

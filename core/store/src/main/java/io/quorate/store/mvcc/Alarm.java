@@ -3,7 +3,6 @@ package io.quorate.store.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.Codec;
 import io.quorate.store.proto.ProtoWriter;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -23,23 +22,16 @@ public record Alarm(long node, long type) implements Comparable<Alarm> {
       Comparator.comparingLong(Alarm::type).thenComparing(Alarm::node, Long::compareUnsigned);
 
   public static final Codec<List<Alarm>> LIST_CODEC =
-      Codec.of(
-          (alarms, out) -> {
-            out.varint(alarms.size());
-            for (var alarm : alarms) {
-              out.u64(alarm.type);
-              out.u64(alarm.node);
-            }
-          },
-          in -> {
-            int count = in.size(16);
-            var alarms = new ArrayList<Alarm>(count);
-            for (int i = 0; i < count; i++) {
-              long type = in.u64();
-              alarms.add(new Alarm(in.u64(), type));
-            }
-            return alarms;
-          });
+      Codec.<Alarm>of(
+              (alarm, out) -> {
+                out.u64(alarm.type);
+                out.u64(alarm.node);
+              },
+              in -> {
+                long type = in.u64();
+                return new Alarm(in.u64(), type);
+              })
+          .list(16);
 
   /// Whether nodes raise alarms of this type.
   public boolean isKnown() {

@@ -76,15 +76,13 @@ public sealed interface TransactionRecord {
   /// @param position see [Prepared]
   record Participant(int group, long position) {
     public static final Codec<List<Participant>> LIST_CODEC =
-        Codec.of(
-            (all, out) -> {
-              out.varint(all.size());
-              for (var each : all) {
-                out.u32(each.group);
-                out.varint(each.position);
-              }
-            },
-            in -> in.list(5, _ -> new Participant(in.u32(), in.count())));
+        Codec.<Participant>of(
+                (each, out) -> {
+                  out.u32(each.group);
+                  out.varint(each.position);
+                },
+                in -> new Participant(in.u32(), in.count()))
+            .list(5);
   }
 
   Codec<TransactionRecord> CODEC =
@@ -103,8 +101,7 @@ public sealed interface TransactionRecord {
               TransactionId.CODEC.write(prepared.id, out);
               out.varint(prepared.position);
               out.varint(prepared.acknowledged);
-              out.varint(prepared.leases.size());
-              prepared.leases.forEach(out::u64);
+              out.list(prepared.leases, (lease, to) -> to.u64(lease));
               TransactionPart.CODEC.write(prepared.part, out);
             }
             case Committed committed -> {

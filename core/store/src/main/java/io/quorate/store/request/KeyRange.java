@@ -18,15 +18,13 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean isSingle) {
 
   /// Encodes ranges as the two fields of a request.
   public static final Codec<List<KeyRange>> LIST_CODEC =
-      Codec.of(
-          (ranges, out) -> {
-            out.varint(ranges.size());
-            for (var range : ranges) {
-              out.bytes(range.from);
-              out.bytes(range.isSingle ? Bytes.EMPTY : range.to == null ? ZERO : range.to);
-            }
-          },
-          in -> in.list(2, _ -> of(in.bytes(), in.bytes())));
+      Codec.<KeyRange>of(
+              (range, out) -> {
+                out.bytes(range.from);
+                out.bytes(range.isSingle ? Bytes.EMPTY : range.to == null ? ZERO : range.to);
+              },
+              in -> of(in.bytes(), in.bytes()))
+          .list(2);
 
   /// Interprets the two fields of a request: without an end the range is a single key, and an end
   /// of one zero byte means all keys from `key` on (etcd-27).

@@ -15,7 +15,7 @@ public final class SpaceAccount {
   /// @param counted meaningless unless `isCounted`
   /// @param onDisk with dead space, and with `held`
   /// @param held dead files that wait for the end of a read
-  /// @param live `onDisk` without the dead space that the engine knows of
+  /// @param live `onDisk` without the dead space that the engine reports
   /// @param changed the counted size of all versions that were written or purged since the opening
   public record Sizes(
       boolean isCounted, long counted, long onDisk, long held, long live, long changed) {
