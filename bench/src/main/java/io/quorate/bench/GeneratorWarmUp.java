@@ -1,6 +1,12 @@
 package io.quorate.bench;
 
-import io.quorate.bench.Contender.Product;
+import io.quorate.bench.report.CompileTime;
+import io.quorate.bench.scenes.Application;
+import io.quorate.bench.scenes.Clients;
+import io.quorate.bench.scenes.Workload;
+import io.quorate.bench.systems.Contender;
+import io.quorate.bench.systems.Contender.Product;
+import io.quorate.bench.systems.ZooKeeper;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,9 @@
 package io.quorate.bench;
 
 import io.quorate.api.errors.WriteLimits;
-import io.quorate.bench.GrowthTable.Series;
+import io.quorate.bench.report.GrowthPlot;
+import io.quorate.bench.report.GrowthTable;
+import io.quorate.bench.report.GrowthTable.Series;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.simulation.experiment.Growth;
 import io.quorate.simulation.experiment.Growth.Load;

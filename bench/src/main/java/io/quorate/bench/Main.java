@@ -2,6 +2,11 @@ package io.quorate.bench;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.bench.report.CompileTime;
+import io.quorate.bench.report.Plots;
+import io.quorate.bench.report.Report;
+import io.quorate.bench.report.Sample;
+import io.quorate.bench.report.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.quorate.bench;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.quorate.bench.Contender.Product;
-import io.quorate.bench.LargeNode.Size;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.quorate.bench.report.Column;
+import io.quorate.bench.scenes.Application;
+import io.quorate.bench.scenes.SmallRequests;
+import io.quorate.bench.systems.Contender.Product;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class Options {
   static final Path DATA = Path.of("target", "bench").toAbsolutePath();
 
   private static final int OBJECT_KEYS = 50_000;
-  private static final int LARGE_KEYS = 10_000_000;
+  private static final int BULK_KEYS = 10_000_000;
 
   @Option(names = "--quick", description = "One short round.")
   boolean quick;
@@ -37,10 +37,9 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but small,"
-              + " neighbours, owners, bulk and large).")
+              + " neighbours, owners and bulk).")
   Set<Scene> scenes =
-      EnumSet.complementOf(
-          EnumSet.of(Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK, Scene.LARGE));
+      EnumSet.complementOf(EnumSet.of(Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK));
 
   @Option(
       names = "--once",
@@ -66,7 +65,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, levels, members and bulk.")
+              + " clients, small, load, members and bulk.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -85,15 +84,9 @@ final class Options {
       names = "--keys",
       paramLabel = "N",
       description =
-          "Number of keys in the scenes objects (default: 50000), bulk and large (default:"
+          "Number of keys in the scenes objects (default: 50000) and bulk (default:"
               + " 10000000). The delete of bulk has a tenth of them.")
   @Nullable Integer keys;
-
-  @Option(
-      names = "--gigabytes",
-      paramLabel = "N",
-      description = "Size of all values in the scene large, such as 0.5 (default: 20).")
-  double gigabytes = 20;
 
   @Option(
       names = "--megabytes",
@@ -144,7 +137,7 @@ final class Options {
   @Spec(Spec.Target.MIXEE)
   @Nullable CommandSpec spec;
 
-  void check() throws IOException {
+  void check() {
     require(
         only.isEmpty() || Product.withLabel(only).isPresent(),
         "--only must be quorate, etcd, baseline or zookeeper");
@@ -156,18 +149,6 @@ final class Options {
     require(etcds > 0, "--etcds must be at least 1");
     require(column != Column.NONE, "--column must be first or warm");
     require(warmUp().isPositive(), "--warm-up must be at least 1");
-    if (scenes.contains(Scene.LARGE)) {
-      var size = largeSize();
-      require(
-          size.valueBytes() >= Size.MIN_VALUE_BYTES && size.valueBytes() <= Size.MAX_VALUE_BYTES,
-          "a value would have %s bytes, but needs %s to %s: change --gigabytes or --keys"
-              .formatted(size.valueBytes(), Size.MIN_VALUE_BYTES, Size.MAX_VALUE_BYTES));
-      long free = Files.getFileStore(Files.createDirectories(DATA)).getUsableSpace();
-      require(
-          free >= 2 * size.bytes(),
-          "the scene large needs %s MB in %s, but %s MB are free: lower --gigabytes"
-              .formatted(2 * size.bytes() / 1_000_000, DATA, free / 1_000_000));
-    }
   }
 
   private void require(boolean condition, String message) {
@@ -176,17 +157,12 @@ final class Options {
     }
   }
 
-  Size largeSize() {
-    int count = largeKeys();
-    return new Size(count, (int) Math.rint(gigabytes * 1e9 / count));
-  }
-
   int objectKeys() {
     return requireNonNullElse(keys, OBJECT_KEYS);
   }
 
-  int largeKeys() {
-    return requireNonNullElse(keys, LARGE_KEYS);
+  int bulkKeys() {
+    return requireNonNullElse(keys, BULK_KEYS);
   }
 
   int secondsOr(int fallback) {
@@ -228,10 +204,10 @@ final class Options {
     return Duration.ofSeconds(requireNonNullElse(warmUpSeconds, quick ? 30 : 60));
   }
 
-  Scenes.Sizes sizes() {
+  SmallRequests.Sizes sizes() {
     return quick
-        ? new Scenes.Sizes(secondsOr(2), 2, 20, 2)
-        : new Scenes.Sizes(secondsOr(4), 3, 30, 3);
+        ? new SmallRequests.Sizes(secondsOr(2), 2, 20)
+        : new SmallRequests.Sizes(secondsOr(4), 3, 30);
   }
 
   List<String> withoutQuota(Product product, String... flags) {

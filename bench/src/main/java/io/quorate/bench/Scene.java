@@ -12,20 +12,14 @@ enum Scene {
   SMALL,
   /// Every kind of request, through leader and follower.
   LOAD,
-  /// Reads at each consistency level. Only Quorate has all of them.
-  LEVELS,
   /// Puts of the Java client with and without a session.
   SESSIONS,
-  /// The Java client beside that of the baseline.
-  CLIENT,
   /// Transactions across groups. Only Quorate has them.
   TRANSACTIONS,
   /// Puts to several groups at the same time.
   GROUPS,
   /// Puts and gets of a placed group at its replicas, forwarded, and routed by the Java client.
   PLACED,
-  /// Puts beside many watchers and leases.
-  CROWD,
   /// The time without writes after the leader is killed.
   KILL,
   /// Writes during a switch of protocol, and during the replacement of a node.
@@ -36,14 +30,8 @@ enum Scene {
   NEIGHBOURS,
   /// The memory and CPU time of a hundred owners, beside many clusters of etcd.
   OWNERS,
-  /// The first minute of a new cluster.
-  START,
-  /// The memory of a new cluster with a million keys.
-  MEMORY,
   /// A delete of a million keys, and a restart with ten million.
   BULK,
-  /// One node with many gigabytes.
-  LARGE,
   /// Locks, also of ZooKeeper.
   LOCKS
 }

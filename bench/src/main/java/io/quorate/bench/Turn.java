@@ -3,7 +3,30 @@ package io.quorate.bench;
 import static io.quorate.bench.Options.DATA;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.bench.Contender.Product;
+import io.quorate.bench.load.H2load;
+import io.quorate.bench.report.Column;
+import io.quorate.bench.report.CompileTime;
+import io.quorate.bench.report.Rows;
+import io.quorate.bench.report.Table;
+import io.quorate.bench.scenes.Application;
+import io.quorate.bench.scenes.Bulk;
+import io.quorate.bench.scenes.Clients;
+import io.quorate.bench.scenes.GroupLoad;
+import io.quorate.bench.scenes.Locks;
+import io.quorate.bench.scenes.LoopCost;
+import io.quorate.bench.scenes.ManyOwners;
+import io.quorate.bench.scenes.MemberChanges;
+import io.quorate.bench.scenes.Neighbours;
+import io.quorate.bench.scenes.PlacedLoad;
+import io.quorate.bench.scenes.SessionCost;
+import io.quorate.bench.scenes.SmallRequests;
+import io.quorate.bench.scenes.TransactionLoad;
+import io.quorate.bench.scenes.Workload;
+import io.quorate.bench.systems.Contender;
+import io.quorate.bench.systems.Contender.Product;
+import io.quorate.bench.systems.Locker;
+import io.quorate.bench.systems.Security;
+import io.quorate.bench.systems.ZooKeeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +39,7 @@ final class Turn {
   private final Options options;
   private final Set<Scene> scenes;
   private final Product system;
-  private final Load load;
+  private final H2load load;
   private final Table table;
   private final CompileTime compileTime;
   private int elections;
@@ -26,7 +49,7 @@ final class Turn {
     this.options = options;
     this.scenes = options.scenesOf(round);
     this.system = system;
-    this.load = new Load(DATA);
+    this.load = new H2load(DATA);
     this.table = table.inRound(round);
     this.compileTime = compileTime;
   }
@@ -59,29 +82,23 @@ final class Turn {
         clients(contender.addresses(), contender.pids());
       }
     }
-    if (scenes.contains(Scene.LOOPS) && system != Product.ETCD) {
+    if (scenes.contains(Scene.LOOPS) && system == Product.QUORATE) {
       loops();
     }
     if (scenes.contains(Scene.SMALL)) {
       try (var contender = newCluster()) {
-        new Scenes(contender, load, table.in(Column.WARM), options.rows, options.sizes()).small();
+        smallRequests(contender, table.in(Column.WARM)).small();
       }
     }
-    if (scenes.stream()
-        .anyMatch(Set.of(Scene.LOAD, Scene.LEVELS, Scene.CROWD, Scene.KILL)::contains)) {
+    if (scenes.contains(Scene.LOAD) || scenes.contains(Scene.KILL)) {
       try (var contender = newCluster()) {
-        var on = new Scenes(contender, load, table, options.rows, options.sizes());
+        var on = smallRequests(contender, table);
         on.warmUp();
         if (scenes.contains(Scene.LOAD)) {
           long risen = on.load();
           elections += system == Product.QUORATE ? (int) risen : 0;
         }
-        if (scenes.contains(Scene.LEVELS) && system != Product.ETCD) {
-          on.levels();
-        }
-        if (scenes.contains(Scene.CROWD)) {
-          on.crowd();
-        }
+
         if (scenes.contains(Scene.KILL)) {
           on.failOver(4);
         }
@@ -97,11 +114,7 @@ final class Turn {
             .measure();
       }
     }
-    if (scenes.contains(Scene.CLIENT) && system == Product.QUORATE && options.baseline != null) {
-      try (var contender = newCluster()) {
-        new ClientVersions(contender, table).measure(options.baseline);
-      }
-    }
+
     if (scenes.contains(Scene.TRANSACTIONS) && system != Product.ETCD) {
       try (var contender = newCluster()) {
         new TransactionLoad(contender, table, options.quick ? 10 : 20, options.secondsOr(5))
@@ -132,29 +145,15 @@ final class Turn {
     }
     if (scenes.contains(Scene.OWNERS) && system != Product.BASELINE) {
       new ManyOwners(system, options.program(system), table)
-          .measure(options.etcds, options.warmUp(), Duration.ofSeconds(options.secondsOr(20)));
+          .measure(
+              DATA.resolve("owners"),
+              options.etcds,
+              options.warmUp(),
+              Duration.ofSeconds(options.secondsOr(20)));
     }
-    if (scenes.contains(Scene.START)) {
-      ClientWarmUp.run();
-      long start = System.nanoTime();
-      try (var contender = newCluster()) {
-        var on = new Scenes(contender, load, table, options.rows, options.sizes());
-        new FirstMinute(contender, on, load, table).measure(start);
-      }
-    }
-    if (scenes.contains(Scene.MEMORY)) {
-      try (var contender = newCluster()) {
-        new Scenes(contender, load, table, options.rows, options.sizes()).memory();
-      }
-    }
+
     if (scenes.contains(Scene.BULK)) {
       bulk();
-    }
-    if (scenes.contains(Scene.LARGE)) {
-      try (var contender = new Contender(system, options.withoutQuota(system), DATA, 1, false)) {
-        new LargeNode(contender, table, options.largeSize()).measure();
-        contender.wipe(0); // leaves room for the next system
-      }
     }
   }
 
@@ -197,22 +196,20 @@ final class Turn {
     return new Rows(table.in(column), system, pids, options.rows, compileTime);
   }
 
-  /// A baseline may lack client loops.
   private void loops() throws Exception {
-    try (var contender = newCluster()) {
-      new LoopCost(contender, table, "default").measure(options.warmUp(), rowTime());
-    }
-    if (system == Product.QUORATE) {
-      var program = options.withoutQuota(system, "--client-loops=2");
-      try (var contender = new Contender(system, program, DATA)) {
-        new LoopCost(contender, table, "two client loops").measure(options.warmUp(), rowTime());
+    for (int count : List.of(0, 2)) {
+      var program = options.withoutQuota(system, "--client-loops=" + count);
+      for (boolean hasTls : List.of(false, true)) {
+        try (var contender = new Contender(system, program, DATA, Contender.NODES, hasTls)) {
+          new LoopCost(contender, load, table, count).measure(hasTls, options.warmUp(), rowTime());
+        }
       }
     }
   }
 
   private void bulk() throws Exception {
     var program = options.withoutQuota(system, Bulk.TXN_FLAG);
-    int keys = options.largeKeys();
+    int keys = options.bulkKeys();
     if (options.selectsAny(Bulk.deleteRows(keys / 10))) {
       try (var contender = new Contender(system, program, DATA)) {
         new Bulk(contender, table, keys / 10).delete();
@@ -230,17 +227,13 @@ final class Turn {
     Map<String, Double> plain;
     try (var contender = newCluster()) {
       var leader = contender.channel(contender.awaitLeader());
-      plain =
-          new Scenes(contender, load, table, options.rows, options.sizes())
-              .putsAndGets(leader, "plain");
+      plain = smallRequests(contender, table).putsAndGets(leader, "plain");
     }
     try (var contender =
         new Contender(system, options.program(system), DATA, Contender.NODES, true)) {
       var leader = Security.logIn(contender.channel(contender.awaitLeader()));
       var how = "mutual TLS and a user";
-      var secure =
-          new Scenes(contender, load, table, options.rows, options.sizes())
-              .putsAndGets(leader, how);
+      var secure = smallRequests(contender, table).putsAndGets(leader, how);
       plain.forEach((name, rate) ->
           table.add(
               "%s, %s: rate relative to plain".formatted(name, how),
@@ -287,7 +280,7 @@ final class Turn {
       return;
     }
     try (var contender = newCluster()) {
-      new Scenes(contender, load, table, options.rows, options.sizes()).warmUp();
+      smallRequests(contender, table).warmUp();
       var addresses = contender.addresses();
       new Locks(
               system,
@@ -301,6 +294,10 @@ final class Turn {
                       : new Locker.OfQuorate(addresses, node, "bench"))
           .measure();
     }
+  }
+
+  private SmallRequests smallRequests(Contender contender, Table results) {
+    return new SmallRequests(contender, load, results, options.rows, options.sizes());
   }
 
   private Contender newCluster() throws IOException {

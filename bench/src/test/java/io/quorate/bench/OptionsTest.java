@@ -3,7 +3,9 @@ package io.quorate.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.bench.Contender.Product;
+import io.quorate.bench.scenes.Bulk;
+import io.quorate.bench.scenes.MemberChanges;
+import io.quorate.bench.systems.Contender.Product;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -23,6 +23,9 @@ public final class NodeProcess {
 
   /// @param program the command line without flags
   public void start(List<String> program, List<String> flags) throws IOException {
+    if (isAlive()) {
+      throw new IllegalStateException("the node with the log %s is running".formatted(log));
+    }
     var command = new ArrayList<>(program);
     command.addAll(flags);
     process =

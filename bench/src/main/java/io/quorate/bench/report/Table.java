@@ -1,0 +1,104 @@
+package io.quorate.bench.report;
+
+import io.quorate.bench.systems.Contender.Product;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/// The measurements of a run. A table reads and adds those of one column, and [#in] leads to the
+/// other columns. [Report] prints them.
+public final class Table {
+  private final List<Sample> samples;
+  private final Column column;
+  private final int round;
+
+  public Table() {
+    this(new ArrayList<>(), Column.NONE, 1);
+  }
+
+  private Table(List<Sample> samples, Column column, int round) {
+    this.samples = samples;
+    this.column = column;
+    this.round = round;
+  }
+
+  /// A table of earlier measurements.
+  public static Table of(List<Sample> samples) {
+    return new Table(new ArrayList<>(samples), Column.NONE, 1);
+  }
+
+  /// Another column of the same measurements.
+  public Table in(Column other) {
+    return new Table(samples, other, round);
+  }
+
+  /// The same measurements, to which it adds those of another round.
+  public Table inRound(int number) {
+    return new Table(samples, column, number);
+  }
+
+  /// A copy with only some measurements.
+  Table filter(Predicate<Sample> isKept) {
+    return of(samples.stream().filter(isKept).toList());
+  }
+
+  /// The measurements of all columns, in their order.
+  public List<Sample> samples() {
+    return List.copyOf(samples);
+  }
+
+  /// The rows of all columns.
+  List<String> rowNames() {
+    return samples.stream().map(Sample::row).distinct().toList();
+  }
+
+  /// The columns that have measurements.
+  List<Column> columns() {
+    return samples.stream().map(Sample::column).distinct().sorted().toList();
+  }
+
+  /// The systems other than Quorate that have measurements.
+  List<Product> peers() {
+    var systems = samples.stream().map(Sample::system).distinct();
+    return systems.filter(system -> system != Product.QUORATE).sorted().toList();
+  }
+
+  /// The measurements of a system in a row, in their order.
+  List<Double> values(String row, Product system) {
+    return samples.stream()
+        .filter(each -> each.column() == column && each.system() == system)
+        .filter(each -> each.row().equals(row))
+        .map(Sample::value)
+        .toList();
+  }
+
+  /// Adds a measurement, and prints it as progress.
+  public void report(String row, Product system, double value) {
+    System.err.printf("  %-72s %10s%n", row, number(value));
+    add(row, system, value);
+  }
+
+  public void add(String row, Product system, double value) {
+    samples.add(new Sample(row, column, system, round, value));
+  }
+
+  public static double median(List<Double> values) {
+    var sorted = new ArrayList<>(values);
+    Collections.sort(sorted);
+    int middle = sorted.size() / 2;
+    return sorted.size() % 2 == 1
+        ? sorted.get(middle)
+        : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
+  }
+
+  /// Above 1 if our value is better. Rates should be high, and times and sizes low.
+  static double timesAsGood(String row, double ours, double theirs) {
+    return row.endsWith(Rows.Unit.RATE.label) ? ours / theirs : theirs / ours;
+  }
+
+  static String number(double value) {
+    return String.format(Locale.ROOT, value < 20 ? "%.2f" : "%,.0f", value);
+  }
+}

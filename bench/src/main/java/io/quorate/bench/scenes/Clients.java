@@ -1,0 +1,179 @@
+package io.quorate.bench.scenes;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.bench.load.Dataset;
+import io.quorate.bench.load.Generator;
+import io.quorate.bench.load.Result;
+import io.quorate.bench.report.Report;
+import io.quorate.bench.report.Rows;
+import io.quorate.bench.systems.Contender.Product;
+import io.quorate.bench.systems.StoreClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+
+/// Small writes, reads and watches through a system's own Java client. There is a client for each
+/// node, and they take turns, so no result depends on which node leads.
+public final class Clients implements Workload {
+
+  private static final List<Integer> IN_FLIGHT = List.of(1, 64, 256);
+  private static final int VALUE_BYTES = 256;
+  private static final int KEYS = 1_000;
+  private static final int WATCHED_KEYS = 100;
+  private static final int CREATIONS_IN_FLIGHT = 64;
+  private static final String DATA = "/data";
+
+  private enum Kind {
+    WRITE("writes"),
+    LOCAL_READ("local reads"),
+    UP_TO_DATE_READ("up-to-date reads"),
+    WATCHED_WRITE("watched writes");
+
+    private final String label;
+
+    Kind(String label) {
+      this.label = label;
+    }
+  }
+
+  private final List<StoreClient> clients;
+  private final Duration time;
+  private final SplittableRandom random = new SplittableRandom(42);
+  private final List<String> keys = children(DATA, KEYS);
+
+  /// The keys that each client watches.
+  private final List<List<String>> watchedKeys = new ArrayList<>();
+
+  /// For each watched key, the writes whose events are still to come.
+  private final Map<String, Queue<CompletableFuture<String>>> awaited = new ConcurrentHashMap<>();
+
+  /// @param time duration of a row
+  Clients(List<StoreClient> clients, Duration time) {
+    this.clients = clients;
+    this.time = time;
+  }
+
+  public static Clients connect(Product system, List<String> addresses, Duration time)
+      throws Exception {
+    var clients = new ArrayList<StoreClient>();
+    for (var address : addresses) {
+      clients.add(StoreClient.connect(system, address));
+    }
+    return new Clients(clients, time);
+  }
+
+  private static List<String> children(String parent, int count) {
+    return IntStream.range(0, count).mapToObj(number -> parent + "/" + number).toList();
+  }
+
+  @Override
+  public void measureNew(Rows rows) throws Exception {
+    fill();
+    measure(rows);
+  }
+
+  @Override
+  public void fill() throws Exception {
+    create(DATA, keys);
+    for (var client : clients) {
+      var parent = "/watched" + watchedKeys.size();
+      var watched = children(parent, WATCHED_KEYS);
+      watchedKeys.add(watched);
+      watched.forEach(key -> awaited.put(key, new ConcurrentLinkedQueue<>()));
+      create(parent, watched);
+      client.readUpToDate(parent).get(); // its node has all keys before a local read or an event
+      client.watch(parent, key -> awaited(key).remove().complete(key));
+    }
+  }
+
+  private void create(String parent, List<String> children) throws Exception {
+    var client = clients.getFirst();
+    client.create(parent, newValue()).get();
+    new Generator(CREATIONS_IN_FLIGHT)
+        .run(
+            sent -> sent < children.size(),
+            number -> () -> client.create(children.get(number), newValue()));
+  }
+
+  @Override
+  public void warmUp(Duration duration) throws InterruptedException {
+    var slice = duration.dividedBy((long) WARM_UP_LAPS * Kind.values().length * IN_FLIGHT.size());
+    var goesOn = Generator.during(duration);
+    for (int lap = 0; lap == 0 || goesOn.test(lap); lap++) {
+      for (var kind : Kind.values()) {
+        for (int inFlight : IN_FLIGHT) {
+          run(kind, inFlight, slice);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void measureWarm(Rows rows) throws Exception {
+    measure(rows);
+  }
+
+  private void measure(Rows rows) throws Exception {
+    for (var kind : Kind.values()) {
+      for (int inFlight : IN_FLIGHT) {
+        var name = "%s%s, %s in flight".formatted(Report.JAVA_CLIENT, kind.label, inFlight);
+        rows.measure(name, () -> run(kind, inFlight, time), Rows.Unit.RATE);
+      }
+    }
+  }
+
+  private Result run(Kind kind, int inFlight, Duration duration) throws InterruptedException {
+    return new Generator(inFlight)
+        .run(Generator.during(duration), number -> () -> send(kind, number % clients.size()));
+  }
+
+  private CompletableFuture<?> send(Kind kind, int node) {
+    var client = clients.get(node);
+    return switch (kind) {
+      case WRITE -> client.write(anyOf(keys), newValue());
+      case LOCAL_READ -> client.readLocal(anyOf(keys)).thenAccept(Clients::checkLength);
+      case UP_TO_DATE_READ -> client.readUpToDate(anyOf(keys)).thenAccept(Clients::checkLength);
+      case WATCHED_WRITE -> watchedWrite(client, watchedKeys.get((node + 1) % clients.size()));
+    };
+  }
+
+  /// Completes once the write is answered, and the client of the next node has its event.
+  private CompletableFuture<?> watchedWrite(StoreClient client, List<String> watched) {
+    var key = anyOf(watched);
+    var event = new CompletableFuture<String>();
+    awaited(key).add(event);
+    return client.write(key, newValue()).thenCompose(_ -> event);
+  }
+
+  private Queue<CompletableFuture<String>> awaited(String key) {
+    return requireNonNull(awaited.get(key));
+  }
+
+  private String anyOf(List<String> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /// Random, so that no system can compress it.
+  private byte[] newValue() {
+    var value = new byte[VALUE_BYTES];
+    random.nextBytes(value);
+    return value;
+  }
+
+  private static void checkLength(int length) {
+    Dataset.expect("bytes of a value", VALUE_BYTES, length);
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(StoreClient::close);
+  }
+}

@@ -1,0 +1,195 @@
+package io.quorate.bench.scenes;
+
+import com.google.protobuf.ByteString;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.PutRequest;
+import io.quorate.api.RequestOp;
+import io.quorate.api.TxnRequest;
+import io.quorate.bench.load.Batches;
+import io.quorate.bench.load.Call;
+import io.quorate.bench.load.Dataset;
+import io.quorate.bench.load.Writers;
+import io.quorate.bench.report.Table;
+import io.quorate.bench.systems.Contender;
+import io.quorate.bench.systems.Contender.Product;
+import io.quorate.client.Changes;
+import io.quorate.client.Membership;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/// Measures how [Writers] at the leader fare while the protocol is switched, and while a node is
+/// replaced.
+public final class MemberChanges {
+  /// The data and the writers' history exceed the default quota.
+  public static final String QUOTA_FLAG = "--quota-backend-bytes=" + (8L << 30);
+
+  /// Starts the names of the rows of [#switches].
+  public static final String SWITCH = "switch of protocol, %s writers: ".formatted(Writers.COUNT);
+
+  /// From Raft, these are all six directions.
+  private static final List<String> TOUR = List.of("paxos", "zab", "raft", "zab", "paxos", "raft");
+
+  private static final int TOURS = 3;
+
+  /// A switch counts until this time after its answer. The same time without a switch precedes it.
+  private static final Duration SETTLING = Duration.ofMillis(500);
+
+  private static final int VALUE_BYTES = 10_000;
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration PATIENCE = Duration.ofMinutes(15);
+
+  private final Contender contender;
+  private final Table table;
+  private final Duration warmUp;
+  private final Duration row;
+
+  public MemberChanges(Contender contender, Table table, int warmUpSeconds, int seconds) {
+    this.contender = contender;
+    this.table = table;
+    this.warmUp = Duration.ofSeconds(warmUpSeconds);
+    this.row = Duration.ofSeconds(seconds);
+  }
+
+  private void add(String name, double value) {
+    System.err.printf(Locale.ROOT, "  %-70s %,10.2f%n", name, value);
+    table.add(name, contender.system, value);
+  }
+
+  private QuorateClient connect(int node) {
+    return QuorateClient.builder()
+        .endpoints(contender.addresses().get(node))
+        .retryFor(Duration.ofSeconds(30))
+        .build();
+  }
+
+  /// The first tour is a warm-up.
+  public void switches() throws Exception {
+    int leader = contender.awaitLeader();
+    try (var client = connect(leader);
+        var writers = new Writers(contender.channel(leader))) {
+      for (var protocol : TOUR) {
+        client.groups().switchProtocol("default", protocol);
+        Thread.sleep(warmUp.dividedBy(TOUR.size()));
+      }
+      for (int i = 0; i < TOURS * TOUR.size(); i++) {
+        var protocol = TOUR.get(i % TOUR.size());
+        writers.lap();
+        Thread.sleep(SETTLING);
+        var before = writers.lap();
+        client.groups().switchProtocol("default", protocol);
+        Thread.sleep(SETTLING);
+        var during = writers.lap();
+        System.err.println("  to " + protocol);
+        add(SWITCH + "longest pause, ms", during.pauseMillis());
+        add(SWITCH + "longest pause just before, ms", before.pauseMillis());
+        add(SWITCH + "slowest put, ms", during.slowestMillis());
+        add(SWITCH + "failed puts", during.failures());
+      }
+    }
+  }
+
+  /// Starts the names of the rows of [#replacement].
+  public static String replacementName(int megabytes) {
+    return "replacing a node with %s MB, %s writers: ".formatted(megabytes, Writers.COUNT);
+  }
+
+  /// Kills a follower and deletes its data. The time runs from the first command until the empty
+  /// node votes.
+  public void replacement(int megabytes) throws Exception {
+    fill(megabytes);
+    int leader = contender.awaitLeader();
+    int victim = (leader + 1) % Contender.NODES;
+    long id = contender.status(victim).getHeader().getMemberId();
+    try (var client = connect(leader);
+        var writers = new Writers(contender.channel(leader))) {
+      Thread.sleep(warmUp);
+      writers.lap();
+      Thread.sleep(row);
+      var before = writers.lap();
+      contender.wipe(victim);
+      writers.lap();
+      if (contender.system == Product.ETCD) {
+        replaceInEtcd(client.membership(), victim, id);
+      } else {
+        replace(client.membership(), victim, id);
+      }
+      var during = writers.lap();
+      var name = replacementName(megabytes);
+      add(name + "seconds until it votes", during.seconds());
+      add(name + "puts per second before", before.perSecond());
+      add(name + "puts per second meanwhile", during.perSecond());
+      add(name + "share of the earlier rate", during.perSecond() / before.perSecond());
+      add(name + "failed puts", during.failures());
+    }
+  }
+
+  /// The values are random, so that no system can compress them.
+  private void fill(int megabytes) throws Exception {
+    var leader = contender.channel(contender.awaitLeader());
+    var random = new SplittableRandom(42);
+    int keys = Math.toIntExact(megabytes * 1_000_000L / VALUE_BYTES);
+    Batches.of(VALUE_BYTES).write(leader, keys, (first, count) -> puts(first, count, random));
+  }
+
+  private static Call<?, ?> puts(int first, int count, SplittableRandom random) {
+    var request = TxnRequest.newBuilder();
+    var value = new byte[VALUE_BYTES];
+    for (int number = first; number < first + count; number++) {
+      random.nextBytes(value);
+      var put =
+          PutRequest.newBuilder()
+              .setKey(Dataset.key("data/", number))
+              .setValue(ByteString.copyFrom(value));
+      request.addSuccess(RequestOp.newBuilder().setRequestPut(put));
+    }
+    return new Call<>(KVGrpc.getTxnMethod(), request.build());
+  }
+
+  private void replace(Membership membership, int node, long id) throws Exception {
+    long added = membership.replace(Long.toHexString(id)).newNodeId();
+    contender.join(node);
+    await(() ->
+        membership
+            .changes()
+            .node(added)
+            .filter(each -> each.stage() == Changes.Stage.MEMBER)
+            .isPresent());
+  }
+
+  /// etcd's procedure, with a learner. A voter would count in the quorum before it has the data.
+  private void replaceInEtcd(Membership membership, int node, long id) throws Exception {
+    membership.remove(id);
+    long added = membership.addLearner(List.of(contender.peerUrl(node))).nodeId();
+    contender.join(node);
+    await(() -> tryToPromote(membership, added));
+  }
+
+  /// etcd refuses while the learner lags, and times out while the leader is busy. A promotion that
+  /// timed out can still take effect, so the member list decides after a failure.
+  private static boolean tryToPromote(Membership membership, long learner) {
+    try {
+      membership.promote(learner);
+      return true;
+    } catch (QuorateException.Refused | QuorateException.Unknown e) {
+      return membership.list().stream()
+          .anyMatch(member -> member.nodeId() == learner && !member.isLearner());
+    }
+  }
+
+  private void await(BooleanSupplier votes) throws InterruptedException {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!votes.getAsBoolean()) {
+      if (System.nanoTime() > end) {
+        throw new IllegalStateException(
+            "the new node of %s has no vote after %s minutes"
+                .formatted(contender.system.label, PATIENCE.toMinutes()));
+      }
+      Thread.sleep(POLL);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.quorate.bench.systems;
+
+import io.grpc.InsecureChannelCredentials;
+import io.quorate.api.MaintenanceGrpc.MaintenanceBlockingStub;
+import io.quorate.server.disk.Trees;
+import io.quorate.server.local.ConnectedCluster;
+import io.quorate.server.local.LocalMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One of the compared systems: its processes on loopback.
+public final class Contender extends ConnectedCluster {
+  /// The compared systems.
+  public enum Product {
+    QUORATE("quorate", "Quorate"),
+    ETCD("etcd", "etcd"),
+    /// Another build of Quorate.
+    BASELINE("baseline", "baseline"),
+    /// Only for small requests and locks: [ZooKeeper] starts it.
+    ZOOKEEPER("zookeeper", "ZooKeeper");
+
+    /// The name in options and data files.
+    public final String label;
+
+    /// The name in tables and plots.
+    public final String title;
+
+    Product(String label, String title) {
+      this.label = label;
+      this.title = title;
+    }
+
+    public static Optional<Product> withLabel(String label) {
+      return Arrays.stream(values()).filter(each -> each.label.equals(label)).findAny();
+    }
+  }
+
+  public static final int NODES = 3;
+
+  public final Product system;
+  private final @Nullable Security security;
+
+  /// Starts three nodes on an empty directory.
+  public Contender(Product system, List<String> program, Path parent) throws IOException {
+    this(system, program, parent, NODES, false);
+  }
+
+  /// @param hasTls whether clients and peers use mutual TLS
+  public Contender(Product system, List<String> program, Path parent, int nodes, boolean hasTls)
+      throws IOException {
+    super(
+        system.label,
+        program,
+        LocalMember.onFreePorts(nodes),
+        Trees.recreate(parent.resolve(system.label)));
+    this.system = system;
+    security = hasTls ? new Security(directory().resolve("certificates")) : null;
+    startAll(security == null ? InsecureChannelCredentials.create() : security.credentials());
+  }
+
+  @Override
+  public List<String> flags(int node) {
+    return security == null ? super.flags(node) : security.flags(super.flags(node));
+  }
+
+  @Override
+  protected MaintenanceBlockingStub maintenance(int node) {
+    return super.maintenance(node).withWaitForReady();
+  }
+
+  public int port(int node) {
+    return machine(node).member().clientPort();
+  }
+
+  public String peerUrl(int node) {
+    return machine(node).member().peerUrl();
+  }
+
+  /// Starts an empty node that joins the others.
+  public void join(int node) throws IOException {
+    start(node, "--initial-cluster-state=existing");
+  }
+
+  public long[] pids() {
+    return machines().stream().mapToLong(each -> each.process().process().pid()).toArray();
+  }
+}

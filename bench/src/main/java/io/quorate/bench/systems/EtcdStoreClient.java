@@ -1,0 +1,70 @@
+package io.quorate.bench.systems;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.WatchOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// jetcd with its default settings.
+final class EtcdStoreClient implements StoreClient {
+  private static final int WATCH_SECONDS = 30;
+  private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
+
+  private final Client client;
+  private final KV keys;
+
+  EtcdStoreClient(String address) {
+    client = Client.builder().endpoints("http://" + address).build();
+    keys = client.getKVClient();
+  }
+
+  @Override
+  public CompletableFuture<?> write(String key, byte[] value) {
+    return keys.put(ByteSequence.from(key, UTF_8), ByteSequence.from(value));
+  }
+
+  @Override
+  public CompletableFuture<Integer> readLocal(String key) {
+    return read(key, SERIALIZABLE);
+  }
+
+  @Override
+  public CompletableFuture<Integer> readUpToDate(String key) {
+    return read(key, GetOption.DEFAULT);
+  }
+
+  private CompletableFuture<Integer> read(String key, GetOption option) {
+    return keys.get(ByteSequence.from(key, UTF_8), option)
+        .thenApply(response -> response.getKvs().getFirst().getValue().size());
+  }
+
+  @Override
+  public void watch(String parent, Consumer<String> listener) throws Exception {
+    var created = new CompletableFuture<Boolean>();
+    var _ =
+        client
+            .getWatchClient()
+            .watch(
+                ByteSequence.from(parent + "/", UTF_8),
+                WatchOption.builder().isPrefix(true).withCreateNotify(true).build(),
+                response -> {
+                  created.complete(true);
+                  for (var event : response.getEvents()) {
+                    listener.accept(event.getKeyValue().getKey().toString(UTF_8));
+                  }
+                },
+                (Throwable failure) -> created.completeExceptionally(failure));
+    created.get(WATCH_SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

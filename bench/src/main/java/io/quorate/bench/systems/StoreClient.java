@@ -1,0 +1,37 @@
+package io.quorate.bench.systems;
+
+import io.quorate.bench.systems.Contender.Product;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// A system's own Java client with a connection to one node, called through its asynchronous API.
+/// Keys are paths, such as `/data/7`.
+public interface StoreClient extends AutoCloseable {
+  static StoreClient connect(Product system, String address) throws Exception {
+    return switch (system) {
+      case QUORATE, BASELINE -> new QuorateStoreClient(address);
+      case ETCD -> new EtcdStoreClient(address);
+      case ZOOKEEPER -> new ZooKeeperStoreClient(address);
+    };
+  }
+
+  /// Writes a new key, whose parent exists.
+  default CompletableFuture<?> create(String key, byte[] value) {
+    return write(key, value);
+  }
+
+  /// Overwrites a key.
+  CompletableFuture<?> write(String key, byte[] value);
+
+  /// Reads the node's own state, however old it is. The result is the length of the value.
+  CompletableFuture<Integer> readLocal(String key);
+
+  /// The same, but it sees all writes that were completed before.
+  CompletableFuture<Integer> readUpToDate(String key);
+
+  /// Reports the key of each write below a parent, from the return of this call until [#close].
+  void watch(String parent, Consumer<String> listener) throws Exception;
+
+  @Override
+  void close();
+}

@@ -1,0 +1,242 @@
+package io.quorate.bench.systems;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.AuthEnableRequest;
+import io.quorate.api.AuthGrpc;
+import io.quorate.api.AuthRoleAddRequest;
+import io.quorate.api.AuthRoleGrantPermissionRequest;
+import io.quorate.api.AuthUserAddRequest;
+import io.quorate.api.AuthUserGrantRoleRequest;
+import io.quorate.api.AuthenticateRequest;
+import io.quorate.api.AuthenticateResponse;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrantResponse;
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseKeepAliveRequest;
+import io.quorate.api.PutRequest;
+import io.quorate.api.PutResponse;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.WatchGrpc;
+import io.quorate.api.WatchRequest;
+import io.quorate.api.auth.Permission;
+import io.quorate.api.connection.Headers;
+import io.quorate.api.quorate.CreateGroupRequest;
+import io.quorate.api.quorate.GroupsGrpc;
+import io.quorate.api.quorate.OpenSessionRequest;
+import io.quorate.api.quorate.OpenSessionResponse;
+import io.quorate.api.quorate.SessionsGrpc;
+import io.quorate.bench.systems.Contender.Product;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// An application with a connection of its own. In Quorate it owns a group, and in a shared etcd a
+/// prefix. It uses the keys below its name in both.
+public final class Tenant implements AutoCloseable {
+  private static final String ROOT = "root";
+  private static final String PASSWORD = "secret";
+  private static final int PATIENCE_SECONDS = 30;
+
+  private final String name;
+  private final ManagedChannel connection;
+  private Channel channel;
+
+  /// It has not logged in yet.
+  public Tenant(String name, String address) {
+    this.name = name;
+    connection =
+        Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .directExecutor()
+            .build();
+    channel = connection;
+  }
+
+  /// Turns authentication on, and adds the users with their groups or prefixes.
+  public static void admit(Contender contender, List<String> names)
+      throws IOException, InterruptedException {
+    try (var root = new Tenant(ROOT, contender.addresses().get(contender.awaitLeader()))) {
+      root.addUserWithRole(ROOT);
+      AuthGrpc.newBlockingStub(root.channel).authEnable(AuthEnableRequest.getDefaultInstance());
+      root.logIn();
+      for (var name : names) {
+        if (contender.system == Product.ETCD) {
+          root.grantPrefix(name);
+        } else {
+          root.grantGroup(name);
+        }
+      }
+    }
+  }
+
+  private void addUser(String user) {
+    AuthGrpc.newBlockingStub(channel)
+        .userAdd(AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORD).build());
+  }
+
+  private void addUserWithRole(String user) {
+    var auth = AuthGrpc.newBlockingStub(channel);
+    addUser(user);
+    auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(user).build());
+    auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(user).build());
+  }
+
+  private void grantPrefix(String user) {
+    addUserWithRole(user);
+    var request = AuthRoleGrantPermissionRequest.newBuilder().setName(user);
+    request
+        .getPermBuilder()
+        .setPermType(Permission.Type.READWRITE)
+        .setKey(ByteString.copyFromUtf8(user + "/"))
+        .setRangeEnd(ByteString.copyFromUtf8(user + "0"));
+    AuthGrpc.newBlockingStub(channel).roleGrantPermission(request.build());
+  }
+
+  private void grantGroup(String user) {
+    addUser(user);
+    var request = CreateGroupRequest.newBuilder().setName(user);
+    request.getSettingsBuilder().setOwner(user);
+    GroupsGrpc.newBlockingStub(channel).create(request.build());
+  }
+
+  public CompletableFuture<AuthenticateResponse> authenticate() {
+    return call(
+        connection,
+        AuthGrpc.getAuthenticateMethod(),
+        AuthenticateRequest.newBuilder().setName(name).setPassword(PASSWORD).build());
+  }
+
+  public Tenant logIn() {
+    channel = with(connection, Headers.TOKEN, authenticate().join().getToken());
+    return this;
+  }
+
+  private static Channel with(Channel channel, String key, String value) {
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER), value);
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  private static <Q, R> CompletableFuture<R> call(
+      Channel through, MethodDescriptor<Q, R> method, Q request) {
+    var answer = new CompletableFuture<R>();
+    var options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    ClientCalls.asyncUnaryCall(
+        through.newCall(method, options),
+        request,
+        observer(answer::complete, answer::completeExceptionally));
+    return answer;
+  }
+
+  private static <R> StreamObserver<R> observer(
+      Consumer<R> onResponse, Consumer<Throwable> onFailure) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(R response) {
+        onResponse.accept(response);
+      }
+
+      @Override
+      public void onError(Throwable why) {
+        onFailure.accept(why);
+      }
+
+      @Override
+      public void onCompleted() {}
+    };
+  }
+
+  private ByteString key(Object suffix) {
+    return ByteString.copyFromUtf8(name + "/" + suffix);
+  }
+
+  public CompletableFuture<PutResponse> put(Object suffix, ByteString value) {
+    return call(
+        channel,
+        KVGrpc.getPutMethod(),
+        PutRequest.newBuilder().setKey(key(suffix)).setValue(value).build());
+  }
+
+  /// A write of a session that acknowledges nothing. Its stored answer has the previous value.
+  public CompletableFuture<PutResponse> putNumbered(String session, int number, ByteString value) {
+    var request = PutRequest.newBuilder().setKey(key("numbered")).setValue(value).setPrevKv(true);
+    return call(
+        with(channel, Headers.SESSION, session + "/" + number + "/0"),
+        KVGrpc.getPutMethod(),
+        request.build());
+  }
+
+  public CompletableFuture<OpenSessionResponse> openSession() {
+    return grant(600)
+        .thenCompose(lease ->
+            call(
+                channel,
+                SessionsGrpc.getOpenMethod(),
+                OpenSessionRequest.newBuilder().setLeaseId(lease.getID()).build()));
+  }
+
+  public CompletableFuture<RangeResponse> list(int limit) {
+    var request =
+        RangeRequest.newBuilder()
+            .setKey(key(""))
+            .setRangeEnd(ByteString.copyFromUtf8(name + "0"))
+            .setLimit(limit);
+    return call(channel, KVGrpc.getRangeMethod(), request.build());
+  }
+
+  public CompletableFuture<LeaseGrantResponse> grant(int seconds) {
+    return call(
+        channel,
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setTTL(seconds).build());
+  }
+
+  /// Grants a lease, and returns what renews it once.
+  ///
+  /// @param onLoss runs if the lease has expired, or if its stream has failed
+  public Runnable lease(int seconds, Runnable onLoss) {
+    var renewal = LeaseKeepAliveRequest.newBuilder().setID(grant(seconds).join().getID()).build();
+    var stream =
+        LeaseGrpc.newStub(channel)
+            .leaseKeepAlive(
+                observer(
+                    response -> {
+                      if (response.getTTL() <= 0) {
+                        onLoss.run();
+                      }
+                    },
+                    _ -> onLoss.run()));
+    return () -> stream.onNext(renewal);
+  }
+
+  /// Creates watchers of one key, on one stream. They end with the connection.
+  public void watch(Object suffix, int watchers) {
+    var stream = WatchGrpc.newStub(channel).watch(observer(_ -> {}, _ -> {}));
+    var request = WatchRequest.newBuilder();
+    request.getCreateRequestBuilder().setKey(key(suffix));
+    for (int i = 0; i < watchers; i++) {
+      stream.onNext(request.build());
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.shutdownNow();
+  }
+}
