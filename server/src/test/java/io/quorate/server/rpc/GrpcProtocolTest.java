@@ -14,13 +14,14 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.connection.Headers;
-import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.rpc.IgnoredRequests;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
@@ -76,7 +77,10 @@ class GrpcProtocolTest {
               if (metadata.group() == null) {
                 reply.complete(Bytes.EMPTY);
               } else {
-                reply.fail(Code.NOT_FOUND, "no group " + metadata.group() + ": see the list");
+                reply.fail(
+                    RpcError.of(
+                        Failure.GROUP_NOT_FOUND,
+                        "no group " + metadata.group() + ": see the list"));
               }
             });
     for (var name : List.of(SNAPSHOT, WATCH)) {
@@ -86,7 +90,10 @@ class GrpcProtocolTest {
               (metadata, responses) -> {
                 responses.requestNext();
                 if (metadata.group() != null) {
-                  responses.fail(Code.NOT_FOUND, "no group " + metadata.group() + ": see the list");
+                  responses.fail(
+                      RpcError.of(
+                          Failure.GROUP_NOT_FOUND,
+                          "no group " + metadata.group() + ": see the list"));
                 }
                 return IgnoredRequests.INSTANCE;
               });
@@ -189,6 +196,7 @@ class GrpcProtocolTest {
     final CompletableFuture<Metadata> responseHeaders = new CompletableFuture<>();
     final CompletableFuture<Status> end = new CompletableFuture<>();
     final ClientCall<Bytes, Bytes> call;
+    final Metadata trailers = new Metadata();
 
     Call(String method, int... messageSizes) {
       call =
@@ -218,8 +226,20 @@ class GrpcProtocolTest {
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
+    public void onClose(Status status, Metadata received) {
+      trailers.merge(received);
       end.complete(status);
+    }
+  }
+
+  @Test
+  void knownErrorHasItsNameInTheTrailers() throws Exception {
+    header(Headers.GROUP, "orders");
+    for (var method : List.of(PUT, SNAPSHOT, WATCH)) {
+      var call = new Call(method, 1);
+      assertThat(call.finish().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+      assertThat(call.trailers.get(MetadataKeys.named("quorate-error")))
+          .isEqualTo("GROUP_NOT_FOUND");
     }
   }
 

@@ -22,6 +22,13 @@ class BrokenRunsTest {
   private static final Path FOLDER =
       MutantTest.ROOT.resolve("cli/src/main/resources/io/quorate/cli/lab/broken");
 
+  /// A node would stop at its own check of leaders, before the lab can show the harm.
+  private static final Mutant.Patch UNCHECKED =
+      new Mutant.Patch(
+          "core/replica/src/main/java/io/quorate/replica/Participation.java",
+          "checkOrder(now);",
+          "");
+
   private static List<Scene> scenes() {
     return Stream.of(Scene.values()).filter(scene -> scene.rule().isPresent()).toList();
   }
@@ -44,7 +51,8 @@ class BrokenRunsTest {
     var id = scene.rule().orElseThrow().mutant();
     var mutant = Mutant.all().stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
     var loader =
-        new MutantLoader(MutantTest.ROOT, new MutantCompiler(MutantTest.ROOT).compile(mutant));
+        new MutantLoader(
+            MutantTest.ROOT, new MutantCompiler(MutantTest.ROOT).compile(mutant.with(UNCHECKED)));
     var scenes = loader.loadClass(Scene.class.getName());
     return loader
         .loadClass(Lab.class.getName())

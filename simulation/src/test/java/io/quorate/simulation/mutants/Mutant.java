@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A deliberate bug, or a benign change that violates no invariant, as patches for copies of the
 /// sources. The README beside the mutants' files describes their format.
@@ -36,6 +37,16 @@ record Mutant(
   private static final Pattern HEAD = Pattern.compile("(\\w+) \\((\\w+)\\): (.+)");
   private static final Pattern USUALLY = Pattern.compile("mostly within (\\d+) seeds?");
   private static final Pattern SCRIPT = Pattern.compile("fails ([\\w, -]+): ([\\w.]+) (.+)");
+
+  Mutant with(Patch further) {
+    return new Mutant(
+        id,
+        title,
+        protocol,
+        usually,
+        scripts,
+        Stream.concat(patches.stream(), Stream.of(further)).toList());
+  }
 
   /// Whether no check may report the mutant.
   boolean isBenign() {

@@ -148,7 +148,9 @@ class JavaClientIT {
     assertThatThrownBy(() -> async.put(future).join())
         .isInstanceOf(CompletionException.class)
         .cause()
-        .isInstanceOf(QuorateException.Refused.class)
+        .isInstanceOfSatisfying(
+            QuorateException.Refused.class,
+            e -> assertThat(e.reason()).isEqualTo("LEASE_NOT_FOUND"))
         .hasMessageContaining("requested lease not found");
   }
 
