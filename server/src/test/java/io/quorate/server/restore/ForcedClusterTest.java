@@ -105,25 +105,26 @@ class ForcedClusterTest {
     public void onDurable() {}
   }
 
-  private static Entry entry(long index, long batch, Bytes command) {
-    var id = new BatchId(OTHER, 1, batch);
+  private Entry entry(long index, long batch, Bytes command) {
+    var origin = FirstEra.of("raft").among(members()).voters().getLast();
+    var id = new BatchId(origin, 1, batch);
     return new Entry(index, 1, new Payload.Batch(id, Commands.join(List.of(command))));
   }
 
-  private static Entry put(long index, long batch, String key) {
+  private Entry put(long index, long batch, String key) {
     return entry(index, batch, StoreHarness.command(Command.Type.PUT, putOf(key, "v").build()));
   }
 
-  private static Entry put(long index, String key) {
+  private Entry put(long index, String key) {
     return put(index, key.charAt(0), key);
   }
 
   /// Entries of Multi-Paxos have no term.
-  private static Entry slot(long index, String key) {
+  private Entry slot(long index, String key) {
     return new Entry(index, 0, put(index, key).payload());
   }
 
-  private static Entry createGroup(long index, Era first) {
+  private Entry createGroup(long index, Era first) {
     var request = GroupEntry.CODEC.encode(new GroupEntry(0, "orders", first));
     return entry(index, index, Command.of(Command.Type.CREATE_GROUP, request).encode());
   }

@@ -25,14 +25,14 @@ class NodeApiTest {
   @Test
   void messagesKeepTheirEncoding() throws MalformedException {
     assertEncoding(
-        NodeApi.STEP.request(), new NodeApi.StepRequest(2, new Step.ListOpen()), hex("0200000009"));
+        NodeApi.STEP.request(), new NodeApi.StepRequest(2, new Step.ListOpen()), hex("0000000209"));
     assertEncoding(NodeApi.INSPECT.answer(), Step.Holds.SOME_LOCKS, Bytes.utf8("SOME_LOCKS"));
     assertEncoding(NodeApi.GROUP_STATUS.request(), "orders", Bytes.utf8("orders"));
-    assertEncoding(NodeApi.WHO_IS_UP.answer(), List.of(7L), hex("010700000000000000"));
+    assertEncoding(NodeApi.WHO_IS_UP.answer(), List.of(7L), hex("010000000000000007"));
     assertEncoding(
         NodeApi.CUT.request(),
         new Cut.Request(2, Cut.Step.SEND),
-        hex("0200000004").concat(Bytes.utf8("SEND")));
+        hex("0000000204").concat(Bytes.utf8("SEND")));
     assertEncoding(
         NodeApi.CUT.answer(),
         Cut.Report.LOST,
