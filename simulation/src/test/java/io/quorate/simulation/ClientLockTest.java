@@ -160,6 +160,21 @@ class ClientLockTest extends ClientScenario {
     assertThat(tries.stream().map(this::result).filter(Optional::isPresent).count()).isEqualTo(6);
   }
 
+  /// A permit is free, so the client waits beyond its limit for the one that has the turn.
+  @Test
+  void waitForATurnEndsByItsDeadline() {
+    client.network().imitateEtcd();
+    result(hold(client).release());
+    result(acquire(other, new LockQueue("quorate/semaphore/jobs/queue/", false), 0));
+    var task = client.core().begin(View.DEFAULT.within(100 * MILLISECOND));
+    long start = now();
+
+    var wait = new Permits("jobs", 1).acquire(task, CLAIM, 10 * MILLISECOND);
+
+    failure(wait);
+    assertThat(now() - start).isBetween(100 * MILLISECOND, 120 * MILLISECOND);
+  }
+
   /// The registration keeps the lease alive.
   @Test
   void keyOfALateRequestIsDeletedWithoutPolling() {

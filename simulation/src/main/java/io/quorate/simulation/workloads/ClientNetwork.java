@@ -81,7 +81,7 @@ public final class ClientNetwork implements Transport {
   }
 
   /// The nodes offer this client only etcd's services.
-  void imitateEtcd() {
+  public void imitateEtcd() {
     hidesOwnServices = true;
   }
 

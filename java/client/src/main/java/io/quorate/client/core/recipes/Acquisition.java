@@ -112,7 +112,7 @@ public final class Acquisition {
             .handle(
                 waits -> {
                   if (waits) {
-                    await(place, task.now() + OVERTIME_STEP);
+                    await(place, Math.min(task.now() + OVERTIME_STEP, task.deadline()));
                   } else {
                     giveUp(task, own.release(), result);
                   }
