@@ -65,7 +65,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members and bulk.")
+              + " clients, small, load, members, bulk and neighbours.")
   Pattern rows = Pattern.compile("");
 
   @Option(
