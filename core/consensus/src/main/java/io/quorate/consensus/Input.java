@@ -19,6 +19,10 @@ public sealed interface Input {
   /// Transfers leadership if this member leads.
   record Transfer(ReplicaId to) implements Input {}
 
+  /// Another member of the era wants to learn each decision at once, up to an index. This is only a
+  /// hint, and only for the present leadership.
+  record Awaits(ReplicaId member, long upTo) implements Input {}
+
   /// The network suspects a peer, or no longer does. This is only a hint.
   record Suspect(ReplicaId peer, Suspicion now) implements Input {}
 

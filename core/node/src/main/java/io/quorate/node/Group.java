@@ -91,6 +91,9 @@ public final class Group<R> {
   /// Open lease requests of other nodes; further ones are dropped in the same way.
   private static final int MAX_LEASE_REQUESTS = 100_000;
 
+  /// For how many entries the leader announces its decisions at once, after one request.
+  private static final int AWAITED_ENTRIES = 1_000;
+
   private static final int LOAD_BYTES = 256;
 
   private static final long BASE_TIMEOUT_NANOS = 5_000_000_000L;
@@ -136,6 +139,7 @@ public final class Group<R> {
   private final List<Runnable> fitnessListeners = new ArrayList<>();
   private long nextRead = 1;
   private long leaderLoad;
+  private long awaitedUpTo;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
   private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
@@ -257,6 +261,23 @@ public final class Group<R> {
   public void barrier(Callback<Long> callback) {
     if (isOpen(callback)) {
       barriers.await(clock.getAsLong(), callback);
+    }
+  }
+
+  /// Asks the leader to announce its next decisions at once, because something waits for them here.
+  /// Call this again on each progress while the wait lasts. The request ends after a number of
+  /// entries, not after a time, so an idle group needs no message to renew it.
+  public void awaitDecisions() {
+    if (awaitedUpTo - replica.decided() < AWAITED_ENTRIES / 2) {
+      awaitedUpTo = replica.decided() + AWAITED_ENTRIES;
+      sendAwaiting();
+    }
+  }
+
+  private void sendAwaiting() {
+    var to = leadership().leader();
+    if (to != null && !to.equals(self)) {
+      sender.send(to, new GroupMessage.Awaiting(awaitedUpTo));
     }
   }
 
@@ -530,6 +551,7 @@ public final class Group<R> {
       case GroupMessage.AskHash(long revision) -> hashes.onQuestion(from, revision);
       case GroupMessage.HashAnswer(var hash) -> hashes.onAnswer(from, hash.revision(), hash);
       case GroupMessage.KeepLeaders(long nanos) -> onKeepLeaders(nanos);
+      case GroupMessage.Awaiting(long upTo) -> replica.notifyPromptly(from, upTo);
       case GroupMessage.Ping _ -> replica.wake();
       case GroupMessage.Leading report -> owner.onLeading(from.node(), report);
       case GroupMessage.Existing(var groups) -> owner.onExisting(groups);
@@ -547,6 +569,9 @@ public final class Group<R> {
   }
 
   private void onBarrierReady(long number, long index) {
+    if (index > replica.decided()) {
+      awaitDecisions();
+    }
     barriers.onReady(number, index);
     barriers.onApplied(replica.applied());
   }
@@ -643,6 +668,9 @@ public final class Group<R> {
       proposals.onLeaderChange(now);
       barriers.onLeaderChange(now);
       lessorRequests.onLeaderChange(now);
+      if (awaitedUpTo > 0 && awaitedUpTo > replica.decided()) {
+        sendAwaiting();
+      }
       List.copyOf(leadershipListeners).forEach(listener -> listener.accept(leadership));
     }
 

@@ -102,6 +102,9 @@ sealed interface GroupMessage {
     static final DiskState SOUND = new DiskState(false, 0);
   }
 
+  /// Asks the leader to announce each decision at once, up to an index.
+  record Awaiting(long upTo) implements GroupMessage {}
+
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
@@ -127,6 +130,7 @@ sealed interface GroupMessage {
       case Leading _ -> 23;
       case Existing _ -> 24;
       case DiskState _ -> 25;
+      case Awaiting _ -> 26;
     };
   }
 
@@ -190,6 +194,7 @@ sealed interface GroupMessage {
               out.varint(number);
               out.bytes(report);
             }
+            case Awaiting(long upTo) -> out.varint(upTo);
             case AskPositions(long number) -> out.varint(number);
             case Positions(long number, var applied) -> {
               out.varint(number);
@@ -232,6 +237,7 @@ sealed interface GroupMessage {
             case 23 -> new Leading(in.count(), in.remaining() == 0 ? -1 : in.varint());
             case 24 -> new Existing(KnownGroups.CODEC.read(in));
             case 25 -> new DiskState(in.bool(), in.count());
+            case 26 -> new Awaiting(in.count());
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

@@ -42,6 +42,7 @@ class GroupMessageTest {
                   new GroupMessage.AskTransfer(-5),
                   new GroupMessage.AskPositions(7),
                   new GroupMessage.AskActivity(8),
+                  new GroupMessage.Awaiting(1_007),
                   new GroupMessage.Leading(12, 340),
                   new GroupMessage.Existing(new KnownGroups(5, new TreeSet<>(List.of(1, 4)))),
                   new GroupMessage.DiskState(true, 2_500_000_000L),

@@ -311,6 +311,14 @@ public final class Replica<R> {
     machine().add(new Input.Transfer(to));
   }
 
+  /// Tells another member each decision at once, up to an index, while this replica leads.
+  public void notifyPromptly(ReplicaId member, long upTo) {
+    wake();
+    if (participation.takesRequests() && era().isMember(member)) {
+      machine().add(new Input.Awaits(member, upTo));
+    }
+  }
+
   /// Decides an entry without an effect, if this replica leads.
   public void proposeNoOp() {
     wake();

@@ -224,6 +224,7 @@ public final class ServedGroups {
       history.add(node.now(), group, name, event, this::nameOf);
     });
     var hub = new WatchHub(store);
+    hub.whileWatched(group::awaitDecisions);
     var locks = new LockWaits(node, group, store);
     var lessor = new Lessor(node, group, store, locks);
     var services =

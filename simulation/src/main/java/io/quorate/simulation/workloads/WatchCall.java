@@ -46,7 +46,7 @@ public abstract class WatchCall implements StreamRpc.Responses {
     caller.open(host, "etcdserverpb.Watch/Watch", request, () -> this, opened -> requests = opened);
   }
 
-  void ask(WatchRequest request) {
+  public void ask(WatchRequest request) {
     tell(to -> to.onRequest(Bytes.of(request.toByteArray())));
   }
 

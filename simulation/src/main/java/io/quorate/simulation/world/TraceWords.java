@@ -30,6 +30,8 @@ final class TraceWords {
       case Input.ReadBarrier(var id) -> "the read " + id;
       case Input.CaughtUp(var point) -> "a catch-up to " + point;
       case Input.Transfer(var to) -> "the order to transfer leadership to %x".formatted(to.node());
+      case Input.Awaits(var member, long upTo) ->
+          "that %x awaits decisions up to %s".formatted(member.node(), upTo);
       case Input.Suspect(var peer, var how) ->
           "the suspicion that %x is %s".formatted(peer.node(), how);
       case Input.Impaired(boolean now) -> "that it is " + (now ? "impaired" : "able again");

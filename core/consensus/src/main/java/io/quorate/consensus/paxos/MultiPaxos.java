@@ -186,6 +186,11 @@ public final class MultiPaxos implements Consensus {
           leader.transfer(to, out);
         }
       }
+      case Input.Awaits wish -> {
+        if (role instanceof PaxosLeader leader) {
+          leader.onAwaits(wish);
+        }
+      }
       case Input.Suspect(var peer, var suspicion) -> election.onSuspicion(now, peer, suspicion);
       case Input.Impaired(boolean is) -> onImpaired(now, is, out);
     }

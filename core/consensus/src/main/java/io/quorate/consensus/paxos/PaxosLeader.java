@@ -5,11 +5,13 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ElectionEvent.Reason;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
+import io.quorate.consensus.shared.DecisionNotices;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
 import java.util.ArrayList;
@@ -22,16 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// ("Paxos Made Simple" 3), and counts acceptances as the distinguished learner (2.3). It steps
 /// down if no quorum answers, and transfers leadership on request.
 final class PaxosLeader implements PaxosRole {
-  /// The maximum delay before idle members learn which slots are chosen.
-  private static final long COMMIT_DELAY = 2_000_000;
-
-  private static final long NONE = Long.MAX_VALUE;
 
   private final MultiPaxos paxos;
   private final Ballot ballot;
   private final Replicator replicator;
   private final SlotSet acceptedHere;
   private final ReadIndexRounds reads = new ReadIndexRounds();
+  private final DecisionNotices notices = new DecisionNotices();
 
   /// Proposals of this step, neither accepted here nor sent yet.
   private List<Entry> fresh = new ArrayList<>();
@@ -53,7 +52,6 @@ final class PaxosLeader implements PaxosRole {
 
   private long now;
   private long quorumCheckAt;
-  private long commitNoticeAt = NONE;
 
   private @Nullable ReplicaId transferTo;
   private long transferToldAt;
@@ -203,8 +201,12 @@ final class PaxosLeader implements PaxosRole {
       acceptedHere.addUpTo(log.decided());
       replicator.decidedUpTo(log.decided());
       replicator.tellOrigins(before + 1, out);
-      commitNoticeAt = Math.min(commitNoticeAt, now + COMMIT_DELAY);
+      notices.onDecided(now);
     }
+  }
+
+  void onAwaits(Input.Awaits wish) {
+    notices.onAwaits(wish);
   }
 
   private boolean hasAccepted(ReplicaId id, long slot) {
@@ -250,8 +252,8 @@ final class PaxosLeader implements PaxosRole {
         return;
       }
     }
-    if (now >= commitNoticeAt) {
-      commitNoticeAt = NONE;
+    if (notices.isDue(now)) {
+      notices.onAllTold();
       replicator.tellChosen(out);
     }
   }
@@ -275,6 +277,7 @@ final class PaxosLeader implements PaxosRole {
       replicator.check(now, round, out);
     }
     replicator.flush(now, round, next, out);
+    notices.tellAwaiting(paxos.log.decided(), id -> replicator.tellChosen(replicator.get(id), out));
   }
 
   private void acceptFresh(Effects out) {
@@ -292,7 +295,8 @@ final class PaxosLeader implements PaxosRole {
   }
 
   long nextDeadline() {
-    long deadline = Math.min(replicator.nextDeadline(), Math.min(quorumCheckAt, commitNoticeAt));
+    long deadline =
+        Math.min(replicator.nextDeadline(), Math.min(quorumCheckAt, notices.nextDeadline()));
     return transferTo == null ? deadline : Math.min(deadline, transferEnds);
   }
 

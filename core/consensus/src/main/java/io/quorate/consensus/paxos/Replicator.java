@@ -153,7 +153,7 @@ final class Replicator {
     }
   }
 
-  private void tellChosen(AcceptorProgress peer, Effects out) {
+  void tellChosen(AcceptorProgress peer, Effects out) {
     long upTo = chosenUpTo(peer);
     if (peer.announcedChosen < upTo) {
       peer.announcedChosen = upTo;

@@ -195,6 +195,11 @@ public final class Raft implements Consensus {
           leader.transfer(to);
         }
       }
+      case Input.Awaits wish -> {
+        if (role instanceof RaftLeader leader) {
+          leader.onAwaits(wish);
+        }
+      }
       case Input.Suspect(var peer, var suspicion) -> election.onSuspicion(now, peer, suspicion);
       case Input.Impaired(boolean is) -> onImpaired(now, is, out);
     }

@@ -3,12 +3,14 @@ package io.quorate.consensus.raft;
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ElectionEvent.Reason;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
+import io.quorate.consensus.shared.DecisionNotices;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
 import java.util.ArrayList;
@@ -21,14 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// A leader: appends proposals, replicates and decides them (thesis 3.5, 3.6.2), steps down if no
 /// quorum answers (6.2), and transfers leadership (3.10).
 final class RaftLeader implements RaftRole {
-  /// The maximum delay before idle followers learn the new decided index.
-  private static final long DECIDE_DELAY = 2_000_000;
-
-  private static final long NONE = Long.MAX_VALUE;
 
   private final Raft raft;
   private final Map<ReplicaId, FollowerProgress> progress = new TreeMap<>();
   private final ReadIndexRounds reads = new ReadIndexRounds();
+  private final DecisionNotices notices = new DecisionNotices();
   private final Lease lease;
 
   /// The first entry of the term. Older entries are not decided by counting (3.6.2), and no read is
@@ -46,7 +45,6 @@ final class RaftLeader implements RaftRole {
 
   private long now;
   private long quorumCheckAt;
-  private long decideNoticeAt = NONE;
 
   private @Nullable ReplicaId transferTo;
   private boolean transferTold;
@@ -211,7 +209,11 @@ final class RaftLeader implements RaftRole {
         }
       }
     }
-    decideNoticeAt = Math.min(decideNoticeAt, now + DECIDE_DELAY);
+    notices.onDecided(now);
+  }
+
+  void onAwaits(Input.Awaits wish) {
+    notices.onAwaits(wish);
   }
 
   private void tellDecided(FollowerProgress peer, Effects out) {
@@ -235,8 +237,8 @@ final class RaftLeader implements RaftRole {
         return;
       }
     }
-    if (now >= decideNoticeAt) {
-      decideNoticeAt = NONE;
+    if (notices.isDue(now)) {
+      notices.onAllTold();
       progress.values().forEach(peer -> tellDecided(peer, out));
     }
   }
@@ -266,6 +268,7 @@ final class RaftLeader implements RaftRole {
     for (var peer : progress.values()) {
       replicate(peer, out);
     }
+    notices.tellAwaiting(log.decided(), id -> tellDecided(peer(id), out));
     if (transferTo != null && !transferTold && peer(transferTo).matched == log.lastIndex()) {
       transferTold = true;
       transferToldAt = now;
@@ -346,7 +349,7 @@ final class RaftLeader implements RaftRole {
   }
 
   long nextDeadline() {
-    long deadline = Math.min(quorumCheckAt, decideNoticeAt);
+    long deadline = Math.min(quorumCheckAt, notices.nextDeadline());
     for (var peer : progress.values()) {
       deadline = Math.min(deadline, peer.lastSent + heartbeat());
     }

@@ -4,13 +4,16 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.shared.DecisionNotices;
 import io.quorate.consensus.zab.ZabMessage.Ack;
 import io.quorate.consensus.zab.ZabMessage.Said;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Phase 3 of a leader (DSN 2011, section IV-A): a two-phase commit without aborts. The leader
 /// proposes entries in order, and commits them in order once a quorum has acknowledged them.
@@ -18,22 +21,17 @@ import java.util.Map;
 /// An entry's zxid is (epoch, index). Only entries of the leader's own epoch are committed here.
 /// Older ones were committed when the epoch was established (Z8), so a new epoch needs no no-op.
 final class Broadcast {
-  /// The maximum delay before idle followers learn what is committed.
-  private static final long COMMIT_DELAY = 2_000_000;
-
-  private static final long NONE = Long.MAX_VALUE;
 
   private final Zab zab;
   private final long epoch;
   private final Map<ReplicaId, LearnerHandler> learners;
+  private final DecisionNotices notices = new DecisionNotices();
 
   /// The last journaled entry. Later ones were proposed in this step.
   private long journaled;
 
   /// The index up to which the leader itself holds the history durably.
   private long ackedHere;
-
-  private long commitNoticeAt = NONE;
 
   Broadcast(Zab zab, long epoch, Map<ReplicaId, LearnerHandler> learners) {
     this.zab = zab;
@@ -87,15 +85,18 @@ final class Broadcast {
     long decided = zab.history.decided();
     for (long i = Math.max(from, zab.history.base().index() + 1); i <= decided; i++) {
       if (zab.history.entry(i).payload() instanceof Payload.Batch batch) {
-        var origin = learners.get(batch.id().origin());
-        if (origin != null) {
-          tellCommitted(origin, out);
-        }
+        tellCommitted(learners.get(batch.id().origin()), out);
       }
     }
-    if (commitNoticeAt == NONE) {
-      commitNoticeAt = zab.now() + COMMIT_DELAY;
-    }
+    notices.onDecided(zab.now());
+  }
+
+  void onAwaits(Input.Awaits wish) {
+    notices.onAwaits(wish);
+  }
+
+  void tellAwaiting(Effects out) {
+    notices.tellAwaiting(zab.history.decided(), id -> tellCommitted(learners.get(id), out));
   }
 
   /// COMMIT-LD with the latest committed index, which the follower may not have acknowledged yet.
@@ -104,8 +105,9 @@ final class Broadcast {
     say(learner, new Said.CommitLeader(zab.history.decided()), out);
   }
 
-  private void tellCommitted(LearnerHandler learner, Effects out) {
-    if (learner.state == LearnerHandler.State.BROADCASTING
+  private void tellCommitted(@Nullable LearnerHandler learner, Effects out) {
+    if (learner != null
+        && learner.state == LearnerHandler.State.BROADCASTING
         && learner.committedTold < zab.history.decided()) {
       learner.committedTold = zab.history.decided();
       say(learner, new Said.Commit(zab.history.decided()), out);
@@ -113,12 +115,12 @@ final class Broadcast {
   }
 
   void tellAllCommitted(Effects out) {
-    commitNoticeAt = NONE;
+    notices.onAllTold();
     learners.values().forEach(learner -> tellCommitted(learner, out));
   }
 
   void tick(Effects out) {
-    if (zab.now() >= commitNoticeAt) {
+    if (notices.isDue(zab.now())) {
       tellAllCommitted(out);
     }
   }
@@ -170,6 +172,6 @@ final class Broadcast {
   }
 
   long nextDeadline() {
-    return commitNoticeAt;
+    return notices.nextDeadline();
   }
 }

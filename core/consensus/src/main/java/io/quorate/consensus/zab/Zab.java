@@ -199,6 +199,11 @@ public final class Zab implements Consensus {
           leader.transfer(to);
         }
       }
+      case Input.Awaits wish -> {
+        if (role instanceof ZabLeader leader) {
+          leader.onAwaits(wish);
+        }
+      }
       case Input.Suspect(var peer, var suspicion) -> onSuspicion(peer, suspicion);
       case Input.Impaired(boolean is) -> onImpaired(is, out);
     }

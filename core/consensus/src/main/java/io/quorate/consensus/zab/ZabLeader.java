@@ -2,6 +2,7 @@ package io.quorate.consensus.zab;
 
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ElectionEvent.Reason;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
@@ -230,6 +231,12 @@ final class ZabLeader implements ZabRole {
     }
   }
 
+  void onAwaits(Input.Awaits wish) {
+    if (broadcast != null) {
+      broadcast.onAwaits(wish);
+    }
+  }
+
   // Reads
 
   void onReadBarrier(ReadId id, Effects out) {
@@ -295,6 +302,9 @@ final class ZabLeader implements ZabRole {
     beginReads(out);
     for (var learner : learners.values()) {
       serve(learner, out);
+    }
+    if (broadcast != null) {
+      broadcast.tellAwaiting(out);
     }
     if (synchronization != null) {
       synchronization.enter(out);

@@ -143,6 +143,7 @@ public final class LockWaits {
         attempt();
       } else {
         waiting.add(new Waiting(by, this));
+        group.awaitDecisions();
         setTimer();
       }
     }

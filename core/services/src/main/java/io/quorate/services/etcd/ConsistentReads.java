@@ -84,6 +84,7 @@ final class ConsistentReads {
       reply.fail(Code.UNAVAILABLE, "quorate: too many reads wait for a revision");
     } else {
       waiting.add(new Waiting(revision, served.node().now(), reply, read));
+      served.group().awaitDecisions();
       setTimer();
     }
   }

@@ -70,6 +70,7 @@ public final class WatchHub {
 
   private long pendingBytes;
 
+  private Runnable whileWatched = () -> {};
   private boolean isReplaying;
   private int unsynced;
   private long sentEvents;
@@ -87,6 +88,11 @@ public final class WatchHub {
     store.observe(new Observer());
   }
 
+  /// Runs an action when a watcher is added, and at each [#flush()] while there is one.
+  public void whileWatched(Runnable action) {
+    whileWatched = action;
+  }
+
   /// Adds a watcher.
   ///
   /// @param from the first revision of interest, which may be an old or a future one; 0: the next
@@ -94,6 +100,7 @@ public final class WatchHub {
   public Watcher watch(Watcher.Filter filter, long from, EventSink sink) {
     var watcher = new Watcher(filter, from, from == 0 ? complete + 1 : from, sink);
     all.add(watcher);
+    whileWatched.run();
 
     withPrevious += filter.withPrevious() ? 1 : 0;
     unsynced++;
@@ -123,6 +130,9 @@ public final class WatchHub {
 
   /// Sends all pending events. Afterwards, synced watchers are complete up to [#revision()].
   public void flush() {
+    if (!all.isEmpty()) {
+      whileWatched.run();
+    }
     pendingBytes = 0;
     // A sink may close watchers and streams in return.
     var due = List.copyOf(touched);

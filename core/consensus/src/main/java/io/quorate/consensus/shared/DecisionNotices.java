@@ -1,0 +1,52 @@
+package io.quorate.consensus.shared;
+
+import io.quorate.consensus.Input;
+import io.quorate.consensus.ReplicaId;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// When a leader tells the other members what is decided.
+///
+/// Each message with entries carries the decided index, so a busy leader needs few notices. A
+/// member that [awaits][Input.Awaits] decisions gets one at the end of the step. The others get one
+/// after a delay.
+public final class DecisionNotices {
+  private static final long DELAY = 2_000_000;
+  private static final long NONE = Long.MAX_VALUE;
+
+  /// The last index that each member awaits.
+  private final Map<ReplicaId, Long> awaited = new TreeMap<>();
+
+  private long dueAt = NONE;
+
+  public void onAwaits(Input.Awaits wish) {
+    awaited.put(wish.member(), wish.upTo());
+  }
+
+  public void onDecided(long now) {
+    dueAt = Math.min(dueAt, now + DELAY);
+  }
+
+  /// Called at the end of each step, after new entries were sent.
+  ///
+  /// @param tell sends a notice, unless the member knows the decided index
+  public void tellAwaiting(long decided, Consumer<ReplicaId> tell) {
+    if (!awaited.isEmpty()) {
+      awaited.keySet().forEach(tell);
+      awaited.values().removeIf(upTo -> upTo <= decided);
+    }
+  }
+
+  public boolean isDue(long now) {
+    return now >= dueAt;
+  }
+
+  public void onAllTold() {
+    dueAt = NONE;
+  }
+
+  public long nextDeadline() {
+    return dueAt;
+  }
+}
