@@ -17,6 +17,7 @@ import io.quorate.node.Node;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.StalledReader;
 import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedNetwork;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -151,13 +152,17 @@ class FitnessTest {
   @MethodSource("io.quorate.simulation.Scenario#protocols")
   void slowDisksEverywhereKeepALeaderAndElectOne(Protocol protocol) {
     var scenario = ChangeScenario.of(3, protocol);
+    // As on TCP, no frame overtakes another. Zab would open a new link, which takes several
+    // flushes.
+    scenario.world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    scenario.world.network().apart(MILLISECOND / 10);
     scenario.world.hosts().forEach(host -> host.slowFlushes(2_500 * MILLISECOND));
     var leader = requireNonNull(scenario.world.leader());
     var site = scenario.followerOf(Node.DEFAULT_GROUP);
 
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 12; i++) {
       assertThat(scenario.errorOf(scenario.calls.put(site, "default", "k", ""))).isEmpty();
-      scenario.world.run(8 * SECOND);
+      scenario.world.run(8 * SECOND + i * SECOND / 4);
     }
     assertThat(scenario.world.leader()).isEqualTo(leader);
 

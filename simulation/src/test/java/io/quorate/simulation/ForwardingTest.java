@@ -88,8 +88,9 @@ class ForwardingTest {
     return scenario.calls.await(scenario.calls.readAll(scenario.site(1), "a")).getKvsList();
   }
 
-  /// The founder that serves the forwarded calls.
+  /// The founder that serves the forwarded calls. The first call may only find the leader.
   private Site server() {
+    scenario.calls.await(scenario.calls.put(joined, "a", "probe", ""));
     var put = scenario.calls.await(scenario.calls.put(joined, "a", "probe", ""));
     return requireNonNull(scenario.cluster.siteOf(put.getHeader().getMemberId()));
   }
@@ -200,7 +201,7 @@ class ForwardingTest {
     var watch = watchAll();
     server.host.crash(SimulatedDisk.Loss.NOTHING);
     scenario.until("the watch ends", () -> watch.end != null);
-    assertThat(requireNonNull(watch.end).code()).isEqualTo(14);
+    assertThat(requireNonNull(watch.end).code()).isEqualTo(Code.UNAVAILABLE);
 
     scenario.world.run(3 * SECOND);
     assertThat(server()).isNotIn(server, joined);

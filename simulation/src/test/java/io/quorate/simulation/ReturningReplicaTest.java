@@ -137,7 +137,19 @@ class ReturningReplicaTest {
     write();
     beginMoveTo(node);
     scenario.until("it is added", () -> plan().of(GROUP_A).confirmed().memberOn(node) != null);
+    var added = plan().of(GROUP_A).confirmed();
+
     home.host.start();
+    scenario.world.runUntil(
+        () -> store(home, Node.DEFAULT_GROUP).plan().of(GROUP_A).confirmed().equals(added),
+        SECOND / 10_000,
+        5 * SECOND);
+    // No further change of the plan may prompt the node to open the new replica.
+    List.of(steady, scenario.site(2), spare).forEach(site -> site.host.pause(SECOND));
+    scenario.world.run(SECOND / 2);
+
+    assertThat(scenario.group(home, GROUP_A).replica().id()).isEqualTo(added.memberOn(node));
+
     assertReturned();
   }
 
