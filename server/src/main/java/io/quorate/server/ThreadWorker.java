@@ -2,12 +2,24 @@ package io.quorate.server;
 
 import io.quorate.replica.Worker;
 import io.quorate.server.disk.DiskThread;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /// A worker with its own thread.
 final class ThreadWorker implements Worker {
+  /// The rest after a gentle task, as a multiple of its duration.
+  private static final int REST = 4;
+
+  /// The worker counts as busy for this time after another task.
+  private static final long BUSY_NANOS = 500_000_000L;
+
   private final DiskThread thread;
   private final Executor loop;
+
+  private boolean hasOtherWork;
+  private long busyAt = System.nanoTime() - BUSY_NANOS;
+  private volatile long restEnd = System.nanoTime();
 
   /// @param loop runs the callback of a task and then schedules a turn
   ThreadWorker(DiskThread thread, Executor loop) {
@@ -17,6 +29,33 @@ final class ThreadWorker implements Worker {
 
   @Override
   public void run(Runnable task, Runnable then) {
+    hasOtherWork = true;
+    submit(task, then);
+  }
+
+  /// Such tasks take a fifth of the time while there are others, and all of it otherwise.
+  @Override
+  public void runGently(Runnable task, Runnable then) {
+    long now = System.nanoTime();
+    busyAt = hasOtherWork ? now : busyAt;
+    hasOtherWork = false;
+    long delay = now - busyAt < BUSY_NANOS ? restEnd - now : 0;
+    Runnable timed =
+        () -> {
+          long start = System.nanoTime();
+          task.run();
+          long end = System.nanoTime();
+          restEnd = end + Math.min(REST * (end - start), BUSY_NANOS);
+        };
+    if (delay > 0) {
+      CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(() -> submit(timed, then));
+    } else {
+      submit(timed, then);
+    }
+  }
+
+  private void submit(Runnable task, Runnable then) {
     thread.run(() -> {
       task.run();
       loop.execute(then);

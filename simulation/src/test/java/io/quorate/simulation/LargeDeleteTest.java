@@ -82,12 +82,25 @@ class LargeDeleteTest {
         .hasSize(1);
   }
 
-  /// The put waits longer than a hanging storage may take.
+  private PendingCall<RangeResponse> readAll() {
+    var request = RangeRequest.newBuilder().setKey(FROM).setRangeEnd(TO).build();
+    return PendingCall.of(
+        scenario, scenario.follower(), "etcdserverpb.KV/Range", request, RangeResponse.parser());
+  }
+
   @Test
-  void leaderStaysWhileAWriteWaitsForTheSlices() {
+  void writesAndReadsOfTheDeletedRangeDoNotWaitForTheSlices() {
+    put("k99");
     put("a");
-    world.run(11 * SECOND);
+    world.run(SECOND);
+    var read = readAll();
+    world.run(SECOND);
+
     assertThat(world.hosts()).allMatch(world::hasPendingDeletes);
+    assertThat(read.response().getHeader().getRevision()).isEqualTo(revision + 2);
+    assertThat(read.response().getKvsList())
+        .singleElement()
+        .matches(kv -> kv.getCreateRevision() > revision);
     awaitEqualStates();
     assertThat(term()).isEqualTo(term);
   }

@@ -38,7 +38,9 @@ public enum FeatureLevel {
   /// Long leases keep their remaining time when the leader changes.
   LEASE_TICKS(13, "0.5.0"),
   /// The terms of a restored group continue above those of the group that it replaces.
-  CONTINUED_TERMS(14, "0.5.0");
+  CONTINUED_TERMS(14, "0.5.0"),
+  /// A store applies further commands while it writes the changes of a large delete.
+  BACKGROUND_DELETES(15, "0.5.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

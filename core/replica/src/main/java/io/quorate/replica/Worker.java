@@ -8,4 +8,10 @@ public interface Worker {
   /// Runs `task` outside the loop, then `then` in the loop. Neither runs within this call. An
   /// exception in a task stops the node.
   void run(Runnable task, Runnable then);
+
+  /// The same for a step of long work that nobody waits for. A busy worker may delay it, and run
+  /// later tasks first.
+  default void runGently(Runnable task, Runnable then) {
+    run(task, then);
+  }
 }

@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
+import io.quorate.store.apply.DeleteWriter;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Engine.Family;
@@ -42,6 +43,7 @@ final class CompactionPurger {
   private final SharedEngine engine;
   private final Worker storage;
   private final MemtableFlusher flusher;
+  private final DeleteWriter deletes;
   private final SpaceAccount account;
   private final LongSupplier compacted;
   private final List<Waiter> waiters = new ArrayList<>();
@@ -55,11 +57,13 @@ final class CompactionPurger {
       SharedEngine engine,
       Worker storage,
       MemtableFlusher flusher,
+      DeleteWriter deletes,
       SpaceAccount account,
       LongSupplier compacted) {
     this.engine = engine;
     this.storage = storage;
     this.flusher = flusher;
+    this.deletes = deletes;
     this.account = account;
     this.compacted = compacted;
     this.progress = Meta.purgeProgress(engine.engine());
@@ -73,8 +77,8 @@ final class CompactionPurger {
     purging = true;
     long target = compacted.getAsLong();
     // The engine must record the compaction first. Otherwise a crash could leave a state that
-    // lacks versions without being compacted.
-    flusher.whenFlushed(() -> step(target));
+    // lacks versions without being compacted. The walk also needs all changes up to the target.
+    flusher.whenFlushed(() -> deletes.whenWritten(target, () -> step(target)));
   }
 
   private boolean isDone() {

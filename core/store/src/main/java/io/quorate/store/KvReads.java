@@ -8,7 +8,6 @@ import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.hash.HashJobs;
 import io.quorate.store.hash.HashOutcome;
 import io.quorate.store.hash.StoreHash;
-import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.StoreView;
@@ -88,12 +87,15 @@ final class KvReads {
   void range(Request.Range range, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     if (range.revision() > revisions.get().newest()) {
       then.accept(new Outcome.Failed(Failure.FUTURE_REVISION));
-    } else if (range.keys().isSingle()
-        && (range.revision() <= 0 || range.revision() == revisions.get().newest())) {
+    } else if (range.keys().isSingle() && isOfNewest(range)) {
       newest(range, isAbandoned, then);
     } else {
       submit(state -> read(range, state), isAbandoned, then);
     }
+  }
+
+  private boolean isOfNewest(Request.Range range) {
+    return range.revision() <= 0 || range.revision() == revisions.get().newest();
   }
 
   /// Reads the newest version of one key: at once if it is in memory, otherwise after fetching it.
@@ -115,7 +117,8 @@ final class KvReads {
         .fetch(
             ReadSet.key(layers.keys(), range.key()),
             () -> {
-              if (layers.keys().isInMemory(range.key(), true)) {
+              // A write may have been applied meanwhile.
+              if (isOfNewest(range) && layers.keys().isInMemory(range.key(), true)) {
                 then.accept(newest(range));
               } else {
                 reads.submit(state -> read(range, state), isAbandoned, REFUSED, then);
@@ -190,7 +193,7 @@ final class KvReads {
   void checkLeasedKeys(KeySet readable, BooleanSupplier isAbandoned, Consumer<Outcome> then) {
     submit(
         state ->
-            isWithin(new EngineKeys(state.engine()).attachedToAny(), readable)
+            isWithin(state.keys().attachedToAny(), readable)
                 ? new Outcome.Done(state.revisions().newest(), Bytes.EMPTY)
                 : DENIED,
         isAbandoned,

@@ -11,10 +11,10 @@ import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.apply.ApplyGate;
+import io.quorate.store.apply.DeleteWriter;
 import io.quorate.store.apply.Directory;
 import io.quorate.store.apply.Fetcher;
 import io.quorate.store.apply.Layers;
-import io.quorate.store.apply.PendingDeletes;
 import io.quorate.store.auth.Authority;
 import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.cache.VersionCacheLoader;
@@ -84,7 +84,7 @@ final class KvState {
   private final LiveKeyCache cache;
   private final LayeredKeys keys;
   private final MemtableFlusher flusher;
-  private final PendingDeletes pendingDeletes;
+  private final DeleteWriter deletes;
   private final ApplyGate gate;
   private final HashJobs hashJobs;
   private final KvReads reads;
@@ -170,14 +170,10 @@ final class KvState {
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
     var layers = new Layers(engine, readers, spans, memtables, cache, keys, flusher, fetcher);
     var slice = new DeleteRules.Slice(limits.loopKeys(), limits.flushBytes());
-    this.pendingDeletes = new PendingDeletes(layers, slice);
+    this.deletes = new DeleteWriter(layers, ports.storage(), account, slice, () -> featureLevel);
     this.gate =
         new ApplyGate(
-            layers,
-            pendingDeletes,
-            limits.memtableBytes(),
-            limits.loopKeys(),
-            this::responseBudget);
+            layers, deletes, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);
     this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
     var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
     this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
@@ -203,7 +199,7 @@ final class KvState {
                 flusher::commandPosition));
     this.purger =
         new CompactionPurger(
-            engine, ports.storage(), flusher, account, () -> revisions.compacted());
+            engine, ports.storage(), flusher, deletes, account, () -> revisions.compacted());
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
     this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
     this.tidier = new Tidier(engine, ports.storage());
@@ -300,7 +296,7 @@ final class KvState {
   }
 
   boolean hasPendingDeletes() {
-    return pendingDeletes.isBusy();
+    return deletes.isBusy();
   }
 
   CompactionPurger purger() {
@@ -322,13 +318,14 @@ final class KvState {
     tidier.stop();
     recount.stop();
     hashJobs.stop();
+    deletes.stop();
     if (delete) {
       var ended = List.copyOf(defragmenting);
       defragmenting.clear();
       ended.forEach(done -> done.accept(Optional.empty())); // all of this space will be free
       flusher.whenFlushed(engine::releaseAndDelete);
     } else {
-      pendingDeletes.stop();
+
       engine.release();
     }
   }
@@ -460,7 +457,7 @@ final class KvState {
     require(revision == revisions.newest() + 1, "revision %d follows %s", revision, revisions);
     revisions = new Revisions(revision, revisions.compacted());
     counts.add(changes, pending);
-    pendingDeletes.add(pending);
+    deletes.add(pending);
     if (observer != null) {
       observer.onWrite(new WriteEvent(revision, changes, pending, memtables.active(), keys));
     }
@@ -478,6 +475,7 @@ final class KvState {
   }
 
   private Outcome grant(Request.LeaseGrant grant) {
+    require(!deletes.isEnding(grant.id()), "the keys of lease %s are being deleted", grant.id());
     var failure = alarms.refusal(grant);
     if (failure == null) {
       failure = leases.grant(grant, memtables.active());
@@ -654,7 +652,7 @@ final class KvState {
   }
 
   void flush(Runnable done) {
-    flusher.whenWritten(() ->
+    flusher.whenFlushed(() ->
         engine.run(
             ports.storage(),
             to -> {

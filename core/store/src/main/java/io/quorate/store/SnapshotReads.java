@@ -5,7 +5,6 @@ import io.quorate.replica.Worker;
 import io.quorate.store.apply.Layers;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.LimitedView;
-import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayDeque;
@@ -120,10 +119,7 @@ final class SnapshotReads {
     private List<Answer> answers(Engine from, List<Read<?>> reads) {
       var answers = new ArrayList<Answer>();
       try (var snapshot = from.snapshot()) {
-        if (Meta.hasPendingDeletes(snapshot)) {
-          // A large delete has begun since these reads were submitted.
-          return reads.stream().map(this::postponed).toList();
-        }
+
         var limited = new LimitedView(snapshot);
         var state = layers.spans().view(limited);
         long bytes = 0;
@@ -137,10 +133,6 @@ final class SnapshotReads {
         }
       }
       return answers;
-    }
-
-    private Answer postponed(Read<?> read) {
-      return new Answer(0, () -> layers.flusher().whenFlushed(() -> add(read)));
     }
 
     private Answer attempt(Read<?> read, StoreView state) {

@@ -9,10 +9,24 @@ public final class QueuedWorker implements Worker {
 
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> results = new ArrayDeque<>();
+  private final ArrayDeque<Task> delayed = new ArrayDeque<>();
+
+  /// Whether gentle tasks wait for [#release].
+  public boolean delaysGentleTasks;
 
   @Override
   public void run(Runnable task, Runnable then) {
     tasks.addLast(new Task(task, then));
+  }
+
+  @Override
+  public void runGently(Runnable task, Runnable then) {
+    (delaysGentleTasks ? delayed : tasks).addLast(new Task(task, then));
+  }
+
+  /// Queues the next delayed task, if any.
+  public boolean release() {
+    return !delayed.isEmpty() && tasks.add(delayed.removeFirst());
   }
 
   /// Runs the next task, if any.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.RequestOp;
 import io.quorate.api.TxnRequest;
+import io.quorate.store.command.Command;
 import io.quorate.store.engine.Readers;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.values.PointerCache;
@@ -62,5 +63,18 @@ class ShortReadsTest {
     var put = StoreHarness.putOf("k000007", "new").setPrevKv(true);
     assertThat(store.put(put).put().hasPrevKv()).isTrue();
     assertThat(store.delete("k001000", "k003000").deleted().getDeleted()).isEqualTo(2_000);
+  }
+
+  @Test
+  void getAtARevisionMissesAWriteDuringItsFetch() throws Exception {
+    var answers = new ArrayList<Outcome>();
+    var get = StoreHarness.rangeOf("k000007", "").setRevision(store.store.revision());
+
+    store.store.range(StoreHarness.parsed(get), answers::add);
+    var put = StoreHarness.putOf("k000007", "new").build();
+    store.store.apply(StoreHarness.command(Command.Type.PUT, put), false);
+    store.settle();
+
+    assertThat(StoreHarness.Answer.of(answers.getFirst()).range().getKvs(0).getVersion()).isOne();
   }
 }

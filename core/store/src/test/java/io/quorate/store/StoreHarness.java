@@ -125,6 +125,13 @@ public final class StoreHarness {
     }
   }
 
+  /// Like [#settle], but includes the delayed tasks.
+  public void finish() {
+    do {
+      settle();
+    } while (storage.release());
+  }
+
   /// Crashes the node and opens the durable state again.
   ///
   /// @param directory the store's directory
@@ -175,7 +182,9 @@ public final class StoreHarness {
   private void await(Predicate<Runnable> question) {
     var asked = new AtomicBoolean();
     while (!question.test(() -> asked.set(true))) {
-      settle();
+      do {
+        settle();
+      } while (!asked.get() && storage.release());
       assertThat(asked.getAndSet(false)).isTrue();
     }
   }

@@ -77,6 +77,7 @@ public abstract class StoreModelSuite {
     var limits = random.nextBoolean() ? SMALL : KvStore.Limits.DEFAULT;
     var store = new StoreHarness(place(), limits);
     store.betweenCommands = betweenCommands(store);
+    store.storage.delaysGentleTasks = random.nextBoolean();
     if (random.nextInt(4) > 0) {
       var done = new NaiveStore.Answer(naive.revision(), null, null);
       apply(
@@ -106,17 +107,20 @@ public abstract class StoreModelSuite {
         case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21 -> work(store);
         default -> write(store);
       }
-      while (store.store.hasPendingDeletes() && random.nextInt(20) > 0) {
+      while (store.store.hasPendingDeletes()
+          && random.nextInt(store.storage.delaysGentleTasks ? 2 : 20) > 0) {
         switch (random.nextInt(16)) {
           case 0 -> store = crash(store, limits, directory);
           case 1, 2 -> store.store.makeDurable(() -> {});
           case 3, 4, 5 -> read(store);
+          case 6, 7 -> store.storage.release();
           default -> work(store);
         }
       }
     }
-    store.settle();
+    store.finish();
     assertThat(openReads).isZero();
+    assertThat(store.store.space().countedBytes()).isEqualTo(store.store.recountedBytes());
     checkAgainstAnother(store);
     checkLeases(store);
     for (long revision = Math.max(naive.compacted(), 1); revision <= naive.revision(); revision++) {
@@ -248,6 +252,7 @@ public abstract class StoreModelSuite {
     var place = crash(store.engines);
     var again = new StoreHarness(place, limits, directory);
     again.betweenCommands = betweenCommands(again);
+    again.storage.delaysGentleTasks = store.storage.delaysGentleTasks;
     long durable = again.store.durableState().applied().index();
     assertThat(again.store.durableState().metadata().toUtf8())
         .isEqualTo(durable == 0 ? "" : "kept " + durable);
@@ -261,10 +266,11 @@ public abstract class StoreModelSuite {
 
   private void replaceByImage(StoreHarness store, String directory) throws MalformedException {
     var image = store.image(1 + random.nextInt(2_000));
-    long digest = store.store.digest();
     store.install(image, directory);
-    assertThat(store.store.digest()).isEqualTo(digest);
+    checkAgainstAnother(store);
     checkLeases(store);
+    store.storage.release(); // a slice of the replaced state keeps its engine open
+    store.settle();
     assertThat(store.engines.list()).containsExactly(directory);
   }
 
@@ -278,11 +284,13 @@ public abstract class StoreModelSuite {
       other.index++;
       other.store.onEntryApplied(new Point(other.index, 1), () -> Bytes.EMPTY);
     }
-    if (store.store.hasPendingDeletes()) {
-      store.settle();
+    boolean isPending = store.store.hasPendingDeletes();
+    if (isPending) {
+      checkLeases(store);
+    } else {
+      assertThat(store.store.digest()).isEqualTo(other.store.digest());
     }
-    assertThat(store.store.digest()).isEqualTo(other.store.digest());
-    if (random.nextInt(3) == 0) {
+    if (isPending || random.nextInt(3) == 0) {
       long revision = Math.max(naive.compacted(), naive.revision() - random.nextInt(5));
       checkHash(revision, store.hash(revision), other.hash(revision));
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides when the next commands can be applied. It delays them while there is too little memory,
 /// while data they need is being fetched from the engine, while the reader prepares a command that
-/// scans many keys, and while deletes are pending.
+/// scans many keys, and in the few cases in which the [DeleteWriter] needs that.
 public final class ApplyGate {
   /// Progress of fetching the data for the next batch.
   private Fetching fetching = Fetching.NOTHING;
@@ -43,7 +43,7 @@ public final class ApplyGate {
   }
 
   private final Layers layers;
-  private final PendingDeletes deletes;
+  private final DeleteWriter deletes;
   private final long maxMemtableBytes;
   private final int maxLoopKeys;
   private final Function<Boolean, ResponseBudget> responseBudget;
@@ -54,7 +54,7 @@ public final class ApplyGate {
   ///   says whether the command belongs to a session
   public ApplyGate(
       Layers layers,
-      PendingDeletes deletes,
+      DeleteWriter deletes,
       long maxMemtableBytes,
       int maxLoopKeys,
       Function<Boolean, ResponseBudget> responseBudget) {
@@ -99,17 +99,18 @@ public final class ApplyGate {
 
   /// @param responseNeeded whether a local caller waits for responses
   public boolean ready(Iterable<Bytes> commands, boolean responseNeeded, Runnable ready) {
+    var first = commands.iterator().hasNext() ? commands.iterator().next() : Bytes.EMPTY;
     if (layers.flusher().mustFlushFirst()) {
       layers.flusher().whenMemoryFreed(ready);
       return false;
-    } else if (!hasRoom(ready)) {
+    } else if (!hasRoom(first, ready)) {
       return false;
     } else if (isPrepared()) {
       return true;
     }
     if (fetching == Fetching.FETCHED) {
       fetching = Fetching.NOTHING;
-      return canBeApplied(commands.iterator().next(), responseNeeded, ready);
+      return canBeApplied(first, responseNeeded, ready);
     }
     var missing = ReadSet.of(commands, layers.keys(), observer);
     scansKeys = missing.hasScans();
@@ -129,12 +130,12 @@ public final class ApplyGate {
 
   /// Whether the next command is being prepared, or waits for pending deletes.
   public boolean isPreparing() {
-    return isPreparing || deletes.isBusy();
+    return isPreparing || deletes.isHoldingCommand();
   }
 
   /// @param responseNeeded whether a local caller waits for the response
   public boolean hasRoom(Bytes next, boolean responseNeeded, Runnable ready) {
-    return hasRoom(ready) && canBeApplied(next, responseNeeded, ready);
+    return hasRoom(next, ready) && canBeApplied(next, responseNeeded, ready);
   }
 
   /// Whether a command can be applied on the loop. If it would scan too many keys, its preparation
@@ -188,10 +189,9 @@ public final class ApplyGate {
                     }));
   }
 
-  private boolean hasRoom(Runnable ready) {
+  private boolean hasRoom(Bytes next, Runnable ready) {
     layers.flusher().flushIfDue();
-    if (deletes.isBusy()) {
-      deletes.afterSlice(ready);
+    if (!deletes.admits(next, ready)) {
       return false;
     } else if (layers.memtables().hasRoom(maxMemtableBytes)) {
       return true;

@@ -29,7 +29,7 @@ import java.util.List;
 /// No other command is applied meanwhile, and the reader uses an engine that contains everything
 /// applied before. So the result is the same as on the loop, on every replica and in every replay.
 ///
-/// The keys of a large delete are only counted here. [PendingDeletes] writes their changes later.
+/// The keys of a large delete are only counted here. [DeleteWriter] writes their changes later.
 ///
 /// @param changes the changes of all its writes
 /// @param writes one for each revision

@@ -136,8 +136,7 @@ public final class HashJobs {
     submitWhenFlushed(job);
   }
 
-  /// The snapshot is taken on the loop: by the time the reader runs, versions may be purged, or the
-  /// engine may hold a part of a delete.
+  /// The snapshot is taken on the loop: by the time the reader runs, versions may be purged.
   private void submitWhenFlushed(Job job) {
     flusher.whenFlushed(() -> {
       job.state = engine.engine().snapshot();

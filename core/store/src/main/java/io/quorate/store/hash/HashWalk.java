@@ -3,10 +3,10 @@ package io.quorate.store.hash;
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.store.engine.EngineView;
-import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.RetainedChanges;
+import io.quorate.store.mvcc.StoreView;
 import java.util.zip.CRC32C;
 
 /// Computes a [StoreHash] over a fixed state, in parts.
@@ -32,7 +32,7 @@ final class HashWalk implements AutoCloseable {
     this.revision = revision;
     this.content =
         new RetainedChanges(
-            new EngineKeys(state), revisions, Meta.purgeProgress(state), 0, revision);
+            StoreView.of(state).keys(), revisions, Meta.purgeProgress(state), 0, revision);
     out.raw(NAME);
     out.u64(revisions.compacted());
     out.u64(revision);

@@ -1,5 +1,7 @@
 package io.quorate.store.memtable;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.mvcc.Change;
@@ -13,8 +15,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The newest state of the store: reads the memtables first, then the cache, then the engine. Not
-/// thread-safe.
+/// The newest state of the store: reads the memtables first, then the cache, then the engine. The
+/// pending deletes hide versions in all three. Not thread-safe.
 public final class LayeredKeys implements Keys {
   private final Memtables memtables;
   private final LiveKeyCache cache;
@@ -30,9 +32,7 @@ public final class LayeredKeys implements Keys {
   ///
   /// @param withValue whether its value is needed as well
   public boolean isInMemory(Bytes key, boolean withValue) {
-    if (memtables.mayBePending(key)) {
-      return false;
-    } else if (memtables.newest(key) != null) {
+    if (memtables.newest(key) != null) {
       return true;
     }
     var version = cache.version(key);
@@ -42,6 +42,11 @@ public final class LayeredKeys implements Keys {
 
   @Override
   public @Nullable Version live(Bytes key, long revision) {
+    var stored = stored(key, revision);
+    return stored == null || memtables.pending().hides(key, stored, revision) ? null : stored;
+  }
+
+  private @Nullable Version stored(Bytes key, long revision) {
     var change = memtables.upTo(key, revision);
     if (change != null) {
       return change.version().isDelete() ? null : change.version();
@@ -57,7 +62,8 @@ public final class LayeredKeys implements Keys {
   @Override
   public @Nullable Version last(Bytes key, long revision) {
     var change = memtables.upTo(key, revision);
-    return change != null ? change.version() : engine.last(key, revision);
+    var stored = change != null ? change.version() : engine.last(key, revision);
+    return stored == null ? null : memtables.pending().last(key, stored, revision);
   }
 
   @Override
@@ -67,7 +73,7 @@ public final class LayeredKeys implements Keys {
     }
     return range.isSingle()
         ? new Single(range.from(), live(range.from(), revision))
-        : new Merged(range, revision);
+        : memtables.pending().hideIn(new Merged(range, revision), revision);
   }
 
   @Override
@@ -86,8 +92,9 @@ public final class LayeredKeys implements Keys {
 
   @Override
   public Walk attached(long lease) {
-    return new AttachedWalk(
-        engine.attached(lease), memtables.attached(lease).iterator(), memtables);
+    var stored =
+        new AttachedWalk(engine.attached(lease), memtables.attached(lease).iterator(), memtables);
+    return memtables.pending().hideIn(stored, NEWEST);
   }
 
   /// Whether a key of a range is attached to a lease. The time does not grow with the lease's other
@@ -96,7 +103,7 @@ public final class LayeredKeys implements Keys {
     if (memtables.hasAttached(lease, range)) {
       return true;
     }
-    try (var stored = engine.attached(lease, range)) {
+    try (var stored = memtables.pending().hideIn(engine.attached(lease, range), NEWEST)) {
       while (stored.next()) {
         if (memtables.newest(stored.key()) == null) {
           return true;
@@ -127,6 +134,7 @@ public final class LayeredKeys implements Keys {
 
   @Override
   public Changes changes(long from) {
+    require(memtables.pending().isEmpty(), "only a snapshot has the changes of a pending delete");
     return new AllChanges(engine.changes(from), memtables.changes(from).iterator());
   }
 

@@ -59,8 +59,8 @@ public final class Memtable {
   /// Changed records about users and roles; null for a deleted one.
   private final TreeMap<Bytes, @Nullable Bytes> auth = new TreeMap<>();
 
-  /// Changed pending deletes by number; null for one that is complete.
-  private final TreeMap<Integer, @Nullable PendingDelete> pendingDeletes = new TreeMap<>();
+  /// The deletes that have become pending.
+  private final List<PendingDelete> pendingDeletes = new ArrayList<>();
 
   private @Nullable Lessorship lessorship;
   private @Nullable GroupDirectory groups;
@@ -169,10 +169,13 @@ public final class Memtable {
     bytes += CHANGE_OVERHEAD + key.length() + (value == null ? 0 : value.length());
   }
 
-  /// @param delete null if all its changes are written
-  public void putPendingDelete(int number, @Nullable PendingDelete delete) {
-    pendingDeletes.put(number, delete);
-    bytes += CHANGE_OVERHEAD;
+  void addPendingDeletes(List<PendingDelete> deletes) {
+    pendingDeletes.addAll(deletes);
+    bytes += (long) CHANGE_OVERHEAD * deletes.size();
+  }
+
+  List<PendingDelete> pendingDeletes() {
+    return pendingDeletes;
   }
 
   public void putFeatureLevel(long level) {
@@ -248,7 +251,7 @@ public final class Memtable {
     return changes;
   }
 
-  /// Adds all changes to a batch.
+  /// Adds all changes to a batch, except for the pending deletes.
   public void addTo(Batch batch) {
     for (var change : changes) {
       var version = change.version();
@@ -263,7 +266,7 @@ public final class Memtable {
     transactions.forEach((id, record) -> Meta.putTransaction(batch, id, record));
     auth.forEach((key, value) -> Meta.putAuth(batch, key, value));
     alarms.forEach((alarm, raised) -> Meta.putAlarm(batch, alarm, raised));
-    pendingDeletes.forEach((number, delete) -> Meta.putPendingDelete(batch, number, delete));
+
     if (lessorship != null) {
       Meta.putLessorship(batch, lessorship);
     }
@@ -313,7 +316,8 @@ public final class Memtable {
     }
   }
 
-  private static void supersede(Bytes escaped, Version version, Batch batch) {
+  /// Adds a version to the history of its key.
+  static void supersede(Bytes escaped, Version version, Batch batch) {
     batch.put(
         Family.IDX,
         Layout.history(escaped, version.mod(), version.sub()),

@@ -10,7 +10,6 @@ import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.mvcc.Meta;
-import io.quorate.store.request.KeySet;
 import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.spans.Spans;
 import java.util.ArrayDeque;
@@ -25,9 +24,7 @@ import java.util.function.Supplier;
 /// A memtable may end between any two commands, so that an entry with many large commands need not
 /// fit into memory. Therefore the stored position consists of the last complete entry and the
 /// number of applied commands of the next one.
-///
-/// The changes of a pending delete follow its command in further memtables, the *slices*. A caller
-/// that waits for a flush also waits for the last slice.
+
 public final class MemtableFlusher {
   /// Flush a memtable once it has reached one of these limits.
   ///
@@ -54,9 +51,6 @@ public final class MemtableFlusher {
   private final Size flushSize;
   private final List<Waiter> waiters = new ArrayList<>();
   private final List<Runnable> roomWaiters = new ArrayList<>();
-
-  /// Run when the last slice of the pending deletes is in the engine.
-  private final List<Runnable> sliceWaiters = new ArrayList<>();
 
   /// The number of the active memtable.
   private long activeNumber = 1;
@@ -110,7 +104,7 @@ public final class MemtableFlusher {
   /// A command starts to be applied.
   public void onCommandStart() {
     require(!withinCommand, "a command starts within another");
-    require(!memtables.hasPendingDeletes(), "a command starts while deletes are pending");
+
     withinCommand = true;
     begun++;
     commands++;
@@ -161,29 +155,12 @@ public final class MemtableFlusher {
   /// Runs an action on the loop once the engine contains everything applied so far. Runs it at once
   /// if it already does.
   public void whenFlushed(Runnable action) {
-    awaitAll(false, action);
-  }
-
-  /// Like [#whenFlushed], but does not wait for pending deletes. The action must not read keys.
-  public void whenWritten(Runnable action) {
     await(false, action);
   }
 
   /// Like [#whenFlushed], but waits for a moment at which the engine contains no part of an entry.
   public void whenFlushedBetweenEntries(Runnable action) {
-    awaitAll(true, action);
-  }
-
-  private void awaitAll(boolean betweenEntries, Runnable action) {
-    await(
-        betweenEntries,
-        () -> {
-          if (memtables.hasPendingDeletes()) {
-            sliceWaiters.add(() -> awaitAll(betweenEntries, action));
-          } else {
-            action.run();
-          }
-        });
+    await(true, action);
   }
 
   private void await(boolean betweenEntries, Runnable action) {
@@ -196,28 +173,6 @@ public final class MemtableFlusher {
               dirty || unfinished ? activeNumber : activeNumber - 1, betweenEntries, action));
       flushIfDue();
     }
-  }
-
-  /// Deletes are pending. No command may be applied until [#endSlices].
-  ///
-  /// @param keys contains their keys
-  public void beginSlices(KeySet keys) {
-    memtables.setPendingDeletes(keys);
-  }
-
-  /// Flushes a slice of a pending delete, then runs an action on the loop.
-  public void writeSlice(Memtable slice, Runnable then) {
-    memtables.adopt(slice);
-    dirty = true;
-    whenWritten(then);
-  }
-
-  /// The last slice is in the engine.
-  public void endSlices() {
-    memtables.setPendingDeletes(null);
-    var due = List.copyOf(sliceWaiters);
-    sliceWaiters.clear();
-    due.forEach(Runnable::run);
   }
 
   /// Whether the memtable has to be flushed before the next entry is applied. This is so while
@@ -263,9 +218,9 @@ public final class MemtableFlusher {
     sealedBytes = memtable.countedBytes();
     engine.run(
         storage,
-        _ -> {
+        to -> {
           memtable.addTo(batch);
-          spans.beforeWrite(memtable.newest().values(), now.newest());
+          spans.beforeWrite(HiddenVersions.replace(memtable, to, batch), now.newest());
           sealedBytes = 0;
           account.write(batch, memtable.countedBytes());
           return number;

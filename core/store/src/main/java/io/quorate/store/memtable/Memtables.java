@@ -5,9 +5,11 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.replica.SharedBudget;
 import io.quorate.store.mvcc.Change;
+import io.quorate.store.mvcc.Keys;
+import io.quorate.store.mvcc.PendingDelete;
+import io.quorate.store.mvcc.PendingDeletes;
 import io.quorate.store.mvcc.Version;
 import io.quorate.store.request.KeyRange;
-import io.quorate.store.request.KeySet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -21,8 +23,8 @@ public final class Memtables {
   private @Nullable Memtable flushing;
   private final SharedBudget.Part room;
 
-  /// Contains the keys of the pending deletes; null if there are none.
-  private @Nullable KeySet pending;
+  /// The applied deletes that are not completely written. Each still has its whole range.
+  private PendingDeletes pending = PendingDeletes.NONE;
 
   /// Memtables that share no limit with others.
   public Memtables() {
@@ -64,18 +66,18 @@ public final class Memtables {
     active = made;
   }
 
-  void setPendingDeletes(@Nullable KeySet keys) {
-    pending = keys;
+  public PendingDeletes pending() {
+    return pending;
   }
 
-  /// Whether changes of the newest revision are neither here nor in the engine yet.
-  public boolean hasPendingDeletes() {
-    return pending != null;
+  public void setPending(PendingDeletes now) {
+    pending = now;
   }
 
-  /// Whether a change of this key may be missing in this way.
-  boolean mayBePending(Bytes key) {
-    return pending != null && pending.contains(key);
+  /// Takes the pending deletes of the command that is being applied.
+  public void addPending(List<PendingDelete> deletes) {
+    active.addPendingDeletes(deletes);
+    pending = pending.plus(deletes);
   }
 
   /// Seals the active memtable, which is flushed from now on, and starts a new one.
@@ -146,12 +148,16 @@ public final class Memtables {
     return all.values();
   }
 
-  /// Whether the last change of a key in a range has attached it to a lease.
+  /// Whether the last change of a key in a range has attached it to a lease, and the key is live.
   boolean hasAttached(long lease, KeyRange range) {
-    return !range.select(active.attached(lease)).isEmpty()
+    return range.select(active.attached(lease)).values().stream().anyMatch(this::isLive)
         || (flushing != null
-            && range.select(flushing.attached(lease)).keySet().stream()
-                .anyMatch(key -> active.newest(key) == null));
+            && range.select(flushing.attached(lease)).values().stream()
+                .anyMatch(change -> active.newest(change.key()) == null && isLive(change)));
+  }
+
+  private boolean isLive(Change put) {
+    return !pending.hides(put.key(), put.version(), Keys.NEWEST);
   }
 
   /// The changed keys of a range, in order.

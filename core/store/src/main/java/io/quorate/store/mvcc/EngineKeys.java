@@ -19,19 +19,50 @@ public class EngineKeys implements Keys {
   private static final int NEXTS_BEFORE_SEEK = 8;
 
   private final EngineView view;
+  private final PendingDeletes pending;
 
+  /// The keys as they are stored, including those that a pending delete has deleted.
   public EngineKeys(EngineView view) {
+    this(view, PendingDeletes.NONE);
+  }
+
+  /// The keys as they will be once these deletes are written.
+  public EngineKeys(EngineView view, PendingDeletes pending) {
     this.view = view;
+    this.pending = pending;
+  }
+
+  public final PendingDeletes pending() {
+    return pending;
+  }
+
+  /// The same stored keys with other pending deletes.
+  protected EngineKeys with(PendingDeletes other) {
+    return new EngineKeys(view, other);
+  }
+
+  /// Iterates over the keys whose changes a pending delete has yet to write, in order. Each has the
+  /// version that was deleted.
+  public final Walk deletedBy(PendingDelete delete) {
+    var before = with(pending.before(delete));
+    return delete.lease() == 0
+        ? before.walk(delete.range(), delete.revision())
+        : before.attached(delete.lease(), delete.range());
   }
 
   @Override
   public @Nullable Version live(Bytes key, long revision) {
     if (revision == NEWEST) {
       var newest = view.get(Family.IDX, Layout.newest(Layout.escaped(key)));
-      return newest == null ? null : Version.ofStored(newest);
+      return live(key, newest);
     }
     var last = last(key, revision);
     return last == null || last.isDelete() ? null : last;
+  }
+
+  private @Nullable Version live(Bytes key, @Nullable Bytes stored) {
+    var version = stored == null ? null : Version.ofStored(stored);
+    return version == null || pending.hides(key, version, NEWEST) ? null : version;
   }
 
   /// The live versions of many keys, in the order of the keys; null for keys that do not exist.
@@ -42,13 +73,18 @@ public class EngineKeys implements Keys {
     }
     var versions = new ArrayList<@Nullable Version>(keys.size());
     for (var value : view.getAll(Family.IDX, entries)) {
-      versions.add(value == null ? null : Version.ofStored(value));
+      versions.add(live(keys.get(versions.size()), value));
     }
     return versions;
   }
 
   @Override
   public @Nullable Version last(Bytes key, long revision) {
+    var stored = lastStored(key, revision);
+    return stored == null ? null : pending.last(key, stored, revision);
+  }
+
+  private @Nullable Version lastStored(Bytes key, long revision) {
     var escaped = Layout.escaped(key);
     var first = Layout.newest(escaped);
     try (var cursor = view.cursor(Family.IDX, first, Layout.endOf(escaped))) {
@@ -72,31 +108,33 @@ public class EngineKeys implements Keys {
     }
     return range.isSingle()
         ? new Single(range.from(), live(range.from(), revision))
-        : new IndexWalk(range, revision, false, view);
+        : pending.hideIn(new IndexWalk(range, revision, false, view), revision);
   }
 
   /// Like [#walk] at the newest revision, but includes deleted keys whose history is not purged
   /// yet. Other walks have to skip those entries, so this one shows the cost of a scan.
   public Walk walkWithDeleted(KeyRange range) {
-    return new IndexWalk(range, NEWEST, true, view);
+    return pending.markIn(new IndexWalk(range, NEWEST, true, view));
   }
 
   @Override
   public Walk attached(long lease) {
-    return new StoredAttached(
-        view.cursor(Family.META, Layout.attached(lease, Bytes.EMPTY), Layout.attachedEnd(lease)));
+    return attached(Layout.attached(lease, Bytes.EMPTY), Layout.attachedEnd(lease));
   }
 
   /// Iterates over the keys of a range that are attached to a lease.
   public Walk attached(long lease, KeyRange range) {
     var end = range.to() == null ? Layout.attachedEnd(lease) : Layout.attached(lease, range.to());
-    return new StoredAttached(view.cursor(Family.META, Layout.attached(lease, range.from()), end));
+    return attached(Layout.attached(lease, range.from()), end);
   }
 
   /// Iterates over the keys of all leases.
   public Walk attachedToAny() {
-    return new StoredAttached(
-        view.cursor(Family.META, Layout.META_ATTACHED, Layout.META_ATTACHED_END));
+    return attached(Layout.META_ATTACHED, Layout.META_ATTACHED_END);
+  }
+
+  private Walk attached(Bytes from, Bytes to) {
+    return pending.hideIn(new StoredAttached(view.cursor(Family.META, from, to)), NEWEST);
   }
 
   @Override
@@ -136,7 +174,9 @@ public class EngineKeys implements Keys {
 
   @Override
   public Changes changes(long from) {
-    return new StoredChanges(view.cursor(Family.REV, Layout.revision(from, 0), null));
+    var stored = new StoredChanges(view.cursor(Family.REV, Layout.revision(from, 0), null));
+    var deletes = pending.all().stream().filter(delete -> delete.revision() >= from).toList();
+    return deletes.isEmpty() ? stored : new CompletedChanges(stored, deletes, this);
   }
 
   private static final class IndexWalk extends AbstractWalk {

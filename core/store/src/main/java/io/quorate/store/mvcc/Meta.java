@@ -216,11 +216,6 @@ public final class Meta {
     return alarms;
   }
 
-  /// Whether the state lacks changes of its newest revision. Its keys must not be read then.
-  public static boolean hasPendingDeletes(EngineView view) {
-    return view.get(Family.META, Layout.pendingDelete(0)) != null;
-  }
-
   /// In the order of their numbers.
   public static List<PendingDelete> pendingDeletes(EngineView view) {
     var deletes = new ArrayList<PendingDelete>();
@@ -364,7 +359,7 @@ public final class Meta {
   }
 
   /// @param delete null if all its changes are written
-  public static void putPendingDelete(Batch batch, int number, @Nullable PendingDelete delete) {
+  static void putPendingDelete(Batch batch, int number, @Nullable PendingDelete delete) {
     put(
         batch,
         Layout.pendingDelete(number),

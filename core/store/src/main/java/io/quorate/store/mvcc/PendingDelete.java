@@ -7,7 +7,7 @@ import io.quorate.store.request.KeyRange;
 import java.util.List;
 
 /// Keys that an applied write has deleted, and whose changes are not written yet. The engine still
-/// has them as live keys, so they must not be read there.
+/// has them as live keys, and [PendingDeletes] hides them.
 ///
 /// @param revision that of the write
 /// @param sub position of the first key's change within the revision. The others follow in key
@@ -36,9 +36,12 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
             return new PendingDelete(revision, sub, count, ranges.getFirst(), in.u64());
           });
 
-  /// Iterates over the keys, in order.
-  public Keys.Walk walk(EngineKeys keys) {
-    return lease == 0 ? keys.walk(range, Keys.NEWEST) : keys.attached(lease, range);
+  /// Whether the key had this live version when it was deleted, unless an earlier delete did that.
+  boolean covers(Bytes key, Version version) {
+    return (version.mod() < revision || (version.mod() == revision && version.sub() < sub))
+        && !version.isDelete()
+        && (lease == 0 || version.lease() == lease)
+        && range.contains(key);
   }
 
   /// The delete of the keys that are not written yet.

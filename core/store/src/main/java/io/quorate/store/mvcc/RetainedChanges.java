@@ -38,7 +38,8 @@ public final class RetainedChanges implements AutoCloseable {
   private boolean isKept() {
     var last = keys.last(KeyValues.key(changes.keyValue()), compacted);
     return last != null
-        && last.isAt(changes.mod(), changes.sub())
+        && last.mod() == changes.mod()
+        && last.sub() <= changes.sub() // see PendingDeletes.last
         && (!last.isDelete() || last.mod() == compacted);
   }
 

@@ -8,6 +8,7 @@ import io.quorate.store.engine.EngineView;
 ///   because a compaction may have been applied since the read was requested
 public record StoreView(EngineView engine, EngineKeys keys, Meta.Revisions revisions) {
   public static StoreView of(EngineView engine) {
-    return new StoreView(engine, new EngineKeys(engine), Meta.revisions(engine));
+    var keys = new EngineKeys(engine, PendingDeletes.of(engine));
+    return new StoreView(engine, keys, Meta.revisions(engine));
   }
 }

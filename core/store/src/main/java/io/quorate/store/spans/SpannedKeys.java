@@ -4,6 +4,7 @@ import io.quorate.store.engine.EngineView;
 import io.quorate.store.engine.LimitedView;
 import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
+import io.quorate.store.mvcc.PendingDeletes;
 import io.quorate.store.request.KeyRange;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -59,16 +60,22 @@ public final class SpannedKeys extends EngineKeys {
   /// @param onLoose takes a range in which loose bounds have slowed a search
   SpannedKeys(
       EngineView snapshot,
+      PendingDeletes pending,
       long newest,
       SpanTree tree,
       RecentCounts counts,
       Consumer<KeyRange> onLoose) {
-    super(snapshot);
+    super(snapshot, pending);
     this.snapshot = snapshot;
     this.newest = newest;
     this.tree = tree;
     this.counts = counts;
     this.onLoose = onLoose;
+  }
+
+  @Override
+  protected EngineKeys with(PendingDeletes other) {
+    return new SpannedKeys(snapshot, other, newest, tree, new RecentCounts(), onLoose);
   }
 
   @Override
@@ -106,7 +113,7 @@ public final class SpannedKeys extends EngineKeys {
       return 0;
     }
     var common = part.keys().intersect(range);
-    boolean isExact = part.summary().isExactAt(revision);
+    boolean isExact = isExact(part, revision);
     if (isExact && common.equals(part.keys())) {
       return part.summary().live();
     } else if (part instanceof SpanTree.Fork fork) {
@@ -128,11 +135,11 @@ public final class SpannedKeys extends EngineKeys {
   }
 
   /// Counts the keys of those spans that need no scan.
-  private static long atLeast(SpanTree part, KeyRange range, long revision) {
+  private long atLeast(SpanTree part, KeyRange range, long revision) {
     if (!part.keys().overlaps(range)) {
       return 0;
     } else if (part.keys().intersect(range).equals(part.keys())) {
-      return part.summary().isExactAt(revision) ? part.summary().live() : 0;
+      return isExact(part, revision) ? part.summary().live() : 0;
     }
     return part instanceof SpanTree.Fork fork
         ? atLeast(fork.left(), range, revision) + atLeast(fork.right(), range, revision)
@@ -143,9 +150,17 @@ public final class SpannedKeys extends EngineKeys {
     return super.walk(range, revision);
   }
 
-  private static boolean mayHaveKeys(SpanTree part, KeyRange range, long revision) {
+  /// Whether the summary counts the live keys at a revision. It knows no pending delete.
+  private boolean isExact(SpanTree part, long revision) {
+    return part.summary().isExactAt(revision) && !pending().mayHide(part.keys(), revision);
+  }
+
+  private boolean mayHaveKeys(SpanTree part, KeyRange range, long revision) {
     var summary = part.summary();
-    return (summary.live() > 0 || !summary.isExactAt(revision)) && part.keys().overlaps(range);
+    return part.keys().overlaps(range)
+        && (!summary.isExactAt(revision)
+            || (summary.live() > 0
+                && !pending().hidesAll(part.keys(), summary.mod().max(), revision)));
   }
 
   private record Candidate(SpanTree part, Bounds bounds) {}

@@ -3,6 +3,7 @@ package io.quorate.store.spans;
 import io.quorate.store.engine.EngineView;
 import io.quorate.store.mvcc.Change;
 import io.quorate.store.mvcc.Meta;
+import io.quorate.store.mvcc.PendingDeletes;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.request.KeyRange;
 import java.util.Collection;
@@ -37,7 +38,14 @@ public final class Spans {
     var revisions = Meta.revisions(snapshot);
     var now = state;
     var tree = revisions.newest() <= now.revisionBefore ? now.before : now.tree;
-    var keys = new SpannedKeys(snapshot, revisions.newest(), tree, counts, range -> loose = range);
+    var keys =
+        new SpannedKeys(
+            snapshot,
+            PendingDeletes.of(snapshot),
+            revisions.newest(),
+            tree,
+            counts,
+            range -> loose = range);
     return new StoreView(snapshot, keys, revisions);
   }
 

@@ -63,7 +63,8 @@ public final class KvWrites {
 
   /// Deletes the keys of leases. Each lease gets a revision of its own (etcd-157).
   public Outcome revoke(List<Long> ids) {
-    // No revision may follow a pending delete. Only versions before 0.3.0 name several leases.
+    // Earlier versions let no revision follow a pending delete. Only versions before
+    // 0.3.0 name several leases.
     var ofLeases = ids.size() == 1 ? rules.get() : DeleteRules.LIMITED;
     for (long id : ids) {
       var write = begin(new ResponseBudget(0), ofLeases);

@@ -26,6 +26,7 @@ import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,10 +58,10 @@ class PendingDeletesTest {
     LEASE
   }
 
-  private final StoreHarness store = filled(SLICE, FeatureLevel.LARGE_DELETES.number());
+  private StoreHarness store = filled(SLICE, FeatureLevel.UNDERSTOOD);
 
   /// A replica that applies each delete in one piece.
-  private final StoreHarness whole = filled(Integer.MAX_VALUE, FeatureLevel.LARGE_DELETES.number());
+  private final StoreHarness whole = filled(Integer.MAX_VALUE, FeatureLevel.UNDERSTOOD);
 
   private static StoreHarness filled(int slice, int level) {
     var limits =
@@ -124,9 +125,7 @@ class PendingDeletesTest {
     int crashes = 0;
     while (store.store.hasPendingDeletes()) {
       assertThat(crashes++).isLessThan(KEYS);
-      while (store.reader.work()) {
-        store.reader.handOver();
-      }
+
       // The loop does not learn of the write, so no further slice follows.
       writeQueuedBatches();
       store.crash("1");
@@ -238,15 +237,17 @@ class PendingDeletesTest {
     assertThat(other.store.digest()).isEqualTo(whole.store.digest());
   }
 
-  /// The replica takes a longer wait for a sign that its storage hangs.
+  /// An earlier version could not continue after a later put. The replica takes a longer wait for a
+  /// sign that its storage hangs.
   @Test
-  void nextCommandIsToldOfEachSlice() {
+  void belowTheFeatureLevelTheNextCommandWaitsAndIsToldOfEachSlice() {
+    store = filled(SLICE, FeatureLevel.BACKGROUND_DELETES.number() - 1);
     delete(store, Kind.RANGE);
     var next = List.of(command(Command.Type.PUT, putOf(key(KEYS - 1), "again").build()));
     var told = new ArrayList<Boolean>();
     while (store.store.hasPendingDeletes()) {
-      assertThat(store.store.isPreparing()).isTrue();
       assertThat(store.store.isReady(next, true, () -> told.add(true))).isFalse();
+      assertThat(store.store.isPreparing()).isTrue();
       for (int before = told.size(), steps = 0; told.size() == before; step()) {
         assertThat(steps++).isLessThan(4);
       }
@@ -334,5 +335,103 @@ class PendingDeletesTest {
       in.settle();
     }
     assertThat(store.store.digest()).isEqualTo(whole.store.digest());
+  }
+
+  /// The answers to commands and reads that touch the deleted keys in every way.
+  private static List<Object> touchAll(StoreHarness in, Runnable between) {
+    List<Function<StoreHarness, Answer>> commands =
+        List.of(
+            to -> to.put(putOf(key(1), "again").setPrevKv(true)),
+            to -> to.put(putOf(key(2), "").setIgnoreValue(true)),
+            to -> to.delete(key(3)),
+            to -> to.grant(LEASE + 1, 60),
+            to -> to.put(putOf(key(KEYS - 1), "leased").setLease(LEASE + 1)),
+            to -> to.put(putOf(key(KEYS - 2), "leased").setLease(LEASE)),
+            to -> to.put(key(KEYS - 2), "without a lease"),
+            to -> to.compact(to.store.revision() - 1),
+            to -> to.delete(key(KEYS - 1)),
+            to -> to.put(key(KEYS - 1), "once more"),
+            to -> to.revoke(LEASE),
+            to -> to.delete(deleteOf("k", "l").setPrevKv(true)));
+    var answers = new ArrayList<Object>();
+    for (var command : commands) {
+      answers.add(command.apply(in));
+      answers.add(read(in));
+      between.run();
+    }
+    return answers;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void noCommandAndNoReadWaitsForASlice(Kind kind) {
+    store.storage.delaysGentleTasks = true;
+    delete(whole, kind);
+    delete(store, kind);
+
+    var answers = touchAll(store, () -> assertThat(store.store.hasPendingDeletes()).isTrue());
+
+    assertThat(answers).isEqualTo(touchAll(whole, () -> {}));
+    int slices = 0;
+    for (; store.storage.release(); store.settle()) {
+      slices++;
+    }
+    assertThat(slices).isGreaterThanOrEqualTo(KEYS / SLICE);
+    assertThat(store.store.digest()).isEqualTo(whole.store.digest());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void laterCommandsSurviveCrashesBetweenTheSlices(Kind kind) {
+    store.storage.delaysGentleTasks = true;
+    delete(whole, kind);
+    delete(store, kind);
+
+    touchAll(
+        store,
+        () -> {
+          store.storage.release();
+          store.flush();
+          store.crash("1");
+          store.storage.delaysGentleTasks = true;
+        });
+    touchAll(whole, () -> {});
+    store.finish();
+
+    assertThat(store.store.digest()).isEqualTo(whole.store.digest());
+  }
+
+  /// The delete finds its keys by the id of the lease.
+  @Test
+  void grantOfAnEndedLeasesIdWaitsForItsKeys() {
+    store.storage.delaysGentleTasks = true;
+    for (var in : List.of(store, whole)) {
+      delete(in, Kind.LEASE);
+      in.grant(LEASE, 60);
+      assertThat(in.store.hasPendingDeletes()).isFalse();
+      in.put(putOf(key(KEYS - 1), "again").setLease(LEASE));
+    }
+
+    assertThat(store.leaseKeys(LEASE)).containsExactly(key(KEYS - 1));
+    assertThat(store.store.digest()).isEqualTo(whole.store.digest());
+  }
+
+  @Test
+  void commandsWaitWhileTooManyDeletesArePending() {
+    store.storage.delaysGentleTasks = true;
+    int deletes = 100;
+
+    for (int i = 0; i < deletes; i++) {
+      store.fill(i + "/", 2 * SLICE);
+    }
+    for (int i = 0; i < deletes; i++) {
+      assertThat(store.delete(i + "/", i + "0").failure()).isNull();
+    }
+
+    int slices = 0;
+    for (; store.storage.release(); store.settle()) {
+      slices++;
+    }
+    assertThat(slices).isBetween(2 * 64, 2 * 66);
   }
 }

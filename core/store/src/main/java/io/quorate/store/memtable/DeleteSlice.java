@@ -1,0 +1,117 @@
+package io.quorate.store.memtable;
+
+import static io.quorate.base.InvariantException.require;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine.Family;
+import io.quorate.store.engine.EngineView;
+import io.quorate.store.mvcc.Change;
+import io.quorate.store.mvcc.EngineKeys;
+import io.quorate.store.mvcc.KeyValues;
+import io.quorate.store.mvcc.Keys.Found;
+import io.quorate.store.mvcc.Layout;
+import io.quorate.store.mvcc.PendingDelete;
+import io.quorate.store.mvcc.StoreView;
+import io.quorate.store.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The next changes of the first pending delete in an engine, as a batch. The batch records the
+/// remaining keys, so the work continues after a crash, without the log.
+///
+/// Nothing else may be written to the engine between the reading of a slice and its batch.
+public final class DeleteSlice {
+  private final EngineView engine;
+  private final Batch batch = new Batch();
+  private final TreeMap<Bytes, Change> newest = new TreeMap<>();
+  private long countedBytes;
+  private boolean isLast;
+
+  private DeleteSlice(EngineView engine) {
+    this.engine = engine;
+  }
+
+  /// @param state has a pending delete
+  /// @param maxBytes limits the total length of the keys. A slice has at least one key
+  public static DeleteSlice of(StoreView state, int maxKeys, long maxBytes) {
+    var pending = state.keys().pending();
+    var delete = pending.all().getFirst();
+    var found = new ArrayList<Found>();
+    var rest = pending.withoutFirst();
+    long bytes = 0;
+    try (var walk = state.keys().deletedBy(delete)) {
+      while (walk.next()) {
+        require(found.size() < delete.count(), "the engine has more keys than %s", delete);
+        bytes += walk.key().length();
+        if (!found.isEmpty() && (found.size() == maxKeys || bytes > maxBytes)) {
+          rest = rest.plus(List.of(delete.after(found.size(), walk.key())));
+          break;
+        }
+        found.add(new Found(walk.key(), walk.version()));
+      }
+    }
+    var slice = new DeleteSlice(state.engine());
+    slice.isLast = rest.all().size() < pending.all().size();
+    require(!slice.isLast || found.size() == delete.count(), "the engine lacks keys of %s", delete);
+    slice.add(delete, found);
+    rest.store(state.engine(), slice.batch);
+    return slice;
+  }
+
+  private void add(PendingDelete delete, List<Found> found) {
+    var live = new EngineKeys(engine).live(found.stream().map(Found::key).toList());
+    for (int i = 0; i < found.size(); i++) {
+      var old = found.get(i);
+      add(
+          old,
+          Version.deleted(delete.revision(), delete.sub() + i),
+          old.version().equals(live.get(i)));
+    }
+  }
+
+  /// @param isNewest false if a later put has moved the old version to the history
+  private void add(Found old, Version delete, boolean isNewest) {
+    var key = old.key();
+    var escaped = Layout.escaped(key);
+    var keyValue = KeyValues.encode(key, delete, Bytes.EMPTY);
+    var version = delete.ofSize(keyValue.length());
+    countedBytes += version.countedBytes();
+    batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), keyValue);
+    if (isNewest) {
+      batch.remove(Family.IDX, Layout.newest(escaped));
+      Memtable.supersede(escaped, old.version(), batch);
+      newest.put(key, new Change(key, version, keyValue, null, old.version()));
+    }
+    Memtable.supersede(escaped, version, batch);
+    if (old.version().lease() != 0) {
+      var attached = Layout.attached(old.version().lease(), key);
+      // A later put with the same lease has replaced the entry.
+      if (isNewest
+          || Version.CODEC.encode(old.version()).equals(engine.get(Family.META, attached))) {
+        batch.remove(Family.META, attached);
+      }
+    }
+  }
+
+  public Batch batch() {
+    return batch;
+  }
+
+  /// The changes of those keys that have no later change in the engine.
+  public SortedMap<Bytes, Change> newest() {
+    return newest;
+  }
+
+  /// The sum of [Version#countedBytes] over its changes.
+  public long countedBytes() {
+    return countedBytes;
+  }
+
+  /// Whether the delete is complete with this slice.
+  public boolean isLast() {
+    return isLast;
+  }
+}
