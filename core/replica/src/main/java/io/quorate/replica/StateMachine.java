@@ -111,8 +111,7 @@ public interface StateMachine<R> extends AutoCloseable {
   /// Closes the state machine and deletes its data.
   void delete();
 
-  /// An image of a state, read in pieces. Its format does not depend on the storage engine. Used by
-  /// one worker at a time.
+  /// An image of a state, read in pieces. Used by one worker at a time.
   interface Image extends AutoCloseable {
     Durable at();
 

@@ -56,6 +56,7 @@ import io.quorate.store.request.SeenRange;
 import io.quorate.store.request.TransactionId;
 import io.quorate.store.request.Validation;
 import io.quorate.store.session.Sessions;
+import io.quorate.store.snapshot.BulkImage;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.StoreImage;
 import io.quorate.store.snapshot.StoreSnapshot;
@@ -72,6 +73,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -671,18 +673,23 @@ final class KvState {
   }
 
   void image(Consumer<Image> taken) {
-    storeImage(taken::accept);
+    if (FeatureLevel.BULK_IMAGES.isReachedAt(featureLevel)) {
+      betweenEntries(BulkImage::new, image -> taken.accept(image.using(engine)));
+    } else {
+      storeImage(taken::accept);
+    }
   }
 
-  private void storeImage(Consumer<StoreImage> taken) {
+  void storeImage(Consumer<StoreImage> taken) {
+    betweenEntries(StoreImage::new, image -> taken.accept(image.using(engine)));
+  }
+
+  private <T> void betweenEntries(Function<Engine.Snapshot, T> open, Consumer<T> then) {
     flusher.whenFlushedBetweenEntries(() -> {
       // The snapshot is taken now: by the time the reader runs, the engine may hold a part of an
       // entry.
       var snapshot = engine.engine().snapshot();
-      engine.run(
-          ports.readers().background(),
-          from -> new StoreImage(snapshot),
-          image -> taken.accept(image.using(engine)));
+      engine.run(ports.readers().background(), _ -> open.apply(snapshot), then);
     });
   }
 

@@ -271,6 +271,11 @@ public final class KvStore implements StateMachine<Outcome> {
     state.image(taken);
   }
 
+  /// An image in the format of snapshot files, whatever the feature level.
+  public void imageOfChanges(Consumer<Image> taken) {
+    state.storeImage(taken::accept);
+  }
+
   @Override
   public Installation install(String directory) {
     return new StoreInstallation(

@@ -21,6 +21,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Point;
+import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.directory.NodeEntry;
@@ -35,6 +36,7 @@ import io.quorate.store.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -367,9 +369,19 @@ public final class StoreHarness {
 
   // Images
 
+  /// An image in the format that names each kind of record.
   public List<Bytes> image(int pieceBytes) {
+    return pieces(store::imageOfChanges, pieceBytes);
+  }
+
+  /// The image that another replica gets.
+  public List<Bytes> imageForReplica(int pieceBytes) {
+    return pieces(store::image, pieceBytes);
+  }
+
+  private List<Bytes> pieces(Consumer<Consumer<Image>> take, int pieceBytes) {
     var pieces = new ArrayList<Bytes>();
-    store.image(image -> {
+    take.accept(image -> {
       for (var piece = image.next(pieceBytes); piece != null; piece = image.next(pieceBytes)) {
         pieces.add(piece);
       }

@@ -265,7 +265,8 @@ public abstract class StoreModelSuite {
   }
 
   private void replaceByImage(StoreHarness store, String directory) throws MalformedException {
-    var image = store.image(1 + random.nextInt(2_000));
+    int bytes = 1 + random.nextInt(2_000);
+    var image = random.nextBoolean() ? store.image(bytes) : store.imageForReplica(bytes);
     store.install(image, directory);
     checkAgainstAnother(store);
     checkLeases(store);

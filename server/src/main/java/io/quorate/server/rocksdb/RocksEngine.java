@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +26,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -49,7 +51,13 @@ final class RocksEngine implements Engine {
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
   private static final long OWN_FILES = 20 << 10;
 
+  /// The end of the names of sorted files that are being written.
+  private static final String LOADING = ".loading";
+
   private final Path path;
+  private final RocksSettings settings;
+  private final Set<RocksLoader> loaders = ConcurrentHashMap.newKeySet();
+  private long lastLoader;
   private final RocksDB database;
   private final StorageTimes times;
   private final FileFolder folder;
@@ -97,8 +105,10 @@ final class RocksEngine implements Engine {
   /// sequence number of its request.
   private final Map<Span, Long> held = new ConcurrentHashMap<>();
 
-  RocksEngine(Path path, RocksSettings settings, StorageTimes times) throws RocksDBException {
+  RocksEngine(Path path, RocksSettings settings, StorageTimes times)
+      throws IOException, RocksDBException {
     this.path = path;
+    this.settings = settings;
     this.times = times;
     this.folder = new FileFolder(path.resolve("values"), settings.openValueFiles());
     var families =
@@ -112,6 +122,11 @@ final class RocksEngine implements Engine {
     index = handles.get(2);
     newest = new RocksView(this, null);
     batches = new RocksBatch(meta.getID(), revisions.getID(), index.getID());
+    try (var remains = Files.newDirectoryStream(path, "*" + LOADING)) {
+      for (var file : remains) {
+        Files.delete(file);
+      }
+    }
   }
 
   private static byte[] utf8(String name) {
@@ -183,6 +198,19 @@ final class RocksEngine implements Engine {
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }
+  }
+
+  @Override
+  public Loader load(Family family) {
+    var loader =
+        new RocksLoader(
+            database,
+            handle(family),
+            new Options(settings.database(), settings.of(family)),
+            path.resolve(++lastLoader + LOADING),
+            loaders::remove);
+    loaders.add(loader);
+    return loader;
   }
 
   @Override
@@ -441,6 +469,7 @@ final class RocksEngine implements Engine {
   }
 
   private void closeDatabase() {
+    loaders.forEach(RocksLoader::close);
     compaction.close();
     newest.close();
     handles.forEach(ColumnFamilyHandle::close);

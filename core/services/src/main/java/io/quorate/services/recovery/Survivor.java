@@ -193,7 +193,7 @@ public final class Survivor {
     var head = new SnapshotFormat.Head(identity.cluster(), store.revision(), store.compacted());
     reader.add(SnapshotFormat.Head.CODEC.encode(head));
     var taken = new ArrayList<StateMachine.Image>();
-    store.image(taken::add);
+    store.imageOfChanges(taken::add);
     work.runUntil(() -> !taken.isEmpty());
     try (var image = taken.getFirst()) {
       for (var piece = image.next(PIECE_BYTES); piece != null; piece = image.next(PIECE_BYTES)) {

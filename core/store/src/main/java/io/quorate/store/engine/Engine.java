@@ -33,6 +33,9 @@ public interface Engine extends EngineView, AutoCloseable {
   /// Applies a batch atomically. Reads that start later see it; a later [#sync] makes it durable.
   void write(Batch batch);
 
+  /// Begins to add many new entries to a family, faster than batches would.
+  Loader load(Family family);
+
   /// Removes all keys of a family from `from` to `to`, which is exclusive.
   default void removeRange(Family family, Bytes from, Bytes to) {
     var batch = new Batch();
@@ -118,6 +121,20 @@ public interface Engine extends EngineView, AutoCloseable {
   /// be called afterwards.
   @Override
   void close();
+
+  /// Adds entries as sorted files. Any of them may be durable at any time, even before earlier
+  /// batches are. Only the thread that writes to the engine may use it.
+  interface Loader extends AutoCloseable {
+    /// @param key greater than all earlier ones, and not in the engine
+    void add(Bytes key, Bytes value);
+
+    /// Makes all entries visible and durable.
+    void finish();
+
+    /// Drops the entries that are not in the engine yet.
+    @Override
+    void close();
+  }
 
   /// A fixed state of the engine.
   interface Snapshot extends EngineView, AutoCloseable {

@@ -216,6 +216,23 @@ public final class GroupEngines {
     }
   }
 
+  private record PartLoader(Engine.Loader loader, Bytes prefix) implements Engine.Loader {
+    @Override
+    public void add(Bytes key, Bytes value) {
+      loader.add(prefix.concat(key), value);
+    }
+
+    @Override
+    public void finish() {
+      loader.finish();
+    }
+
+    @Override
+    public void close() {
+      loader.close();
+    }
+  }
+
   private static final class PartSnapshot extends PartView implements Engine.Snapshot {
     private final Engine.Snapshot snapshot;
 
@@ -243,7 +260,20 @@ public final class GroupEngines {
       super(shared, prefix);
       this.ofGroup = ofGroup;
       this.shared = shared;
-      this.folder = new PartFolder(shared.folder(), prefix);
+      this.folder = new PartFolder(shared.folder(), prefix, this::syncMarker);
+    }
+
+    /// Files are durable at once. Without the marker, no start after a crash would delete them.
+    private void syncMarker() {
+      if (shared.durable(MARKERS.concat(prefix)) == null) {
+        shared.sync();
+      }
+    }
+
+    @Override
+    public Loader load(Family family) {
+      syncMarker();
+      return new PartLoader(shared.load(family), prefix);
     }
 
     @Override

@@ -266,6 +266,22 @@ public final class HeapEngines implements Engines {
     }
 
     @Override
+    public Loader load(Family family) {
+      return new HeapLoader(family, this::ingest);
+    }
+
+    /// The entries are durable at once, whatever becomes of the batches before them.
+    private void ingest(Batch file) {
+      requireInUse();
+      medium.onWrite("ingest a sorted file");
+      var next = state.with(file);
+      medium.onGrowth(next.bytes() - state.bytes());
+      state = next;
+      slot.durable = slot.durable.with(file);
+      written.replaceAll(earlier -> earlier.with(file));
+    }
+
+    @Override
     public HeapSnapshot snapshot() {
       requireInUse();
       return new HeapSnapshot(medium, state);

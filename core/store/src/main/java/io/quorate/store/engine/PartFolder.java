@@ -9,8 +9,11 @@ import java.util.List;
 final class PartFolder implements Folder {
   private final Folder shared;
   private final String start;
+  private final Runnable beforeCreation;
 
-  PartFolder(Folder shared, Bytes prefix) {
+  /// @param beforeCreation runs before a file is created
+  PartFolder(Folder shared, Bytes prefix, Runnable beforeCreation) {
+    this.beforeCreation = beforeCreation;
     this.shared = shared;
     this.start = hex(prefix) + "-";
   }
@@ -46,6 +49,9 @@ final class PartFolder implements Folder {
 
   @Override
   public void append(String name, long position, Bytes bytes) {
+    if (position == 0) {
+      beforeCreation.run();
+    }
     shared.append(start + name, position, bytes);
   }
 

@@ -15,11 +15,10 @@ import io.quorate.store.mvcc.Lessorship;
 import io.quorate.store.mvcc.Meta;
 import java.util.List;
 
-/// The format of an image, which replicas exchange. It is the same for every engine.
+/// The format of an image that lists the changes of a store. It does not depend on how they are
+/// stored. Snapshot files contain it, and replicas exchange it until they use a [BulkImage].
 ///
-/// An image consists of pieces. Each piece starts with a CRC-32C (4 bytes) over the checksum of the
-/// previous piece and the rest of this one, so that pieces fit together in one order only. Then
-/// come a byte that marks the last piece, and the content.
+/// An image consists of pieces: see [PieceChain].
 ///
 /// The content of all pieces, joined: the [Head]; each lease as 02, id, TTL, or as 07, id, TTL,
 /// start; each session as 03, id, state; each stored answer as 04, session, number, answer; each
@@ -32,7 +31,6 @@ final class ImageFormat {
   /// The format of an image with a feature level. Versions without feature levels refuse it.
   static final int VERSION_WITH_LEVEL = 2;
 
-  static final int CHECKSUM_LENGTH = 4;
   static final int CHANGE = 1;
   static final int END = 0;
   static final int LEASE = 2;
@@ -93,12 +91,7 @@ final class ImageFormat {
                   FormatException.message(
                       "an image of the store", version, VERSION + " or " + VERSION_WITH_LEVEL));
             }
-            long level = version == VERSION ? 0 : in.count();
-            if (level > FeatureLevel.UNDERSTOOD) {
-              throw new MalformedException(
-                  FormatException.levelMessage(
-                      "an image of the store", level, FeatureLevel.UNDERSTOOD));
-            }
+            long level = version == VERSION ? 0 : readLevel(in);
             return new Head(
                 Meta.APPLIED_CODEC.read(in),
                 Meta.Revisions.CODEC.read(in),
@@ -122,4 +115,14 @@ final class ImageFormat {
   }
 
   private ImageFormat() {}
+
+  /// @throws MalformedException if this version does not support the feature level
+  static long readLevel(WireReader in) throws MalformedException {
+    long level = in.count();
+    if (level > FeatureLevel.UNDERSTOOD) {
+      throw new MalformedException(
+          FormatException.levelMessage("an image of the store", level, FeatureLevel.UNDERSTOOD));
+    }
+    return level;
+  }
 }

@@ -10,7 +10,6 @@ import io.quorate.store.mvcc.StoredAnswer;
 import io.quorate.store.mvcc.StoredSessions;
 import io.quorate.store.mvcc.TransactionRecord;
 import io.quorate.store.mvcc.Version;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and validates the pieces of an image.
@@ -37,7 +36,7 @@ final class ImageReader {
   private ImageFormat.@Nullable Head head;
   private boolean ended;
   private long count;
-  private int checksum;
+  private final PieceChain chain = new PieceChain();
   private long lastMod = -1;
   private int lastSub;
 
@@ -48,20 +47,17 @@ final class ImageReader {
   /// @throws MalformedException if it is not the next piece of an image. A part of it may have been
   ///   passed on before
   void add(Bytes piece) throws MalformedException {
-    if (ended) {
-      throw new MalformedException("image continues after its last piece");
-    }
-    var in = checked(piece);
-    boolean last = in.bool();
+    chain.read(piece, this::read);
+  }
+
+  private boolean read(WireReader in) throws MalformedException {
     if (head == null) {
       head = ImageFormat.Head.CODEC.read(in);
     }
     while (in.remaining() > 0) {
       item(in, head.revisions().newest());
     }
-    if (last != ended) {
-      throw new MalformedException("image does not end with its last piece");
-    }
+    return ended;
   }
 
   /// The head of the complete image.
@@ -90,31 +86,6 @@ final class ImageReader {
   /// The number of changes so far.
   long count() {
     return count;
-  }
-
-  /// Verifies the checksum of a piece and returns the rest of it.
-  private WireReader checked(Bytes piece) throws MalformedException {
-    var in = new WireReader(piece);
-    int claimed = in.u32();
-    var crc = new CRC32C();
-    var before =
-        Bytes.of(
-            new byte[] {
-              (byte) (checksum >>> 24),
-              (byte) (checksum >>> 16),
-              (byte) (checksum >>> 8),
-              (byte) checksum
-            });
-    crc.update(before.array(), 0, before.length());
-    crc.update(
-        piece.array(),
-        piece.offset() + ImageFormat.CHECKSUM_LENGTH,
-        piece.length() - ImageFormat.CHECKSUM_LENGTH);
-    if ((int) crc.getValue() != claimed) {
-      throw new MalformedException("image piece is damaged or out of order");
-    }
-    checksum = claimed;
-    return in;
   }
 
   private void item(WireReader in, long newest) throws MalformedException {

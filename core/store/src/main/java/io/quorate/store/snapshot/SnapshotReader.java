@@ -105,7 +105,7 @@ public final class SnapshotReader {
       return;
     }
     if (filled != null) {
-      filled.add(part);
+      filled.addChanges(part);
     } else {
       pieces.add(part);
     }

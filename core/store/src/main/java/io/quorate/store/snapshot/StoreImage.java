@@ -20,10 +20,9 @@ import io.quorate.store.mvcc.StoredSessions;
 import io.quorate.store.mvcc.StoredTransactions;
 import io.quorate.store.mvcc.TransactionRecord;
 import io.quorate.store.request.Outcome.Settled;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// An image of a store, read from an engine snapshot.
+/// An image in the [ImageFormat], read from an engine snapshot.
 public final class StoreImage implements Image {
   private final Engine.Snapshot snapshot;
   private final ImageFormat.Head head;
@@ -38,7 +37,7 @@ public final class StoreImage implements Image {
   private boolean ended;
   private boolean closed;
   private long count;
-  private int checksum;
+  private PieceChain chain = new PieceChain();
 
   public StoreImage(Engine.Snapshot snapshot) {
     this.snapshot = snapshot;
@@ -92,7 +91,7 @@ public final class StoreImage implements Image {
     begun = false;
     ended = false;
     count = 0;
-    checksum = 0;
+    chain = new PieceChain();
   }
 
   /// Keeps the engine open until this image is closed.
@@ -114,9 +113,7 @@ public final class StoreImage implements Image {
     if (ended || closed) {
       return null;
     }
-    var out = new WireWriter(bytes + bytes / 8);
-    out.u32(checksum);
-    out.bool(false);
+    var out = chain.begin(bytes);
     if (!begun) {
       begun = true;
       ImageFormat.Head.CODEC.write(head, out);
@@ -124,7 +121,7 @@ public final class StoreImage implements Image {
     do {
       addItem(out);
     } while (!ended && out.length() < bytes);
-    return checked(out);
+    return chain.end(out, ended);
   }
 
   private void addItem(WireWriter out) {
@@ -173,16 +170,6 @@ public final class StoreImage implements Image {
       out.varint(number);
       StoredAnswer.CODEC.write(answer, out);
     }
-  }
-
-  /// Adds the checksum to a piece.
-  private Bytes checked(WireWriter out) {
-    out.array()[ImageFormat.CHECKSUM_LENGTH] = (byte) (ended ? 1 : 0);
-    var crc = new CRC32C();
-    crc.update(out.array(), 0, out.length());
-    checksum = (int) crc.getValue();
-    out.u32At(0, checksum);
-    return Bytes.of(out.array(), 0, out.length());
   }
 
   @Override

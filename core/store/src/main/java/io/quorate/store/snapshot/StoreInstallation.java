@@ -26,7 +26,7 @@ import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import org.jspecify.annotations.Nullable;
 
-/// Fills a new engine with the pieces of an image.
+/// Fills a new engine with the pieces of an image, in the [ImageFormat] or as a [BulkImage].
 public final class StoreInstallation implements Installation, ImageReader.Sink {
   /// A batch has the size of this many appends to a value file, because each batch needs an fsync.
   private static final int APPENDS = 4;
@@ -39,6 +39,10 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   private @Nullable Engine engine;
   private final ImageReader pieces = new ImageReader(this);
+
+  /// Takes all pieces if the image is in bulk.
+  private @Nullable BulkReader bulk;
+
   private Memtable changes = new Memtable();
   private long countedBytes;
 
@@ -67,14 +71,31 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   private Engine engine() {
     if (engine == null) {
-      engines.delete(directory);
-      engine = ValueLog.open(engines.open(directory), valueFiles, pointers);
+      engine = ValueLog.open(openEmpty(), valueFiles, pointers);
     }
     return engine;
   }
 
+  private Engine openEmpty() {
+    engines.delete(directory);
+    return engines.open(directory);
+  }
+
   @Override
   public void add(Bytes piece) throws MalformedException {
+    if (engine == null && !pieces.hasBegun() && BulkReader.reads(piece)) {
+      engine = openEmpty();
+      bulk = new BulkReader(engine, valueFiles);
+    }
+    if (bulk == null) {
+      addChanges(piece);
+    } else {
+      bulk.add(piece);
+    }
+  }
+
+  /// Adds a piece in the [ImageFormat].
+  void addChanges(Bytes piece) throws MalformedException {
     boolean isFirst = !pieces.hasBegun();
     pieces.add(piece);
     if (isFirst && usesValueFiles()) {
@@ -139,6 +160,11 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
 
   @Override
   public Durable finish() throws MalformedException {
+    if (bulk != null) {
+      var at = bulk.finish();
+      engine = ValueLog.open(engine(), valueFiles, pointers);
+      return at;
+    }
     var head = pieces.end();
     var batch = new Batch();
     Meta.putApplied(batch, head.at());
@@ -224,6 +250,9 @@ public final class StoreInstallation implements Installation, ImageReader.Sink {
   public void abandon() {
     storage.run(
         () -> {
+          if (bulk != null) {
+            bulk.close();
+          }
           if (engine != null) {
             engine.close();
             engine = null;

@@ -59,7 +59,7 @@ final class Evacuation {
   }
 
   private void walk(int bytes) {
-    var records = nextRecords(bytes);
+    var records = Records.read(engine.folder(), file, position, files.length(file), bytes);
     if (records.isEmpty()) {
       searchFrom = Bytes.EMPTY;
     }
@@ -76,26 +76,6 @@ final class Evacuation {
       }
       position += record.length();
     }
-  }
-
-  /// The records from the position on; none if no whole record begins there.
-  private List<Bytes> nextRecords(int bytes) {
-    long left = Math.min(files.length(file) - position, Integer.MAX_VALUE);
-    var head = read(Records.HEAD);
-    if (head.length() < Records.HEAD || Records.length(head) > left) {
-      return List.of();
-    }
-    var rest = read((int) Math.clamp(bytes, Records.length(head), left));
-    var records = new ArrayList<Bytes>();
-    while (rest.length() >= Records.HEAD && Records.length(rest) <= rest.length()) {
-      records.add(rest.slice(0, (int) Records.length(rest)));
-      rest = rest.from(records.getLast().length());
-    }
-    return records;
-  }
-
-  private Bytes read(int count) {
-    return engine.folder().read(ValueFiles.nameOf(file), position, count);
   }
 
   private void search(Bytes from, int bytes) {

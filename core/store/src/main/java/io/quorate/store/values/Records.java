@@ -2,7 +2,10 @@ package io.quorate.store.values;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
+import io.quorate.store.engine.Folder;
 import io.quorate.store.mvcc.Layout;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /// The records of a value file.
@@ -44,6 +47,26 @@ final class Records {
   /// The length of the record with which these bytes begin. They must include its head.
   static long length(Bytes start) {
     return HEAD + Integer.toUnsignedLong(number(start, LENGTH));
+  }
+
+  /// The records of a file from a position on; none if no whole record begins there.
+  ///
+  /// @param end the length of the file
+  /// @param bytes how much of it to read; more if the first record is larger
+  static List<Bytes> read(Folder folder, long file, long position, long end, int bytes) {
+    var name = ValueFiles.nameOf(file);
+    long left = Math.min(end - position, Integer.MAX_VALUE);
+    var head = folder.read(name, position, HEAD);
+    if (head.length() < HEAD || length(head) > left) {
+      return List.of();
+    }
+    var rest = folder.read(name, position, (int) Math.clamp(bytes, length(head), left));
+    var records = new ArrayList<Bytes>();
+    while (rest.length() >= HEAD && length(rest) <= rest.length()) {
+      records.add(rest.slice(0, (int) length(rest)));
+      rest = rest.from(records.getLast().length());
+    }
+    return records;
   }
 
   static Bytes key(Bytes record) {

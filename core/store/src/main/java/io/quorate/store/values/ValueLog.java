@@ -236,6 +236,12 @@ public final class ValueLog extends ValueView implements Engine {
 
   // The rest of an engine
 
+  /// The values stay in the inner engine.
+  @Override
+  public Loader load(Family family) {
+    return engine.load(family);
+  }
+
   @Override
   public Snapshot snapshot() {
     return new OfSnapshot(pins.pin(), engine.snapshot(), sources);

@@ -80,6 +80,10 @@ class ValueView implements EngineView {
     return family == Family.REV ? new ValueCursor(from, to) : view.cursor(family, from, to);
   }
 
+  final Folder files() {
+    return sources.folder;
+  }
+
   /// No file with a higher number has a value of this view.
   long lastFile() {
     return sources.files.last();
@@ -159,6 +163,11 @@ class ValueView implements EngineView {
     @Override
     long lastFile() {
       return lastFile;
+    }
+
+    /// The snapshot of the inner engine, with pointers in place of values.
+    EngineView inner() {
+      return snapshot;
     }
 
     @Override

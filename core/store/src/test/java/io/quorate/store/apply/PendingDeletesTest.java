@@ -233,6 +233,9 @@ class PendingDeletesTest {
     delete(whole, kind);
     delete(store, kind);
     var other = new StoreHarness();
+    store.storage.delaysGentleTasks = true;
+    other.install(store.imageForReplica(100), "3");
+    assertThat(other.store.digest()).isEqualTo(whole.store.digest());
     other.install(store.image(100), "2");
     assertThat(other.store.digest()).isEqualTo(whole.store.digest());
   }

@@ -311,4 +311,46 @@ public abstract class EngineSuite {
       assertThat(all(engine, Family.IDX, from, to)).isEqualTo(expected);
     }
   }
+
+  @Test
+  void loadedEntriesAreDurableAndOpenSnapshotsMissThem() throws Exception {
+    put(Family.IDX, A, A);
+    put(Family.IDX, C, C);
+    engine.sync();
+    var expected = new ArrayList<String>();
+    try (var before = engine.snapshot();
+        var loader = engine.load(Family.IDX)) {
+      for (int i = 100; i < 300; i++) {
+        var key = Bytes.utf8("b" + i);
+        loader.add(key, i % 2 == 0 ? key : Bytes.EMPTY);
+        expected.add(key + "=" + (i % 2 == 0 ? key : Bytes.EMPTY));
+      }
+      loader.finish();
+      assertThat(all(before, Family.IDX, B, C)).isEmpty();
+    }
+
+    crash();
+
+    assertThat(all(engine, Family.IDX, B, C)).isEqualTo(expected);
+    assertThat(all(engine, Family.REV, B, C)).isEmpty();
+    assertThat(engine.get(Family.IDX, Bytes.utf8("b100"))).isEqualTo(Bytes.utf8("b100"));
+  }
+
+  @Test
+  void loadedEntriesFollowTheRemovalOfTheirRange() throws Exception {
+    put(Family.REV, B, A);
+    engine.removeRange(Family.REV, A, C);
+    try (var loader = engine.load(Family.REV)) {
+      loader.add(B, B);
+      loader.finish();
+    }
+    try (var abandoned = engine.load(Family.REV)) {
+      abandoned.add(C, C);
+    }
+    engine.sync();
+
+    crash();
+
+    assertThat(all(engine, Family.REV, A, null)).containsExactly(B + "=" + B);
+  }
 }

@@ -4,23 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireWriter;
 import io.quorate.consensus.Point;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
+import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
 import io.quorate.store.command.Command;
 import io.quorate.store.directory.NodeEntry;
+import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.values.ValueLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class ImageTest {
-  private final StoreHarness store = new StoreHarness();
+  /// Most values are in files, and each family of the engine is loaded as a sorted file.
+  static final KvStore.Limits SMALL =
+      new KvStore.Limits(
+          4_000, 2_000, 3_000, 5, 2_000, 1 << 20, 2, new ValueLog.Sizes(14, 60, 400));
+
+  private final StoreHarness store = newStore();
+
+  @Parameter boolean isBulk;
+
+  private static StoreHarness newStore() {
+    return new StoreHarness(new HeapEngines(), SMALL);
+  }
 
   @BeforeEach
   void fill() {
@@ -28,7 +48,10 @@ class ImageTest {
         List.of(
             new NodeEntry(7, Bytes.of(new byte[16]), "n", List.of("http://a:1"), List.of(), "", 0));
     store.entry(
-        List.of(Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(nodes)).encode()));
+        isBulk
+            ? StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD)
+            : List.of(
+                Command.of(Command.Type.DIRECTORY, NodeEntry.LIST_CODEC.encode(nodes)).encode()));
     for (int i = 0; i < 50; i++) {
       store.put("k" + i % 9, "value " + i);
       if (i % 10 == 9) {
@@ -40,9 +63,9 @@ class ImageTest {
 
   @Test
   void installedStateIsEqual() throws Exception {
-    var other = new StoreHarness();
+    var other = newStore();
     other.put("what was there", "before");
-    other.install(store.image(200), "2");
+    other.install(store.imageForReplica(200), "2");
 
     assertThat(other.store.digest()).isEqualTo(store.store.digest());
     assertThat(other.store.revision()).isEqualTo(store.store.revision());
@@ -56,8 +79,8 @@ class ImageTest {
 
   @Test
   void imageOfANewerFormatIsRefusedWithBothNumbers() {
-    var first = store.image(200).getFirst().toArray();
-    first[5] = 3;
+    var first = store.imageForReplica(200).getFirst().toArray();
+    first[5] = 4;
     var crc = new CRC32C();
     crc.update(new byte[4]);
     crc.update(first, 4, first.length - 4);
@@ -65,17 +88,17 @@ class ImageTest {
     bytes.u32((int) crc.getValue());
     System.arraycopy(bytes.toBytes().toArray(), 0, first, 0, 4);
     assertThatExceptionOfType(MalformedException.class)
-        .isThrownBy(() -> new StoreHarness().install(List.of(Bytes.of(first)), "2"))
+        .isThrownBy(() -> newStore().install(List.of(Bytes.of(first)), "2"))
         .withMessage(
-            "an image of the store has format 3, and this version of Quorate reads format 1 or 2:"
+            "an image of the store has format 4, and this version of Quorate reads format 1 or 2:"
                 + " run the version that wrote it, or a newer one");
   }
 
   @Test
   void installedStateIsDurableBeforeItsUse() throws Exception {
-    var other = new StoreHarness();
+    var other = newStore();
     var installation = other.store.install("2");
-    for (var piece : store.image(200)) {
+    for (var piece : store.imageForReplica(200)) {
       installation.add(piece);
     }
     installation.finish();
@@ -88,8 +111,8 @@ class ImageTest {
 
   @Test
   void installedStateContinuesEqually() throws Exception {
-    var other = new StoreHarness();
-    other.install(store.image(1_000), "2");
+    var other = newStore();
+    other.install(store.imageForReplica(1_000), "2");
     for (var each : List.of(store, other)) {
       each.put("k1", "x");
       each.delete("k2", "k5");
@@ -103,7 +126,8 @@ class ImageTest {
 
   @Test
   void imageIsUnaffectedByLaterWrites() {
-    var expected = store.image(100);
+    store.flush();
+    var expected = store.imageForReplica(100);
     var images = new ArrayList<Image>();
     store.store.image(images::add);
     store.settle();
@@ -137,15 +161,16 @@ class ImageTest {
 
   @Test
   void piecesHaveAboutTheRequestedSize() {
-    assertThat(store.image(1)).hasSizeGreaterThan(20);
-    for (var piece : store.image(300)) {
+    assertThat(store.imageForReplica(1)).hasSizeGreaterThan(20);
+    for (var piece : store.imageForReplica(300)) {
       assertThat(piece.length()).isLessThan(400);
     }
-    assertThat(store.image(1 << 20)).hasSize(1);
+    assertThat(store.imageForReplica(1 << 20))
+        .hasSize(1 + store.engines.open("1").folder().list().size());
   }
 
   private void refuses(List<Bytes> pieces) {
-    var other = new StoreHarness();
+    var other = newStore();
     var installation = other.store.install("2");
     assertThatExceptionOfType(MalformedException.class)
         .isThrownBy(() -> {
@@ -162,7 +187,7 @@ class ImageTest {
 
   @Test
   void missingRepeatedAndReorderedPiecesAreRefused() {
-    var pieces = store.image(100);
+    var pieces = store.imageForReplica(100);
     int last = pieces.size() - 1;
 
     refuses(List.of());
@@ -187,7 +212,7 @@ class ImageTest {
 
   @Test
   void everyFlippedBitIsDetected() {
-    var pieces = store.image(1_000);
+    var pieces = store.imageForReplica(1_000);
     for (int piece = 0; piece < pieces.size(); piece++) {
       for (int at = 0; at < pieces.get(piece).length(); at += 7) {
         var damaged = pieces.get(piece).toArray();
@@ -201,9 +226,9 @@ class ImageTest {
 
   @Test
   void piecesOfDifferentImagesAreRefused() {
-    var first = store.image(100);
+    var first = store.imageForReplica(100);
     store.put("one", "more");
-    var second = store.image(100);
+    var second = store.imageForReplica(100);
     var mixed = new ArrayList<>(first.subList(0, 3));
     mixed.addAll(second.subList(3, second.size()));
 
@@ -212,11 +237,11 @@ class ImageTest {
 
   @Test
   void replacedStateAnswersItsWaitingReads() throws Exception {
-    var other = new StoreHarness();
+    var other = newStore();
     other.put("a", "1");
     var answered = new ArrayList<Outcome>();
     other.store.range(StoreHarness.parsed(StoreHarness.rangeOf("a", "z")), answered::add);
-    other.install(store.image(200), "2");
+    other.install(store.imageForReplica(200), "2");
 
     assertThat(answered).hasSize(1);
     assertThat(other.engines.list()).containsExactly("2");
@@ -224,12 +249,12 @@ class ImageTest {
 
   @Test
   void openImageKeepsAReplacedState() throws Exception {
-    var other = new StoreHarness();
+    var other = newStore();
     other.put("a", "1");
     var images = new ArrayList<Image>();
     other.store.image(images::add);
     other.settle();
-    other.install(store.image(200), "2");
+    other.install(store.imageForReplica(200), "2");
     assertThat(other.engines.list()).containsExactly("1", "2");
 
     assertThat(images.getFirst().next(100)).isNotNull();

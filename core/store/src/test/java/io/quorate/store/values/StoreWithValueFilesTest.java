@@ -36,7 +36,7 @@ class StoreWithValueFilesTest {
 
   @Test
   void defragmentationIsAnsweredIfAnImageReplacesTheState() throws Exception {
-    var image = store.image(1 << 20);
+    var image = store.imageForReplica(1 << 20);
     var answers = new ArrayList<Optional<String>>();
     store.store.defragment(Long.MAX_VALUE, answers::add);
 
