@@ -172,7 +172,9 @@ final class KvState {
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
     var layers = new Layers(engine, readers, spans, memtables, cache, keys, flusher, fetcher);
     var slice = new DeleteRules.Slice(limits.loopKeys(), limits.flushBytes());
-    this.deletes = new DeleteWriter(layers, ports.storage(), account, slice, () -> featureLevel);
+    this.deletes =
+        new DeleteWriter(
+            layers, ports.storage(), account, slice, () -> featureLevel, counts::addDeletes);
     this.gate =
         new ApplyGate(
             layers, deletes, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);

@@ -24,6 +24,10 @@ public final class WriteCounts {
     }
   }
 
+  void addDeletes(int keys) {
+    deletes += keys;
+  }
+
   /// Keys put.
   public long puts() {
     return puts;

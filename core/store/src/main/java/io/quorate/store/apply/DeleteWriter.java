@@ -14,6 +14,7 @@ import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.txn.DeleteRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /// Writes the changes of large deletes to the engine in the background, one [DeleteSlice] after the
@@ -27,6 +28,7 @@ public final class DeleteWriter {
   private final SpaceAccount account;
   private final DeleteRules.Slice size;
   private final LongSupplier featureLevel;
+  private final IntConsumer onCounted;
 
   /// Run after the next slice.
   private final List<Runnable> waiters = new ArrayList<>();
@@ -36,12 +38,16 @@ public final class DeleteWriter {
   private boolean isStopped;
 
   /// Continues the deletes that are pending in the engine.
+  ///
+  /// @param onCounted takes the number of deleted keys that no command has counted
   public DeleteWriter(
       Layers layers,
       Worker storage,
       SpaceAccount account,
       DeleteRules.Slice size,
-      LongSupplier featureLevel) {
+      LongSupplier featureLevel,
+      IntConsumer onCounted) {
+    this.onCounted = onCounted;
     this.layers = layers;
     this.storage = storage;
     this.account = account;
@@ -148,6 +154,7 @@ public final class DeleteWriter {
 
   private void onWritten(DeleteSlice slice) {
     layers.cache().onFlush(slice.newest());
+    onCounted.accept(slice.uncountedKeys());
     if (slice.isLast()) {
       layers.memtables().setPending(layers.memtables().pending().withoutFirst());
       isWorking = false;

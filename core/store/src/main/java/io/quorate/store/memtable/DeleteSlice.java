@@ -29,6 +29,7 @@ public final class DeleteSlice {
   private final TreeMap<Bytes, Change> newest = new TreeMap<>();
   private long countedBytes;
   private boolean isLast;
+  private int uncountedKeys;
 
   private DeleteSlice(EngineView engine) {
     this.engine = engine;
@@ -44,7 +45,10 @@ public final class DeleteSlice {
     long bytes = 0;
     try (var walk = state.keys().deletedBy(delete)) {
       while (walk.next()) {
-        require(found.size() < delete.count(), "the engine has more keys than %s", delete);
+        require(
+            !delete.isCounted() || found.size() < delete.count(),
+            "the engine has more keys than %s",
+            delete);
         bytes += walk.key().length();
         if (!found.isEmpty() && (found.size() == maxKeys || bytes > maxBytes)) {
           rest = rest.plus(List.of(delete.after(found.size(), walk.key())));
@@ -55,7 +59,8 @@ public final class DeleteSlice {
     }
     var slice = new DeleteSlice(state.engine());
     slice.isLast = rest.all().size() < pending.all().size();
-    require(!slice.isLast || found.size() == delete.count(), "the engine lacks keys of %s", delete);
+    require(!slice.isLast || found.size() >= delete.count(), "the engine lacks keys of %s", delete);
+    slice.uncountedKeys = delete.isCounted() ? 0 : found.size();
     slice.add(delete, found);
     rest.store(state.engine(), slice.batch);
     return slice;
@@ -108,6 +113,11 @@ public final class DeleteSlice {
   /// The sum of [Version#countedBytes] over its changes.
   public long countedBytes() {
     return countedBytes;
+  }
+
+  /// The number of its keys, if their delete has not counted them; otherwise 0.
+  public int uncountedKeys() {
+    return uncountedKeys;
   }
 
   /// Whether the delete is complete with this slice.

@@ -97,8 +97,7 @@ public final class LayeredKeys implements Keys {
     return memtables.pending().hideIn(stored, NEWEST);
   }
 
-  /// Whether a key of a range is attached to a lease. The time does not grow with the lease's other
-  /// keys.
+  @Override
   public boolean hasAttached(long lease, KeyRange range) {
     if (memtables.hasAttached(lease, range)) {
       return true;

@@ -62,11 +62,12 @@ final class CompletedChanges implements Keys.Changes {
 
   private boolean nextDeleted(Keys.Walk walk) {
     var delete = requireNonNull(deletes.peekFirst());
-    if (sub + 1 - delete.sub() < delete.count()) {
-      require(walk.next(), "the engine lacks keys of %s", delete);
+    int passed = sub + 1 - delete.sub();
+    if ((!delete.isCounted() || passed < delete.count()) && walk.next()) {
       sub++;
       return true;
     }
+    require(passed >= Math.max(1, delete.count()), "the engine lacks keys of %s", delete);
     walk.close();
     deleted = null;
     deletes.removeFirst();

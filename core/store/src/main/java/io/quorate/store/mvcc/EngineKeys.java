@@ -128,6 +128,13 @@ public class EngineKeys implements Keys {
     return attached(Layout.attached(lease, range.from()), end);
   }
 
+  @Override
+  public boolean hasAttached(long lease, KeyRange range) {
+    try (var walk = attached(lease, range)) {
+      return walk.next();
+    }
+  }
+
   /// Iterates over the keys of all leases.
   public Walk attachedToAny() {
     return attached(Layout.META_ATTACHED, Layout.META_ATTACHED_END);

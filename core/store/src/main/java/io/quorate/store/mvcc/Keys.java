@@ -41,6 +41,10 @@ public interface Keys {
   /// Iterates over the keys that are attached to a lease now, in key order.
   Walk attached(long lease);
 
+  /// Whether a key of a range is attached to a lease. The time does not grow with the lease's other
+  /// keys.
+  boolean hasAttached(long lease, KeyRange range);
+
   /// The encoded `mvccpb.KeyValue` of a version that was read from this object.
   Bytes keyValue(Bytes key, Version version);
 

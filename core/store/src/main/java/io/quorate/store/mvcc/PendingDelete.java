@@ -12,10 +12,14 @@ import java.util.List;
 /// @param revision that of the write
 /// @param sub position of the first key's change within the revision. The others follow in key
 ///   order
-/// @param count the number of keys, at least 1
+/// @param count the number of keys, at least 1; or [#UNCOUNTED]
 /// @param range contains the keys
 /// @param lease only the keys of this lease are deleted; 0: all keys of the range
 public record PendingDelete(long revision, int sub, int count, KeyRange range, long lease) {
+  /// Counting the keys of a lease would delay all later commands. No other change of its revision
+  /// follows them, so their number is not needed.
+  public static final int UNCOUNTED = 0;
+
   static final Codec<PendingDelete> CODEC =
       Codec.of(
           (delete, out) -> {
@@ -36,6 +40,10 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
             return new PendingDelete(revision, sub, count, ranges.getFirst(), in.u64());
           });
 
+  public boolean isCounted() {
+    return count != UNCOUNTED;
+  }
+
   /// Whether the key had this live version when it was deleted, unless an earlier delete did that.
   boolean covers(Bytes key, Version version) {
     return (version.mod() < revision || (version.mod() == revision && version.sub() < sub))
@@ -49,6 +57,10 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
   /// @param next the first key that is not written
   public PendingDelete after(int written, Bytes next) {
     return new PendingDelete(
-        revision, sub + written, count - written, new KeyRange(next, range.to(), false), lease);
+        revision,
+        sub + written,
+        isCounted() ? count - written : UNCOUNTED,
+        new KeyRange(next, range.to(), false),
+        lease);
   }
 }

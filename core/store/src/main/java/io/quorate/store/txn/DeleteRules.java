@@ -8,7 +8,8 @@ import io.quorate.base.FeatureLevel;
 ///   must agree on this
 /// @param slice a delete that does not fit into it becomes pending. This has no influence on the
 ///   result, so replicas may differ in it
-public record DeleteRules(boolean isUnlimited, Slice slice) {
+/// @param countsLeases whether the pending delete of a lease has to state the number of its keys
+public record DeleteRules(boolean isUnlimited, Slice slice, boolean countsLeases) {
   /// The most changes that a delete keeps in memory.
   ///
   /// @param bytes the total length of their keys
@@ -21,13 +22,13 @@ public record DeleteRules(boolean isUnlimited, Slice slice) {
     }
   }
 
-  static final DeleteRules LIMITED = new DeleteRules(false, Slice.UNBOUNDED);
+  static final DeleteRules LIMITED = new DeleteRules(false, Slice.UNBOUNDED, true);
 
   /// The rules of a feature level. Versions below it would refuse a large delete, and would ignore
   /// a pending one in the engine.
   public static DeleteRules of(long featureLevel, Slice slice) {
     return FeatureLevel.LARGE_DELETES.isReachedAt(featureLevel)
-        ? new DeleteRules(true, slice)
+        ? new DeleteRules(true, slice, !FeatureLevel.BACKGROUND_DELETES.isReachedAt(featureLevel))
         : LIMITED;
   }
 }

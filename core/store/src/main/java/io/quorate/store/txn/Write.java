@@ -225,7 +225,11 @@ public final class Write {
     try (var walk = keys.attached(lease)) {
       while (walk.next()) {
         if (!collect(walk, found)) {
-          revokeLater(lease, found, walk);
+          if (rules.countsLeases()) {
+            revokeLater(lease, found, walk);
+          } else {
+            revokeUncounted(lease, found.getFirst().key());
+          }
           return;
         }
       }
@@ -245,6 +249,24 @@ public final class Write {
     }
     var end = KeyRange.of(last, Bytes.EMPTY).to();
     addPending(count, new KeyRange(found.getFirst().key(), end, false), lease);
+  }
+
+  /// Makes the delete of a lease's keys pending, in a time that does not depend on their number.
+  /// Its range ends with the longest prefix that they share, so that it concerns few other reads.
+  private void revokeUncounted(long lease, Bytes first) {
+    int shared = 0;
+    for (int most = first.length(); shared < most; ) {
+      int length = (shared + most + 1) / 2;
+      var end = KeyRange.endOfPrefix(first.slice(0, length));
+      if (end == null || !keys.hasAttached(lease, new KeyRange(end, null, false))) {
+        shared = length;
+      } else {
+        most = length - 1;
+      }
+    }
+    var range = new KeyRange(first, KeyRange.endOfPrefix(first.slice(0, shared)), false);
+    addPending(PendingDelete.UNCOUNTED, range, lease);
+    size++;
   }
 
   private void delete(Found each) {

@@ -25,6 +25,7 @@ import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -63,10 +64,12 @@ class PendingDeletesTest {
   /// A replica that applies each delete in one piece.
   private final StoreHarness whole = filled(Integer.MAX_VALUE, FeatureLevel.UNDERSTOOD);
 
+  private static KvStore.Limits limits(int slice) {
+    return new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, RESPONSE_BYTES, slice);
+  }
+
   private static StoreHarness filled(int slice, int level) {
-    var limits =
-        new KvStore.Limits(16 << 20, 4 << 20, 16 << 20, 256, 1 << 20, RESPONSE_BYTES, slice);
-    var filled = new StoreHarness(new HeapEngines(KEEPS_ALL), limits);
+    var filled = new StoreHarness(new HeapEngines(KEEPS_ALL), limits(slice));
     filled.entry(StoreHarness.raiseLevel(level));
     filled.grant(LEASE, 60);
     filled.put("a", "stays");
@@ -436,5 +439,44 @@ class PendingDeletesTest {
       slices++;
     }
     assertThat(slices).isBetween(2 * 64, 2 * 66);
+  }
+
+  /// The lease has twice as many keys in the second store.
+  @Test
+  void endOfALeaseReadsNoMoreForMoreKeys() {
+    var reads = new ArrayList<Integer>();
+    for (int keys : List.of(500, 1_000)) {
+      var count = new AtomicInteger();
+      var counting =
+          new HeapEngines.Medium() {
+            @Override
+            public void onWrite(String what) {}
+
+            @Override
+            public void onRead() {
+              count.incrementAndGet();
+            }
+
+            @Override
+            public int batchesFound(int written) {
+              return written;
+            }
+          };
+      var large = new StoreHarness(new HeapEngines(counting), limits(SLICE));
+      large.entry(StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD));
+      large.grant(LEASE, 60);
+      IntStream.range(0, keys)
+          .forEach(i -> large.put(putOf("k/%04d".formatted(i), "").setLease(LEASE)));
+      large.flush();
+      large.storage.delaysGentleTasks = true;
+      count.set(0);
+
+      large.revoke(LEASE);
+
+      reads.add(count.get());
+      large.finish();
+      assertThat(large.store.counts().deletes()).isEqualTo(keys);
+    }
+    assertThat(reads.getLast()).isEqualTo(reads.getFirst()).isLessThan(100);
   }
 }
