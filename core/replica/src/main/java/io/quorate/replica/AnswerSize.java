@@ -32,6 +32,11 @@ final class AnswerSize {
     return bytes;
   }
 
+  /// The size for entries, which the replica holds in memory until it has applied them.
+  int entryBytes() {
+    return Math.min(bytes, ReplicaMessage.MAX_ANSWER_BYTES);
+  }
+
   void onAnswer(long now, long answerBytes) {
     long tookNanos = Math.max(1, now - askedAt);
     fastestNanos = Math.min(fastestNanos, tookNanos);
@@ -40,7 +45,7 @@ final class AnswerSize {
     if (tookNanos > allowedNanos || fitting > bytes) {
       bytes =
           Math.clamp(
-              Math.min(fitting, (long) GROWTH * bytes), MIN_BYTES, ReplicaMessage.MAX_ANSWER_BYTES);
+              Math.min(fitting, (long) GROWTH * bytes), MIN_BYTES, ReplicaMessage.MAX_PIECE_BYTES);
     }
   }
 

@@ -307,9 +307,9 @@ final class CatchUp implements ImageLimits.Receiver {
       await(Waiting.IDLE, Long.MAX_VALUE);
       limits.endReceiving(this);
     } else if (!replica.isEmpty()) {
-      ask(new ReplicaMessage.Pull(request, replica.decided() + 1, answerSize.bytes()));
+      ask(new ReplicaMessage.Pull(request, replica.decided() + 1, answerSize.entryBytes()));
     } else if (mayReceive()) {
-      ask(new ReplicaMessage.Pull(request, 0, answerSize.bytes()));
+      ask(new ReplicaMessage.Pull(request, 0, answerSize.entryBytes()));
       deadline = clock.getAsLong() + timeoutNanos / FIRST_ATTEMPTS;
     }
   }

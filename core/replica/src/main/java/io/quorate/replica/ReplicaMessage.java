@@ -71,9 +71,13 @@ sealed interface ReplicaMessage {
   /// The size of an answer to a [Pull] or [PullPiece] of a version that names none.
   int MAX_ANSWER_BYTES = 1 << 20;
 
+  /// The largest piece that a replica asks for. One is under way at a time, and between busy nodes
+  /// each round trip waits for several threads.
+  int MAX_PIECE_BYTES = 4 << 20;
+
   /// Reads a field that versions before 0.5.0 neither send nor look for.
-  private static int maxBytes(WireReader in) throws MalformedException {
-    return in.remaining() == 0 ? MAX_ANSWER_BYTES : Math.clamp(in.count(), 1, MAX_ANSWER_BYTES);
+  private static int maxBytes(WireReader in, int most) throws MalformedException {
+    return in.remaining() == 0 ? MAX_ANSWER_BYTES : Math.clamp(in.count(), 1, most);
   }
 
   Codec<ReplicaMessage> CODEC =
@@ -142,7 +146,7 @@ sealed interface ReplicaMessage {
           int kind = in.u8();
           return switch (kind) {
             case OF_MACHINE -> new OfMachine(in.count(), in.raw(in.remaining()));
-            case 2 -> new Pull(in.count(), in.count(), maxBytes(in));
+            case 2 -> new Pull(in.count(), in.count(), maxBytes(in, MAX_ANSWER_BYTES));
             case 3 -> new Pulled(in.count(), in.count(), Entry.LIST_CODEC.read(in));
             case 4 ->
                 new Offer(
@@ -151,7 +155,7 @@ sealed interface ReplicaMessage {
                     in.count(),
                     Point.CODEC.read(in),
                     in.remaining() == 0 ? 0 : in.count());
-            case 5 -> new PullPiece(in.count(), in.count(), maxBytes(in));
+            case 5 -> new PullPiece(in.count(), in.count(), maxBytes(in, MAX_PIECE_BYTES));
             case 6 -> new Piece(in.count(), in.count(), in.bool(), in.bytes());
             case 7 -> new ImageGone(in.count());
             case 8 -> new Sleep(in.count(), in.count(), in.count());
