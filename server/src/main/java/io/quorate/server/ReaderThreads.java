@@ -30,6 +30,7 @@ final class ReaderThreads {
     this.readers =
         new Readers(
             workers("short-reads", Math.clamp(cores / 2, 1, MAX_LOOKUPS)),
+            worker("page-reads"),
             workers("long-reads", Math.clamp(cores / 4, 1, MAX_SCANS)),
             worker("preparer"),
             worker("reader"));

@@ -137,9 +137,10 @@ public final class KvStore implements StateMachine<Outcome> {
       return Math.max(1, loopKeys / 8);
     }
 
-    /// The work of a short read, in steps of a cursor. By default, it takes some milliseconds.
+    /// The work of a short read, in steps of a cursor. By default, it takes less than a
+    /// millisecond.
     long shortReadSteps() {
-      return 64 + 4L * loopKeys;
+      return 64L + loopKeys;
     }
 
     /// These limits for one of many groups.

@@ -1,5 +1,7 @@
 package io.quorate.store;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.base.Bytes;
 import io.quorate.replica.Worker;
 import io.quorate.store.apply.Layers;
@@ -13,19 +15,24 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs reads outside the loop. Each sees a snapshot of the engine that includes everything applied
 /// before the read was submitted.
 ///
 /// The cost of a read is not known in advance. So it is first tried as a short read, with a limit
-/// on its work. If it reaches the limit, it starts again on a worker for long reads. A read whose
-/// caller has gone stops, whether it waits or runs.
+/// on its work. If it reaches the limit, it starts again in the next lane, which has other workers
+/// and a higher limit. A list whose size the spans know leaves a lane before it has read a key. A
+/// read whose caller has gone stops, whether it waits or runs.
 final class SnapshotReads {
   /// How many short reads share one snapshot. Under load this saves a thread hand-off per read.
   private static final int MAX_BATCH = 64;
 
   /// Once the answers reach this size, the remaining reads wait for the next snapshot.
   private static final long MAX_BATCH_BYTES = 1 << 20;
+
+  /// A page may take this many times the work of a short read.
+  private static final int PAGE_FACTOR = 4;
 
   /// @param giveUp answers an abandoned read
   private record Read<T>(
@@ -43,7 +50,7 @@ final class SnapshotReads {
   private final Layers layers;
   private final Runnable afterReads;
   private final Lane lookups;
-  private final Lane scans;
+
   private final Lane background;
 
   /// @param shortSteps the work of a short read, see [LimitedView]
@@ -52,9 +59,10 @@ final class SnapshotReads {
     this.layers = layers;
     this.afterReads = afterReads;
     var readers = layers.readers();
-    this.lookups = new Lane(readers.lookups(), MAX_BATCH, shortSteps);
-    this.scans = new Lane(readers.scans(), 1, Long.MAX_VALUE);
-    this.background = new Lane(List.of(readers.background()), 1, Long.MAX_VALUE);
+    var scans = new Lane(readers.scans(), 1, Long.MAX_VALUE, null);
+    var pages = new Lane(List.of(readers.pages()), MAX_BATCH, PAGE_FACTOR * shortSteps, scans);
+    this.lookups = new Lane(readers.lookups(), MAX_BATCH, shortSteps, pages);
+    this.background = new Lane(List.of(readers.background()), 1, Long.MAX_VALUE, null);
   }
 
   /// Runs a read, and passes the result back on the loop.
@@ -87,10 +95,13 @@ final class SnapshotReads {
     private final ArrayDeque<Worker> idle;
     private final int batchSize;
     private final long steps;
+    private final @Nullable Lane next;
     private final ArrayDeque<Read<?>> waiting = new ArrayDeque<>();
 
     /// @param steps the work that a read may do
-    Lane(List<Worker> workers, int batchSize, long steps) {
+    /// @param next takes the reads that need more; null if there is no limit
+    Lane(List<Worker> workers, int batchSize, long steps, @Nullable Lane next) {
+      this.next = next;
       this.idle = new ArrayDeque<>(workers);
       this.batchSize = batchSize;
       this.steps = steps;
@@ -139,7 +150,9 @@ final class SnapshotReads {
       try {
         return read.isAbandoned.getAsBoolean() ? new Answer(0, read.giveUp) : read.answer(state);
       } catch (LimitedView.ExceededException e) {
-        return new Answer(0, read.isAbandoned.getAsBoolean() ? read.giveUp : () -> scans.add(read));
+        return new Answer(
+            0,
+            read.isAbandoned.getAsBoolean() ? read.giveUp : () -> requireNonNull(next).add(read));
       }
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Short requests are answered while the worker for long reads does nothing.
+/// Short requests are answered while the workers for pages and long reads do nothing.
 class ShortReadsTest {
   private static final int KEYS = 5_000;
 
@@ -28,22 +28,27 @@ class ShortReadsTest {
   ShortReadsTest() {
     store.fill("k", KEYS);
     store.flush();
-    var readers = new Readers(List.of(store.reader), List.of(scans), store.reader, store.reader);
+    var readers =
+        new Readers(List.of(store.reader), scans, List.of(scans), store.reader, store.reader);
     store.store =
         KvStore.open(
             new KvStore.Ports(store.engines, store.storage, readers, null, PointerCache.small()),
             LIMITS,
             "1");
+    store.settle();
     store.store.range(StoreHarness.parsed(StoreHarness.rangeOf("k", "l")), longAnswers::add);
+    store.store.range(
+        StoreHarness.parsed(StoreHarness.rangeOf("k", "l").setLimit(200)), longAnswers::add);
     store.settle();
   }
 
   @AfterEach
   void longReadWasWaiting() throws Exception {
     assertThat(longAnswers).isEmpty();
-    scans.work();
-    scans.handOver();
-    assertThat(StoreHarness.Answer.of(longAnswers.getFirst()).range().getKvsCount())
+    while (scans.work()) {
+      scans.handOver();
+    }
+    assertThat(StoreHarness.Answer.of(longAnswers.getLast()).range().getKvsCount())
         .isGreaterThan(KEYS / 2);
   }
 

@@ -514,13 +514,14 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
   Readers readers() {
     return new Readers(
         List.of(storeReaders.get(0), storeReaders.get(1)),
+        storeReaders.get(4),
         List.of(storeReaders.get(2)),
         storeReaders.get(3),
         reader);
   }
 
   private List<SimulatedWorker> newStoreReaders() {
-    return List.of(newWorker(), newWorker(), newWorker(), newWorker());
+    return List.of(newWorker(), newWorker(), newWorker(), newWorker(), newWorker());
   }
 
   // Callbacks of the disk

@@ -47,9 +47,9 @@ public final class LimitedView implements EngineView {
     return stepsLeft;
   }
 
-  /// Ends a read at once if it is going to need more values than its limit allows.
-  public void expectValues(long count) {
-    if (count > stepsLeft / VALUE_STEPS) {
+  /// Ends a read at once if it is going to need more keys than its limit allows.
+  public void expectKeys(long count, boolean withValues) {
+    if (count > stepsLeft / (withValues ? 1 + VALUE_STEPS : 1)) {
       throw new ExceededException();
     }
   }

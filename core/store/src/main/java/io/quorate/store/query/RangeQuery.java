@@ -76,11 +76,8 @@ public final class RangeQuery {
     } else if (keys instanceof SpannedKeys spanned && !range.isSingle() && canSearch()) {
       count = keys.count(range, revision);
       return search(spanned, revision);
-    } else if (keys instanceof SpannedKeys spanned
-        && !range.isSingle()
-        && !request.keysOnly()
-        && !request.isFiltered()) {
-      spanned.expectValues(range, revision, limit);
+    } else if (keys instanceof SpannedKeys spanned && !range.isSingle() && !request.isFiltered()) {
+      spanned.expectKeys(range, revision, limit, !request.keysOnly());
     }
     try (var walk = keys.walk(range, revision)) {
       while (walk.next()) {

@@ -125,12 +125,13 @@ public final class SpannedKeys extends EngineKeys {
     return Keys.count(scan(common, revision));
   }
 
-  /// The values of a range are about to be read. A short read ends here if they are too many.
+  /// The keys of a range are about to be read. A short read ends here if they are too many.
   ///
   /// @param limit how many of them at most
-  public void expectValues(KeyRange range, long revision, long limit) {
+  public void expectKeys(KeyRange range, long revision, long limit, boolean withValues) {
     if (snapshot instanceof LimitedView limited) {
-      limited.expectValues(Math.min(limit, atLeast(tree, range, Math.min(revision, newest))));
+      limited.expectKeys(
+          Math.min(limit, atLeast(tree, range, Math.min(revision, newest))), withValues);
     }
   }
 

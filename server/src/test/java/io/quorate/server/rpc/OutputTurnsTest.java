@@ -1,0 +1,99 @@
+package io.quorate.server.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.RangeResponse;
+import io.quorate.api.mvcc.KeyValue;
+import io.quorate.base.Bytes;
+import io.quorate.server.config.ServerConfig;
+import io.quorate.server.net.FreePorts;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcMethods;
+import io.quorate.services.rpc.Unread;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class OutputTurnsTest {
+  /// The client's window and the socket have room for the whole list. The short answer is ready two
+  /// iterations of the loop later.
+  @Test
+  void shortAnswerOvertakesAListOnItsConnection() throws Exception {
+    var loops = TestLoops.withClientLoops(0);
+    var node = (SingleThreadEventLoop) loops.node().next();
+    var value = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[500 << 10]));
+    var list = Bytes.of(RangeResponse.newBuilder().addKvs(value).build().toByteArray());
+    var waiting = new ArrayList<Rpc.Reply>();
+    Rpc range =
+        (metadata, request, reply) -> {
+          waiting.add(reply);
+          if (waiting.size() == 2) {
+            waiting.getFirst().complete(list);
+            node.executeAfterEventLoopIteration(
+                () -> node.execute(() -> reply.complete(Bytes.EMPTY)));
+          }
+        };
+    var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+    var never = new ServerConfig.Keepalive(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(20));
+    var services =
+        new RpcServices(
+            new RpcMethods(Map.of("etcdserverpb.KV/Range", range), Map.of()),
+            new RpcCounters(),
+            Runnable::run,
+            loops.clients(),
+            new Unread(8 << 20, Runnable::run),
+            false);
+    var port =
+        new ClientPort(
+            List.of(at),
+            new ClientPort.Limits(1 << 20, 100, never),
+            new ClientPort.Parts(
+                loops.clients().group(), NioServerSocketChannel::new, services, List::of));
+    port.start();
+    var channel =
+        NettyChannelBuilder.forAddress(at)
+            .flowControlWindow(8 << 20)
+            .directExecutor()
+            .usePlaintext()
+            .build();
+    var keys = new LinkedBlockingQueue<Integer>();
+    try {
+      for (int i = 0; i < 2; i++) {
+        var call = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+        call.start(
+            new ClientCall.Listener<>() {
+              @Override
+              public void onMessage(RangeResponse response) {
+                keys.add(response.getKvsCount());
+              }
+            },
+            new Metadata());
+        call.request(1);
+        call.sendMessage(RangeRequest.getDefaultInstance());
+        call.halfClose();
+      }
+
+      assertThat(keys.poll(10, TimeUnit.SECONDS)).isZero();
+      assertThat(keys.poll(10, TimeUnit.SECONDS)).isOne();
+    } finally {
+      channel.shutdownNow();
+      port.stop();
+      loops.end();
+    }
+  }
+}
