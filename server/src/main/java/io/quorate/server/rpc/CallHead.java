@@ -8,6 +8,8 @@ import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Code;
 import io.quorate.services.rpc.Responder;
 import io.quorate.services.rpc.Rpc;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What the node needs of a call's headers and connection. It is read on the connection's loop.
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clientVersion null if the client has sent none
 /// @param request counts the bytes of the request while it arrives
 record CallHead(
+    Caller caller,
     StatusOr<Rpc.Metadata> metadata,
     @Nullable String clientVersion,
     UnfinishedRequests.Share request) {
@@ -23,7 +26,19 @@ record CallHead(
       MetadataKeys.named(Headers.CLIENT_VERSION);
 
   static CallHead of(ServerCall<?, ?> call, Metadata headers, UnfinishedRequests unfinished) {
-    return new CallHead(parse(call, headers), headers.get(CLIENT_VERSION), unfinished.ofThisCall());
+    var caller = Caller.of(call.getAttributes());
+    var timeout = GrpcTimeout.malformed(headers);
+    StatusOr<Rpc.Metadata> metadata =
+        timeout == null
+            ? parse(caller, key -> valueOf(key, headers))
+            : StatusOr.fromStatus(
+                Status.INTERNAL.withDescription("quorate: malformed grpc-timeout: " + timeout));
+    return new CallHead(caller, metadata, headers.get(CLIENT_VERSION), unfinished.ofThisCall());
+  }
+
+  /// The head of a call within this stream. It has only its own metadata.
+  CallHead ofInner(Map<String, String> headers, UnfinishedRequests unfinished) {
+    return new CallHead(caller, parse(caller, headers::get), clientVersion, unfinished.newShare());
   }
 
   /// @return null if a header is not valid; then the call has been refused
@@ -36,17 +51,11 @@ record CallHead(
     return null;
   }
 
-  private static StatusOr<Rpc.Metadata> parse(ServerCall<?, ?> call, Metadata headers) {
-    var timeout = GrpcTimeout.malformed(headers);
-    if (timeout != null) {
-      return StatusOr.fromStatus(
-          Status.INTERNAL.withDescription("quorate: malformed grpc-timeout: " + timeout));
-    }
-    var caller = Caller.of(call.getAttributes());
+  private static StatusOr<Rpc.Metadata> parse(
+      Caller caller, Function<String, @Nullable String> headers) {
     try {
       return StatusOr.fromValue(
-          Rpc.Metadata.parse(key -> valueOf(key, headers))
-              .from(caller.address(), caller.commonName()));
+          Rpc.Metadata.parse(headers).from(caller.address(), caller.commonName()));
     } catch (IllegalArgumentException e) {
       return StatusOr.fromStatus(
           Status.INVALID_ARGUMENT.withDescription("quorate: " + e.getMessage()));

@@ -97,7 +97,7 @@ public final class ClientPort {
             .keepAliveTime(interval(limits.keepalive), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(limits.keepalive.timeout().toNanos(), TimeUnit.NANOSECONDS);
     addresses.stream().skip(1).forEach(builder::addListenAddress);
-    parts.services.addTo(builder);
+    parts.services.addTo(builder, limits.maxStreams);
     open = parts.services.open();
     server =
         builder

@@ -1,5 +1,7 @@
 package io.quorate.server.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.DecompressorRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerBuilder;
@@ -8,6 +10,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.quorate.CallRequest;
+import io.quorate.api.quorate.CallsGrpc;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -21,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Exposes the node's calls as gRPC services. Messages stay byte strings: there are no generated
 /// stubs. The JSON gateway calls the same handlers, so both share counters and limits.
@@ -41,6 +47,13 @@ public final class RpcServices {
         }
       };
 
+  /// The methods that a multiplexed stream carries, by the numbers of their fields.
+  private static final Map<Integer, MethodDescriptor<?, ?>> MULTIPLEXED =
+      Map.of(
+          CallRequest.PUT_FIELD_NUMBER, KVGrpc.getPutMethod(),
+          CallRequest.RANGE_FIELD_NUMBER, KVGrpc.getRangeMethod());
+
+  private final RpcMethods rpcs;
   private final Executor node;
   private final ClientLoops loops;
   private final RpcCounters counters;
@@ -48,6 +61,8 @@ public final class RpcServices {
   private final UnfinishedRequests unfinished;
   private final boolean certificatesNameUsers;
   private final OpenCalls open = new OpenCalls();
+  private final Map<String, RpcCounters.Method> counterOf = new HashMap<>();
+  private final LargeResponses largeResponses = new LargeResponses();
   private final List<ServerServiceDefinition> services = new ArrayList<>();
   private final Map<String, ServerMethodDefinition<InputStream, Response>> methods =
       new HashMap<>();
@@ -63,12 +78,13 @@ public final class RpcServices {
       Unread unread,
       boolean certificatesNameUsers) {
     this.certificatesNameUsers = certificatesNameUsers;
+    this.rpcs = rpcs;
     this.node = node;
     this.loops = loops;
     this.counters = counters;
     this.unread = unread;
     this.unfinished = new UnfinishedRequests(unread.limit());
-    EtcdServices.SERVICES.forEach(service -> define(service, rpcs));
+    EtcdServices.SERVICES.forEach(service -> define(service));
   }
 
   /// The node's methods by full name, such as `etcdserverpb.KV/Put`.
@@ -84,8 +100,12 @@ public final class RpcServices {
     return open;
   }
 
-  void addTo(ServerBuilder<?> server) {
+  /// @param maxStreams the limit for the open calls of a connection
+  void addTo(ServerBuilder<?> server, long maxStreams) {
     server.addServices(services);
+    if (maxStreams > MultiplexedCalls.MAX_OPEN) { // one stream must not evade the limit
+      server.addService(multiplexing());
+    }
     server.addStreamTracerFactory(unfinished);
     server.addStreamTracerFactory(new GrpcTimeout());
     server.addTransportFilter(Caller.filter(certificatesNameUsers));
@@ -94,7 +114,7 @@ public final class RpcServices {
   }
 
   /// Adds a service if the node has at least one of its methods.
-  private void define(ServiceDescriptor service, RpcMethods rpcs) {
+  private void define(ServiceDescriptor service) {
     var offered =
         service.getMethods().stream()
             .filter(method -> rpcs.offers(method.getFullMethodName()))
@@ -107,14 +127,46 @@ public final class RpcServices {
             .setSchemaDescriptor(service.getSchemaDescriptor());
     var definitions = new ArrayList<ServerMethodDefinition<InputStream, Response>>();
     for (var method : offered) {
-      var defined = ServerMethodDefinition.create(raw(method), handler(method, rpcs));
+      var defined = ServerMethodDefinition.create(raw(method), handler(method));
       descriptor.addMethod(defined.getMethodDescriptor());
-      definitions.add(defined);
+      boolean isUnary = rpcs.unary().containsKey(method.getFullMethodName());
+      definitions.add(isUnary ? largeResponses.around(defined) : defined);
       methods.put(method.getFullMethodName(), defined);
     }
     var definition = ServerServiceDefinition.builder(descriptor.build());
     definitions.forEach(definition::addMethod);
     services.add(definition.build());
+  }
+
+  private ServerServiceDefinition multiplexing() {
+    var method = raw(CallsGrpc.getMultiplexMethod());
+    var descriptor =
+        ServiceDescriptor.newBuilder(CallsGrpc.SERVICE_NAME)
+            .setSchemaDescriptor(CallsGrpc.getServiceDescriptor().getSchemaDescriptor())
+            .addMethod(method);
+    return ServerServiceDefinition.builder(descriptor.build())
+        .addMethod(method, onNodeLoop(this::startMultiplexed))
+        .build();
+  }
+
+  private MultiplexedCalls startMultiplexed(
+      ServerCall<InputStream, Response> stream, CallHead head) {
+    var calls = new MultiplexedCalls(stream, (request, call) -> startInner(head, request, call));
+    head.request().onRefusal(loops.node(), why -> calls.end(Statuses.of(why)));
+    return calls;
+  }
+
+  private @Nullable UnaryCall startInner(
+      CallHead ofStream, MultiplexRequest request, ServerCall<InputStream, Response> call) {
+    var method = MULTIPLEXED.get(request.field());
+    var rpc = method == null ? null : rpcs.unary().get(method.getFullMethodName());
+    return method == null || rpc == null
+        ? null
+        : startUnary(
+            rpc,
+            requireNonNull(counterOf.get(method.getFullMethodName())),
+            call,
+            ofStream.ofInner(request.metadata(), unfinished));
   }
 
   /// Declares each method as one that streams its requests. Otherwise gRPC keeps a complete request
@@ -128,9 +180,9 @@ public final class RpcServices {
         .build();
   }
 
-  private ServerCallHandler<InputStream, Response> handler(
-      MethodDescriptor<?, ?> method, RpcMethods rpcs) {
+  private ServerCallHandler<InputStream, Response> handler(MethodDescriptor<?, ?> method) {
     var counter = counters.of(method);
+    counterOf.put(method.getFullMethodName(), counter);
     var unary = rpcs.unary().get(method.getFullMethodName());
     if (unary != null) {
       return onNodeLoop((call, head) -> startUnary(unary, counter, call, head));

@@ -115,6 +115,7 @@ public final class GrpcTransport implements Transport {
     private final String address;
     private final Runnable onReady;
     private final Consumer<CallError> onFailure;
+    private final Multiplexer multiplexer = new Multiplexer(this::openStream, loop);
     private @Nullable ManagedChannel channel;
     private Tls.@Nullable Context context;
     private boolean isClosed;
@@ -178,7 +179,11 @@ public final class GrpcTransport implements Transport {
       var state = dialled.getState(false);
       switch (state) {
         case CONNECTING -> awaitChange(dialled, state);
-        case READY -> onReady.run();
+        case READY -> {
+          // A node that shuts down waits for all streams.
+          dialled.notifyWhenStateChanged(state, () -> loop.execute(multiplexer::close));
+          onReady.run();
+        }
         case IDLE -> fail(Status.UNAVAILABLE.withDescription(address + " closed the connection"));
         case TRANSIENT_FAILURE -> reportFailure();
         case SHUTDOWN -> {}
@@ -187,7 +192,7 @@ public final class GrpcTransport implements Transport {
 
     /// A channel tells why it has failed only to a call. This one has no request.
     private void reportFailure() {
-      open(
+      openStream(
               KVGrpc.getRangeMethod(),
               Map.of(),
               new Receiver<RangeResponse>() {
@@ -228,6 +233,11 @@ public final class GrpcTransport implements Transport {
     @Override
     public <Q, A> Sender<Q> open(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
+      return multiplexer.open(method, metadata, receiver);
+    }
+
+    private <Q, A> Sender<Q> openStream(
+        MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
       var headers = new Metadata();
       metadata.forEach((name, value) -> headers.put(key(name), value));
       var call = Objects.requireNonNull(channel).newCall(method, CallOptions.DEFAULT);
@@ -255,6 +265,7 @@ public final class GrpcTransport implements Transport {
     @Override
     public void close() {
       isClosed = true;
+      multiplexer.close();
       if (channel != null) {
         channel.shutdown();
       }

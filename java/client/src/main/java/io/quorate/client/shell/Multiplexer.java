@@ -1,0 +1,287 @@
+package io.quorate.client.shell;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.quorate.api.KVGrpc;
+import io.quorate.api.PutRequest;
+import io.quorate.api.RangeRequest;
+import io.quorate.api.connection.Headers;
+import io.quorate.api.quorate.CallRequest;
+import io.quorate.api.quorate.CallResponse;
+import io.quorate.api.quorate.CallsGrpc;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Transport;
+import io.quorate.client.core.Transport.Receiver;
+import io.quorate.client.core.Transport.Sender;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the frequent small puts and gets of a connection on one stream. A stream for each call
+/// would take most of the CPU time that such a call costs.
+///
+/// The stream opens when calls are frequent, and carries them once the node has confirmed it. So
+/// etcd, earlier versions and proxies that refuse it get plain calls.
+final class Multiplexer {
+  /// The stream opens after this many small calls within a [#PERIOD].
+  private static final int FREQUENT = 8;
+
+  /// The stream ends after such a time without a call.
+  private static final long PERIOD = Loop.SECOND;
+
+  /// A larger message gets a stream of its own, so that the others do not wait behind it.
+  private static final int MAX_BYTES = 32 << 10;
+
+  /// After a failure or a larger response, no stream opens for this time.
+  private static final long PAUSE = 10 * Loop.SECOND;
+
+  /// The node's limit for the calls of a stream.
+  private static final int MAX_OPEN = 1_024;
+
+  /// Opens plain calls.
+  interface Streams {
+    <Q, A> Sender<Q> open(
+        MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver);
+  }
+
+  private final Streams streams;
+  private final Loop loop;
+  private @Nullable Shared shared;
+  private long periodEnd = Long.MIN_VALUE;
+  private int callsInPeriod;
+  private long pauseEnd = Long.MIN_VALUE;
+
+  /// The plain writes without an answer. A multiplexed call could overtake them.
+  private int plainWrites;
+
+  Multiplexer(Streams streams, Loop loop) {
+    this.streams = streams;
+    this.loop = loop;
+  }
+
+  /// See [Transport.Connection#open].
+  <Q, A> Sender<Q> open(
+      MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
+    return KVGrpc.SERVICE_NAME.equals(method.getServiceName())
+            && method.getType() == MethodDescriptor.MethodType.UNARY
+        ? new KeyValueCall<>(method, metadata, receiver)
+        : streams.open(method, metadata, receiver);
+  }
+
+  /// Ends the stream once its calls are answered, and opens no other.
+  void close() {
+    pauseEnd = Long.MAX_VALUE;
+    if (shared != null) {
+      shared.retire();
+    }
+  }
+
+  /// The stream for the next small call; null if that needs its own.
+  private @Nullable Shared sharedStream() {
+    if (shared == null) {
+      long now = loop.nanos();
+      if (now >= periodEnd) {
+        periodEnd = now + PERIOD;
+        callsInPeriod = 0;
+      }
+      if (++callsInPeriod >= FREQUENT && now >= pauseEnd) {
+        shared = new Shared();
+      }
+      return null;
+    }
+    shared.isUsed = true;
+    return shared.isConfirmed && plainWrites == 0 && shared.calls.size() < MAX_OPEN ? shared : null;
+  }
+
+  private void pause(long nanos) {
+    pauseEnd = Math.max(pauseEnd, loop.nanos() + nanos);
+  }
+
+  /// Null unless the request is a small put, or a get of one key.
+  private static CallRequest.@Nullable Builder wrapped(Object request) {
+    if (request instanceof PutRequest put && put.getSerializedSize() <= MAX_BYTES) {
+      return CallRequest.newBuilder().setPut(put);
+    } else if (request instanceof RangeRequest get
+        && get.getRangeEnd().isEmpty()
+        && get.getSerializedSize() <= MAX_BYTES) {
+      return CallRequest.newBuilder().setRange(get);
+    }
+    return null;
+  }
+
+  /// A unary call that chooses its stream by its request.
+  private final class KeyValueCall<Q, A> implements Sender<Q>, Receiver<A> {
+    private final MethodDescriptor<Q, A> method;
+    private final Map<String, String> metadata;
+    private final Receiver<A> receiver;
+    private @Nullable Sender<Q> plain;
+    private Runnable cancellation = () -> {};
+    private boolean isPlainWrite;
+
+    KeyValueCall(
+        MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
+      this.method = method;
+      this.metadata = metadata;
+      this.receiver = receiver;
+    }
+
+    @Override
+    public void send(Q request) {
+      var wrapped = wrapped(request);
+      int metadataBytes = 0;
+      for (var value : metadata.values()) {
+        metadataBytes += value.length();
+      }
+      var stream = wrapped == null || metadataBytes > MAX_BYTES / 4 ? null : sharedStream();
+      if (wrapped != null && stream != null) {
+        metadata.forEach((name, value) -> wrapped.addMetadata(name).addMetadata(value));
+        cancellation = stream.send(wrapped, this);
+        return;
+      }
+      isPlainWrite = !(request instanceof RangeRequest);
+      plainWrites += isPlainWrite ? 1 : 0;
+      plain = streams.open(method, metadata, this);
+      cancellation = plain::cancel;
+      plain.requestNext();
+      plain.send(request);
+    }
+
+    @Override
+    public void halfClose() {
+      if (plain != null) {
+        plain.halfClose();
+      }
+    }
+
+    /// The only response is always allowed.
+    @Override
+    public void requestNext() {}
+
+    @Override
+    public void cancel() {
+      cancellation.run();
+    }
+
+    @Override
+    public void onResponse(A response) {
+      receiver.onResponse(response);
+    }
+
+    @Override
+    public void onClose(Status status, Function<String, @Nullable String> trailers) {
+      plainWrites -= isPlainWrite ? 1 : 0;
+      receiver.onClose(status, trailers);
+    }
+
+    @SuppressWarnings("unchecked") // the node answers each kind of request with its own response
+    void onAnswer(CallResponse answer) {
+      var trailers = new HashMap<String, String>();
+      for (int i = 0; i + 1 < answer.getMetadataCount(); i += 2) {
+        trailers.put(answer.getMetadata(i), answer.getMetadata(i + 1));
+      }
+      if (answer.getCode() == 0) {
+        onResponse((A) (answer.hasPut() ? answer.getPut() : answer.getRange()));
+        onClose(Status.OK, trailers::get);
+      } else {
+        var status = Status.fromCodeValue(answer.getCode()).withDescription(answer.getMessage());
+        onClose(Failures.withReason(status, trailers.get(Headers.REASON)), trailers::get);
+      }
+    }
+  }
+
+  /// One multiplexed stream.
+  private final class Shared implements Receiver<CallResponse> {
+    private final Sender<CallRequest> sender;
+    private final Map<Long, KeyValueCall<?, ?>> calls = new LinkedHashMap<>();
+    private Loop.Timer timer;
+    private long lastId;
+    private boolean isConfirmed;
+    private boolean isUsed = true;
+    private boolean isRetired;
+    private boolean hasEnded;
+
+    Shared() {
+      sender = streams.open(CallsGrpc.getMultiplexMethod(), Map.of(), this);
+      sender.requestNext();
+      timer = loop.after(PERIOD, this::retireIfIdle);
+    }
+
+    private void retireIfIdle() {
+      if (isUsed) {
+        isUsed = false;
+        timer = loop.after(PERIOD, this::retireIfIdle);
+      } else {
+        retire();
+      }
+    }
+
+    /// @return cancels the call
+    Runnable send(CallRequest.Builder request, KeyValueCall<?, ?> call) {
+      long id = ++lastId;
+      calls.put(id, call);
+      sender.send(request.setId(id).build());
+      return () -> {
+        if (calls.remove(id) != null) {
+          sender.send(CallRequest.newBuilder().setId(id).build());
+          endIfDone();
+        }
+      };
+    }
+
+    /// The stream gets no further call.
+    void retire() {
+      if (!isRetired) {
+        isRetired = true;
+        shared = null;
+        timer.cancel();
+        endIfDone();
+      }
+    }
+
+    /// A cancellation also ends the stream of a node that is silent.
+    private void endIfDone() {
+      if (isRetired && calls.isEmpty() && !hasEnded) {
+        hasEnded = true;
+        sender.cancel();
+      }
+    }
+
+    @Override
+    public void onResponse(CallResponse answer) {
+      isConfirmed = true;
+      sender.requestNext();
+      var call = calls.remove(answer.getId());
+      if (answer.getSerializedSize() > MAX_BYTES) {
+        pause(PAUSE);
+        retire();
+      }
+      endIfDone();
+      if (call != null) {
+        call.onAnswer(answer);
+      }
+    }
+
+    /// What the status says about the stream does not hold for its calls. They may have taken
+    /// effect.
+    @Override
+    public void onClose(Status status, Function<String, @Nullable String> trailers) {
+      if (hasEnded) {
+        return;
+      }
+      hasEnded = true;
+      pause(isConfirmed ? PAUSE : 10 * PAUSE);
+      retire();
+      var lost = new ArrayList<>(calls.values());
+      calls.clear();
+      var why =
+          status.getCode() == Status.Code.UNAVAILABLE && trailers.apply(Headers.ERROR) == null
+              ? status
+              : Status.UNAVAILABLE.withDescription(
+                  "the stream of the call has ended with " + status.getCode());
+      lost.forEach(call -> call.onClose(why, name -> null));
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.server.rpc;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import java.io.InputStream;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Copies large responses of unary calls to the network buffers outside the loops, where other
+/// calls would wait for that. The thread exists only while it is in use.
+final class LargeResponses {
+  /// Copying less takes about as long as waking the thread.
+  private static final int LARGE_BYTES = 512 << 10;
+
+  private final Executor thread =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          2,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> Thread.ofPlatform().name("quorate-responses").daemon().unstarted(task));
+
+  ServerMethodDefinition<InputStream, Response> around(
+      ServerMethodDefinition<InputStream, Response> method) {
+    var handler = method.getServerCallHandler();
+    return method.withServerCallHandler(
+        (call, headers) -> handler.startCall(new Deferring(call), headers));
+  }
+
+  private final class Deferring extends SimpleForwardingServerCall<InputStream, Response> {
+    private @Nullable Response large;
+
+    Deferring(ServerCall<InputStream, Response> call) {
+      super(call);
+    }
+
+    @Override
+    public void sendMessage(Response response) {
+      if (response.length() < LARGE_BYTES) {
+        super.sendMessage(response);
+      } else {
+        large = response;
+      }
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      var response = large;
+      large = null;
+      if (response == null) {
+        super.close(status, trailers);
+      } else {
+        thread.execute(() -> {
+          if (!delegate().isCancelled()) {
+            delegate().sendMessage(response);
+            delegate().close(status, trailers);
+          }
+        });
+      }
+    }
+  }
+}

@@ -1,0 +1,243 @@
+package io.quorate.server.rpc;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.errors.Failure;
+import io.quorate.api.quorate.CallResponse;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.proto.ProtoWriter;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Serves one stream of `quorate.v1.Calls/Multiplex`, on the node loop. Each of its calls reaches
+/// the same handler as one with a stream of its own.
+final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
+  static final int MAX_OPEN = 1_024;
+  private static final int MAX_REQUEST_BYTES = 64 << 10;
+
+  /// No further request is read while the client has not read this much.
+  private static final int WINDOW_BYTES = 64 << 10;
+
+  /// Starts the unary call of a request.
+  interface Starter {
+    /// @return null if this node has no such call
+    @Nullable UnaryCall start(MultiplexRequest request, ServerCall<InputStream, Response> call);
+  }
+
+  private final ServerCall<InputStream, Response> stream;
+  private final Starter starter;
+
+  /// The calls without an answer, by id.
+  private final Map<Long, UnaryCall> open = new HashMap<>();
+
+  /// The calls whose answers may still wait for the client.
+  private final List<UnaryCall> unread = new ArrayList<>();
+
+  private long lastId;
+  private boolean isPaused;
+  private boolean hasLastRequest;
+  private boolean isClosed;
+
+  MultiplexedCalls(ServerCall<InputStream, Response> stream, Starter starter) {
+    this.stream = stream;
+    this.starter = starter;
+    stream.setOnReadyThreshold(WINDOW_BYTES);
+    stream.sendHeaders(new Metadata());
+    stream.sendMessage(Response.of(Bytes.EMPTY));
+    stream.request(1);
+  }
+
+  @Override
+  public void onMessage(InputStream message) {
+    if (isClosed) {
+      return;
+    }
+    try {
+      var bytes = BytesMarshaller.INSTANCE.parse(message);
+      if (bytes.length() > MAX_REQUEST_BYTES) {
+        throw new MalformedException(
+            "a request has more than %s bytes".formatted(MAX_REQUEST_BYTES));
+      }
+      take(MultiplexRequest.read(bytes));
+    } catch (MalformedException e) {
+      end(Statuses.of(Status.Code.INVALID_ARGUMENT.value(), "quorate: " + e.getMessage()));
+    } catch (StatusRuntimeException e) {
+      end(e.getStatus());
+    }
+    isPaused = true;
+    onReady();
+  }
+
+  private void take(MultiplexRequest request) throws MalformedException {
+    if (request.field() == 0) {
+      var cancelled = open.remove(request.id());
+      if (cancelled != null) {
+        cancelled.onCancel();
+      }
+      return;
+    } else if (request.id() <= lastId) {
+      throw new MalformedException("the ids of calls must rise, from 1 on");
+    } else if (open.size() >= MAX_OPEN) {
+      throw new MalformedException("at most %s calls may be open".formatted(MAX_OPEN));
+    }
+    lastId = request.id();
+    var answer = new Answer(request.id(), request.field());
+    var call = starter.start(request, answer);
+    if (call == null) {
+      answer.close(
+          Status.UNIMPLEMENTED.withDescription(Failure.UNKNOWN_METHOD.text()), new Metadata());
+    } else {
+      open.put(request.id(), call);
+      call.onMessage(BytesMarshaller.INSTANCE.stream(request.call()));
+      call.onHalfClose();
+    }
+  }
+
+  @Override
+  public void onReady() {
+    if (isClosed || !stream.isReady()) {
+      return;
+    }
+    releaseUnread();
+    if (isPaused) {
+      isPaused = false;
+      stream.request(1);
+    }
+  }
+
+  private void releaseUnread() {
+    unread.forEach(UnaryCall::onComplete);
+    unread.clear();
+  }
+
+  @Override
+  public void onHalfClose() {
+    hasLastRequest = true;
+    endIfAnswered();
+  }
+
+  private void endIfAnswered() {
+    if (hasLastRequest && open.isEmpty()) {
+      end(Status.OK);
+    }
+  }
+
+  /// Ends the stream, and cancels its open calls.
+  void end(Status status) {
+    if (!isClosed) {
+      cancelOpen();
+      stream.close(status, new Metadata());
+    }
+  }
+
+  private void cancelOpen() {
+    isClosed = true;
+    var cancelled = List.copyOf(open.values());
+    open.clear();
+    cancelled.forEach(UnaryCall::onCancel);
+  }
+
+  @Override
+  public void onCancel() {
+    cancelOpen();
+    releaseUnread();
+  }
+
+  @Override
+  public void onComplete() {
+    releaseUnread();
+  }
+
+  /// Takes the place of a gRPC call, and sends its end as one response.
+  private final class Answer extends ServerCall<InputStream, Response> {
+    private final long id;
+
+    /// A response has the number of its request's field.
+    private final int field;
+
+    private @Nullable Response response;
+
+    Answer(long id, int field) {
+      this.id = id;
+      this.field = field;
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(Response message) {
+      response = message;
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (isClosed) {
+        return;
+      }
+      stream.sendMessage(encoded(status, trailers));
+      var call = open.remove(id);
+      if (call != null && stream.isReady()) {
+        call.onComplete();
+      } else if (call != null) {
+        unread.add(call);
+      }
+      endIfAnswered();
+    }
+
+    private Response encoded(Status status, Metadata trailers) {
+      var texts = new ArrayList<Bytes>();
+      for (var name : trailers.keys()) {
+        texts.add(Bytes.utf8(name));
+        texts.add(Bytes.utf8(requireNonNull(trailers.get(MetadataKeys.named(name)))));
+      }
+      var message = Bytes.utf8(requireNonNullElse(status.getDescription(), ""));
+      int code = status.getCode().value();
+      long size =
+          ProtoWriter.sizeOfNumber(id)
+              + ProtoWriter.sizeOfNumber(code)
+              + ProtoWriter.sizeOfBytes(message);
+      for (var text : texts) {
+        size += ProtoWriter.sizeOfMessage(text.length());
+      }
+      if (response != null) {
+        size += ProtoWriter.sizeOfMessage(response.length()) - response.body().length();
+      }
+      var out = new ProtoWriter((int) size);
+      out.number(CallResponse.ID_FIELD_NUMBER, id);
+      texts.forEach(text -> out.message(CallResponse.METADATA_FIELD_NUMBER, text));
+      out.number(CallResponse.CODE_FIELD_NUMBER, code);
+      out.bytes(CallResponse.MESSAGE_FIELD_NUMBER, message);
+      if (response == null) {
+        return Response.of(out.done());
+      }
+      out.begin(field, response.length());
+      out.raw(response.head());
+      return new Response(out.done(), response.body());
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return isClosed;
+    }
+
+    @Override
+    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
+      return stream.getMethodDescriptor();
+    }
+  }
+}
