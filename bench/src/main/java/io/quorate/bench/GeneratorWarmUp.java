@@ -1,8 +1,10 @@
 package io.quorate.bench;
 
 import io.quorate.bench.report.CompileTime;
+import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.Application;
 import io.quorate.bench.scenes.Clients;
+import io.quorate.bench.scenes.WarmUp;
 import io.quorate.bench.scenes.Workload;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
@@ -55,15 +57,15 @@ final class GeneratorWarmUp {
         node.awaitLeader();
         var addresses = thrice(node.addresses());
         if (hasObjects) {
-          exercise(new Application(addresses, Application.MIN_KEYS, Duration.ZERO));
+          exercise(system, new Application(addresses, Application.MIN_KEYS, Duration.ZERO));
         }
         if (hasClients) {
-          exercise(Clients.connect(system, addresses, Duration.ZERO));
+          exercise(system, Clients.connect(system, addresses, Duration.ZERO));
         }
       }
     } else if (hasClients) {
       try (var node = new ZooKeeper(Options.DATA, 1)) {
-        exercise(Clients.connect(system, thrice(node.addresses()), Duration.ZERO));
+        exercise(system, Clients.connect(system, thrice(node.addresses()), Duration.ZERO));
       }
     }
   }
@@ -73,10 +75,11 @@ final class GeneratorWarmUp {
   }
 
   /// Takes an equal share of the time that is left.
-  private void exercise(Workload workload) throws Exception {
+  private void exercise(Product system, Workload workload) throws Exception {
     try (workload) {
       workload.fill();
-      workload.warmUp(load.minus(elapsed()).dividedBy(partsLeft--));
+      WarmUp.lasting(load.minus(elapsed()).dividedBy(partsLeft--))
+          .run(workload, system, new Table());
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.bench.report.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -53,11 +54,19 @@ public final class Main implements Callable<Integer> {
     var compileTime = new CompileTime();
     int elections = 0;
     GeneratorWarmUp.run(options);
+    for (var scene : List.of(Scene.OBJECTS, Scene.CLIENTS)) {
+      try {
+        if (options.scenes.contains(scene)) {
+          new TwoColumns(options, scene, table, compileTime).run();
+        }
+      } finally {
+        Sample.write(table.samples(), options.dataFile);
+      }
+    }
     for (int round = 1; round <= options.lastRound(); round++) {
-      // The order alternates, because the speed of a machine drifts.
-      for (var system : round % 2 == 1 ? systems : systems.reversed()) {
+      for (var system : inOrderOf(round, systems)) {
         System.err.printf("round %s of %s: %s%n", round, options.lastRound(), system.label);
-        var turn = new Turn(options, round, system, table, compileTime);
+        var turn = new Turn(options, round, system, table);
         try {
           turn.run();
         } finally {
@@ -74,6 +83,11 @@ public final class Main implements Callable<Integer> {
     }
     Files.createDirectories(options.markdown.toAbsolutePath().getParent());
     Files.writeString(options.markdown, report.markdown() + summary);
+  }
+
+  /// The order alternates, because the speed of a machine drifts.
+  static <T> List<T> inOrderOf(int round, List<T> systems) {
+    return round % 2 == 1 ? systems : systems.reversed();
   }
 
   private void draw(Path file) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.quorate.bench.report.Column;
 import io.quorate.bench.scenes.Application;
 import io.quorate.bench.scenes.SmallRequests;
+import io.quorate.bench.scenes.WarmUp;
 import io.quorate.bench.systems.Contender.Product;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,8 +58,16 @@ final class Options {
   @Option(
       names = "--warm-up",
       paramLabel = "N",
-      description = "Seconds of load before the column warm (default: 60, with --quick 30).")
+      description =
+          "Seconds of load before the warm rows (default: until the rates are level in the scenes"
+              + " objects and clients; otherwise 60, with --quick 30).")
   @Nullable Integer warmUpSeconds;
+
+  @Option(
+      names = "--curve",
+      description =
+          "Warm Quorate and ZooKeeper for ten minutes in the scene clients, for its plot.")
+  boolean curve;
 
   @Option(
       names = "--rows",
@@ -84,8 +93,8 @@ final class Options {
       names = "--keys",
       paramLabel = "N",
       description =
-          "Number of keys in the scenes objects (default: 50000) and bulk (default:"
-              + " 10000000). The delete of bulk has a tenth of them.")
+          "Number of keys in the scenes objects (default: 50000) and bulk (default: 10000000). The"
+              + " deletes of bulk have a tenth of them, and the small keys of members half.")
   @Nullable Integer keys;
 
   @Option(
@@ -202,6 +211,16 @@ final class Options {
 
   Duration warmUp() {
     return Duration.ofSeconds(requireNonNullElse(warmUpSeconds, quick ? 30 : 60));
+  }
+
+  /// etcd compiles nothing while it runs, so it needs no long curve.
+  WarmUp warmUpOf(Scene scene, Product system) {
+    if (curve && scene == Scene.CLIENTS && system != Product.ETCD) {
+      return WarmUp.lasting(WarmUp.LONGEST);
+    }
+    return warmUpSeconds == null
+        ? new WarmUp(Duration.ZERO, WarmUp.LONGEST)
+        : WarmUp.lasting(warmUp());
   }
 
   SmallRequests.Sizes sizes() {

@@ -5,12 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.bench.load.H2load;
 import io.quorate.bench.report.Column;
-import io.quorate.bench.report.CompileTime;
-import io.quorate.bench.report.Rows;
 import io.quorate.bench.report.Table;
-import io.quorate.bench.scenes.Application;
 import io.quorate.bench.scenes.Bulk;
-import io.quorate.bench.scenes.Clients;
 import io.quorate.bench.scenes.GroupLoad;
 import io.quorate.bench.scenes.Locks;
 import io.quorate.bench.scenes.LoopCost;
@@ -21,7 +17,6 @@ import io.quorate.bench.scenes.PlacedLoad;
 import io.quorate.bench.scenes.SessionCost;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.TransactionLoad;
-import io.quorate.bench.scenes.Workload;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Locker;
@@ -41,26 +36,20 @@ final class Turn {
   private final Product system;
   private final H2load load;
   private final Table table;
-  private final CompileTime compileTime;
+
   private int elections;
 
-  Turn(Options options, int round, Product system, Table table, CompileTime compileTime)
-      throws IOException {
+  Turn(Options options, int round, Product system, Table table) throws IOException {
     this.options = options;
     this.scenes = options.scenesOf(round);
     this.system = system;
     this.load = new H2load(DATA);
     this.table = table.inRound(round);
-    this.compileTime = compileTime;
   }
 
   void run() throws Exception {
     if (system != Product.ZOOKEEPER) {
       play();
-    } else if (scenes.contains(Scene.CLIENTS)) {
-      try (var servers = new ZooKeeper(DATA)) {
-        clients(servers.addresses(), servers.pids());
-      }
     }
     if (scenes.contains(Scene.LOCKS)) {
       locks();
@@ -73,15 +62,7 @@ final class Turn {
   }
 
   private void play() throws Exception {
-    if (scenes.contains(Scene.OBJECTS)) {
-      objects();
-    }
-    if (scenes.contains(Scene.CLIENTS)) {
-      try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
-        contender.awaitLeader();
-        clients(contender.addresses(), contender.pids());
-      }
-    }
+
     if (scenes.contains(Scene.LOOPS) && system == Product.QUORATE) {
       loops();
     }
@@ -157,43 +138,8 @@ final class Turn {
     }
   }
 
-  private void objects() throws Exception {
-    try (var contender = new Contender(system, options.withoutQuota(system), DATA)) {
-      contender.awaitLeader();
-      try (var application =
-          new Application(contender.addresses(), options.objectKeys(), rowTime())) {
-        columns(application, contender.pids());
-      }
-    }
-  }
-
-  private void clients(List<String> addresses, long[] pids) throws Exception {
-    try (var clients = Clients.connect(system, addresses, rowTime().dividedBy(2))) {
-      columns(clients, pids);
-    }
-  }
-
   private Duration rowTime() {
     return Duration.ofSeconds(options.sizes().seconds());
-  }
-
-  private void columns(Workload workload, long[] pids) throws Exception {
-    if (options.hasColumn(Column.FIRST)) {
-      System.err.println(" " + Column.FIRST.label);
-      workload.measureNew(rows(Column.FIRST, pids));
-    } else {
-      workload.fill();
-    }
-    if (options.hasColumn(Column.WARM)) {
-      System.err.printf(
-          " %s, after %s s of load%n", Column.WARM.label, options.warmUp().toSeconds());
-      workload.warmUp(options.warmUp());
-      workload.measureWarm(rows(Column.WARM, pids));
-    }
-  }
-
-  private Rows rows(Column column, long[] pids) {
-    return new Rows(table.in(column), system, pids, options.rows, compileTime);
   }
 
   private void loops() throws Exception {
@@ -213,6 +159,11 @@ final class Turn {
     if (options.selectsAny(Bulk.deleteRows(keys / 10))) {
       try (var contender = new Contender(system, program, DATA)) {
         new Bulk(contender, table, keys / 10).delete();
+      }
+    }
+    if (options.selectsAny(Bulk.leaseRows(keys / 10))) {
+      try (var contender = new Contender(system, program, DATA)) {
+        new Bulk(contender, table, keys / 10).endLease();
       }
     }
     if (options.selectsAny(Bulk.restartRows(keys))) {
@@ -257,6 +208,13 @@ final class Turn {
     if (options.selectsAny(List.of(MemberChanges.replacementName(megabytes)))) {
       try (var contender = new Contender(system, program, DATA)) {
         new MemberChanges(contender, table, warmUp, rowSeconds).replacement(megabytes);
+      }
+    }
+    int keys = options.bulkKeys() / 2;
+    if (options.selectsAny(List.of(MemberChanges.smallReplacementName(keys)))) {
+      program.add(Bulk.TXN_FLAG);
+      try (var contender = new Contender(system, program, DATA)) {
+        new MemberChanges(contender, table, 1, rowSeconds).replacementWithSmallKeys(keys);
       }
     }
   }

@@ -35,6 +35,7 @@ public final class Dataset {
   private final AtomicLongArray revisions;
 
   private long writes;
+  private long lease;
 
   public Dataset(int keys, int valueBytes) {
     this(PREFIX, keys, valueBytes);
@@ -47,6 +48,12 @@ public final class Dataset {
     this.valueBytes = valueBytes;
     this.values = new JsonText(valueBytes);
     this.revisions = new AtomicLongArray(keys);
+  }
+
+  /// Later puts attach their keys to this lease.
+  public Dataset withLease(long id) {
+    lease = id;
+    return this;
   }
 
   public static ByteString key(int number) {
@@ -143,6 +150,6 @@ public final class Dataset {
   }
 
   private PutRequest putOf(ByteString key) {
-    return PutRequest.newBuilder().setKey(key).setValue(values.next()).build();
+    return PutRequest.newBuilder().setKey(key).setValue(values.next()).setLease(lease).build();
   }
 }

@@ -30,6 +30,7 @@ public final class Plots {
           "no row has results of Quorate and a peer: measure the scene objects or clients with"
               + " both");
     }
+    WarmUpPlot.draw(table).ifPresent(plot -> plots.put("warm-up.svg", plot));
     var counts = objects.filter(sample -> sample.row().startsWith(Report.COUNT_OF_RANGE));
     if (counts.peers().contains(Product.ETCD)) {
       plots.put("counts.svg", counts(counts, counts.columns().getLast()));

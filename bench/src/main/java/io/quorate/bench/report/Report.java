@@ -24,7 +24,7 @@ public final class Report {
   private final List<Table> parts;
 
   public Report(Table table) {
-    var plain = table.filter(sample -> sample.column() == Column.NONE);
+    var plain = table.filter(sample -> sample.column() == Column.NONE && !WarmUpPlot.isLap(sample));
     parts =
         Stream.of(objects(table), clients(table), plain)
             .filter(part -> !part.samples().isEmpty())

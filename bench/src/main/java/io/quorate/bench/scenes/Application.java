@@ -21,8 +21,10 @@ import io.quorate.bench.report.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,6 +41,8 @@ public final class Application implements Workload {
   private static final String UPDATES = "updates by transaction, 64 in flight";
   private static final String GETS = "random gets, 64 in flight";
 
+  private static final String SINGLE_WRITES = "one write at a time";
+
   private static final int VALUE_BYTES = 3_000;
   private static final int IN_FLIGHT = 64;
   private static final int LIST = 1_000;
@@ -49,6 +53,10 @@ public final class Application implements Workload {
   /// delay only one request, and not show in the percentile.
   private static final Duration PACE_BESIDE_LIST = Duration.ofMillis(5);
 
+  /// Gets beside a list take this many times as long as other rows, so that 20 or more of them lie
+  /// above their p99.
+  private static final int BESIDE_LIST_FACTOR = 5;
+
   private interface Step {
     void run() throws InterruptedException;
   }
@@ -57,10 +65,12 @@ public final class Application implements Workload {
   private final RoundRobin client;
   private final Duration time;
   private final Dataset data;
+  private final Dataset warming;
   private final Dataset status = new Dataset("/status/", 1, VALUE_BYTES);
   private final RangeReads reads;
   private final SplittableRandom random = new SplittableRandom(42);
   private @Nullable WorkQueue queue;
+  private int warmRounds;
 
   /// @param time duration of a row. Rows of single reads take half of it.
   public Application(List<String> addresses, int keys, Duration time) {
@@ -68,6 +78,7 @@ public final class Application implements Workload {
     this.client = new RoundRobin(addresses);
     this.time = time;
     this.data = new Dataset(keys, VALUE_BYTES);
+    this.warming = new Dataset("/warm-up/", Math.max(MIN_KEYS, keys / 5), VALUE_BYTES);
     this.reads = new RangeReads(client, keys);
   }
 
@@ -87,34 +98,32 @@ public final class Application implements Workload {
 
   /// Writes go to other keys. Otherwise the faster system would get more old versions to skip.
   @Override
-  public void warmUp(Duration duration) throws InterruptedException {
-    var other = new Dataset("/warm-up/", Math.max(MIN_KEYS, data.keys / 5), VALUE_BYTES);
+  public Map<String, Double> lap(Duration duration) throws InterruptedException {
     var queue = queue();
-    var twentieth = duration.dividedBy(20L * WARM_UP_LAPS);
-    var goesOn = during(duration);
-    for (int lap = 0; lap == 0 || goesOn.test(lap); lap++) {
-      send(IN_FLIGHT, twentieth.multipliedBy(4), other::swap);
-      send(1, twentieth.multipliedBy(2), other::swap);
-      send(IN_FLIGHT, twentieth.multipliedBy(7), data::get);
-      repeat(
-          twentieth.multipliedBy(2),
-          () -> {
-            reads.count(1 + random.nextInt(data.keys));
-            reads.first();
-            queue.oldest();
-          });
-      repeat(twentieth.multipliedBy(2), this::list);
-      besideList(twentieth, data::get);
-      besideList(twentieth, other::swap);
-      watchedKey(twentieth);
-    }
+    var twentieth = duration.dividedBy(20);
+    var rates = new LinkedHashMap<String, Double>();
+    rates.put(UPDATES, send(IN_FLIGHT, twentieth.multipliedBy(4), warming::swap).perSecond());
+    rates.put(SINGLE_WRITES, send(1, twentieth.multipliedBy(2), warming::swap).perSecond());
+    rates.put(GETS, send(IN_FLIGHT, twentieth.multipliedBy(7), data::get).perSecond());
+    repeat(
+        twentieth.multipliedBy(2),
+        () -> {
+          reads.count(1 + random.nextInt(data.keys));
+          reads.first();
+          queue.oldest();
+        });
+    repeat(twentieth.multipliedBy(2), this::list);
+    besideList(twentieth, data::get);
+    besideList(twentieth, warming::swap);
+    watchedKey(twentieth);
+    return rates;
   }
 
   /// The new keys have another prefix, so the reads find as many keys as on the new cluster.
   @Override
   public void measureWarm(Rows rows) throws Exception {
     int writes = data.keys / 5;
-    var created = new Dataset("/created/", writes, VALUE_BYTES);
+    var created = new Dataset("/created" + ++warmRounds + "/", writes, VALUE_BYTES);
     slowUpdates(rows);
     rows.measure(CREATIONS, () -> swap(created, writes), RATE);
     rows.measure(UPDATES, () -> swap(data, writes), RATE);
@@ -125,9 +134,13 @@ public final class Application implements Workload {
   private void remainingRows(Rows rows) throws Exception {
     rangeReads(rows);
     oldestKey(rows);
-    rows.measure("get while another client lists", () -> besideList(time, data::get), P50, P99);
-    rows.measure("update while another client lists", () -> besideList(time, data::swap), P99);
-    rows.measure("one write at a time", () -> send(1, time, data::swap), P50);
+    var longer = time.multipliedBy(BESIDE_LIST_FACTOR);
+    rows.measure("get while another client lists", () -> besideList(longer, data::get), P50, P99);
+    rows.measure(
+        "update while another client lists",
+        () -> besideList(longer.dividedBy(2), data::swap),
+        P99);
+    rows.measure(SINGLE_WRITES, () -> send(1, time, data::swap), P50);
     rows.measureMemory();
     rows.measure("a put reaches 1,000 watchers of its key", () -> watchedKey(time), MILLIS);
   }

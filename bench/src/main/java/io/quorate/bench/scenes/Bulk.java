@@ -5,6 +5,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.KVGrpc;
+import io.quorate.api.LeaseGrantRequest;
+import io.quorate.api.LeaseGrpc;
+import io.quorate.api.LeaseRevokeRequest;
 import io.quorate.bench.load.Batches;
 import io.quorate.bench.load.Dataset;
 import io.quorate.bench.load.Generator;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Large work on many small keys: a delete of all of them, and a restart.
 public final class Bulk {
@@ -31,6 +35,7 @@ public final class Bulk {
       Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.UNKNOWN);
 
   private static final Duration REST = Duration.ofSeconds(3);
+  private static final Duration AFTERMATH = Duration.ofSeconds(15);
   private static final Duration PACE = Duration.ofMillis(10);
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -50,8 +55,18 @@ public final class Bulk {
   }
 
   public static List<String> deleteRows(int keys) {
-    var name = String.format(Locale.ROOT, "delete of %,d keys: ", keys);
-    return List.of(name + "seconds", name + "longest wait of other puts, seconds");
+    return rowsOfDelete(String.format(Locale.ROOT, "delete of %,d keys: ", keys));
+  }
+
+  public static List<String> leaseRows(int keys) {
+    return rowsOfDelete(String.format(Locale.ROOT, "end of a lease with %,d keys: ", keys));
+  }
+
+  private static List<String> rowsOfDelete(String name) {
+    return List.of(
+        name + "seconds",
+        name + "longest wait of other puts, seconds",
+        name + "share of their earlier rate in the next " + AFTERMATH.toSeconds() + " seconds");
   }
 
   public static List<String> restartRows(int keys) {
@@ -59,44 +74,74 @@ public final class Bulk {
     return List.of(name + "get", name + "count");
   }
 
-  /// One request deletes all keys, while another client puts other keys. Both call the leader.
+  /// One request deletes all keys.
   public void delete() throws Exception {
-    fill();
+    fill(contender, data.keys, data::putInOrder);
+    var all =
+        DeleteRangeRequest.newBuilder().setKey(Dataset.key(0)).setRangeEnd(Dataset.key(data.keys));
+    besidePuts(
+        deleteRows(data.keys),
+        leader ->
+            Dataset.expect(
+                "deleted keys",
+                data.keys,
+                KVGrpc.newBlockingStub(leader).deleteRange(all.build()).getDeleted()));
+  }
+
+  /// One request revokes the lease of all keys.
+  public void endLease() throws Exception {
+    var grant = LeaseGrantRequest.newBuilder().setTTL(PATIENCE.toSeconds()).build();
+    long lease =
+        LeaseGrpc.newBlockingStub(contender.channel(contender.awaitLeader()))
+            .leaseGrant(grant)
+            .getID();
+    fill(contender, data.keys, data.withLease(lease)::putInOrder);
+    var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+    besidePuts(
+        leaseRows(data.keys), leader -> LeaseGrpc.newBlockingStub(leader).leaseRevoke(revoke));
+  }
+
+  /// Another client puts other keys meanwhile. Both call the leader.
+  private void besidePuts(List<String> rows, Consumer<Channel> delete) throws Exception {
     contender.awaitSync();
     int leader = contender.awaitLeader();
     try (var other = new RoundRobin(List.of(contender.addresses().get(leader)));
         var writer = new Writers(other, 1, PACE)) {
       Thread.sleep(REST);
       writer.lap();
+      Thread.sleep(REST);
+      double before = writer.lap().perSecond();
       long start = System.nanoTime();
-      deleteAll(contender.channel(leader));
-      double seconds = (System.nanoTime() - start) / 1e9;
-      report(deleteRows(data.keys), seconds, longestWaitMillis(writer) / 1e3);
+      deleteAll(contender.channel(leader), delete);
+      var took = Duration.ofNanos(System.nanoTime() - start);
+      Thread.sleep(AFTERMATH.minus(took));
+      var during = writer.lap();
+      double longest = Math.max(during.pauseMillis(), longestWaitMillis(writer));
+      report(rows, took.toNanos() / 1e9, longest / 1e3, during.perSecond() / before);
     }
   }
 
   /// Needs a single node.
   public void restart() throws Exception {
-    fill();
+    fill(contender, data.keys, data::putInOrder);
     var restart = Restart.measure(contender, data);
     report(restartRows(data.keys), restart.getSeconds(), restart.countSeconds());
   }
 
-  private void fill() throws Exception {
+  /// The nodes need [#TXN_FLAG].
+  static void fill(Contender contender, int keys, Batches.Puts puts) throws Exception {
     var leader = contender.channel(contender.awaitLeader());
-    double seconds = BATCHES.write(leader, data.keys, data::putInOrder);
-    System.err.printf(Locale.ROOT, "  %,d keys are loaded in %.1f s%n", data.keys, seconds);
+    double seconds = BATCHES.write(leader, keys, puts);
+    System.err.printf(Locale.ROOT, "  %,d keys are loaded in %.1f s%n", keys, seconds);
   }
 
   /// If the call times out, the delete has ended once a linearizable get misses the last key.
-  private void deleteAll(Channel channel) throws InterruptedException {
+  private void deleteAll(Channel channel, Consumer<Channel> delete) throws InterruptedException {
     var stub =
         KVGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     var goesOn = Generator.during(PATIENCE);
-    var all =
-        DeleteRangeRequest.newBuilder().setKey(Dataset.key(0)).setRangeEnd(Dataset.key(data.keys));
     try {
-      Dataset.expect("deleted keys", data.keys, stub.deleteRange(all.build()).getDeleted());
+      delete.accept(channel);
     } catch (StatusRuntimeException e) {
       requireTimeout(e);
       System.err.println(
@@ -128,7 +173,7 @@ public final class Bulk {
   /// Waits until puts flow again, because a store may stall after it has answered the delete.
   private static double longestWaitMillis(Writers writer) throws InterruptedException {
     var goesOn = Generator.during(PATIENCE);
-    double longest = writer.lap().pauseMillis();
+    double longest = 0;
     int calmSeconds = 0;
     while (calmSeconds < CALM_SECONDS) {
       if (!goesOn.test(0)) {

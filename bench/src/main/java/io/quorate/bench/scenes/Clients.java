@@ -11,6 +11,7 @@ import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.StoreClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -104,16 +105,19 @@ public final class Clients implements Workload {
   }
 
   @Override
-  public void warmUp(Duration duration) throws InterruptedException {
-    var slice = duration.dividedBy((long) WARM_UP_LAPS * Kind.values().length * IN_FLIGHT.size());
-    var goesOn = Generator.during(duration);
-    for (int lap = 0; lap == 0 || goesOn.test(lap); lap++) {
-      for (var kind : Kind.values()) {
-        for (int inFlight : IN_FLIGHT) {
-          run(kind, inFlight, slice);
-        }
+  public Map<String, Double> lap(Duration duration) throws InterruptedException {
+    var slice = duration.dividedBy((long) Kind.values().length * IN_FLIGHT.size());
+    var rates = new LinkedHashMap<String, Double>();
+    for (var kind : Kind.values()) {
+      for (int inFlight : IN_FLIGHT) {
+        rates.put(name(kind, inFlight), run(kind, inFlight, slice).perSecond());
       }
     }
+    return rates;
+  }
+
+  private static String name(Kind kind, int inFlight) {
+    return "%s%s, %s in flight".formatted(Report.JAVA_CLIENT, kind.label, inFlight);
   }
 
   @Override
@@ -124,8 +128,7 @@ public final class Clients implements Workload {
   private void measure(Rows rows) throws Exception {
     for (var kind : Kind.values()) {
       for (int inFlight : IN_FLIGHT) {
-        var name = "%s%s, %s in flight".formatted(Report.JAVA_CLIENT, kind.label, inFlight);
-        rows.measure(name, () -> run(kind, inFlight, time), Rows.Unit.RATE);
+        rows.measure(name(kind, inFlight), () -> run(kind, inFlight, time), Rows.Unit.RATE);
       }
     }
   }

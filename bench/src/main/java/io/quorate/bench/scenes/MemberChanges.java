@@ -1,6 +1,7 @@
 package io.quorate.bench.scenes;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RequestOp;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// Measures how [Writers] at the leader fare while the protocol is switched, and while a node is
 /// replaced.
@@ -40,6 +42,8 @@ public final class MemberChanges {
   private static final Duration SETTLING = Duration.ofMillis(500);
 
   private static final int VALUE_BYTES = 10_000;
+  private static final int SMALL_VALUE_BYTES = 80;
+  private static final Duration LIGHT_PACE = Duration.ofMillis(10);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofMinutes(15);
 
@@ -98,15 +102,32 @@ public final class MemberChanges {
     return "replacing a node with %s MB, %s writers: ".formatted(megabytes, Writers.COUNT);
   }
 
-  /// Kills a follower and deletes its data. The time runs from the first command until the empty
-  /// node votes.
+  /// Starts the names of the rows of [#replacementWithSmallKeys].
+  public static String smallReplacementName(int keys) {
+    return String.format(Locale.ROOT, "replacing a node with %,d small keys, 1 writer: ", keys);
+  }
+
+  /// With large values, under full load.
   public void replacement(int megabytes) throws Exception {
     fill(megabytes);
+    replacement(replacementName(megabytes), Writers::new);
+  }
+
+  /// With small values, under a light load.
+  public void replacementWithSmallKeys(int keys) throws Exception {
+    Bulk.fill(contender, keys, new Dataset(keys, SMALL_VALUE_BYTES)::putInOrder);
+    contender.awaitSync();
+    replacement(smallReplacementName(keys), leader -> new Writers(leader, 1, LIGHT_PACE));
+  }
+
+  /// Kills a follower and deletes its data. The time runs from the first command until the empty
+  /// node votes.
+  private void replacement(String name, Function<Channel, Writers> load) throws Exception {
     int leader = contender.awaitLeader();
     int victim = (leader + 1) % Contender.NODES;
     long id = contender.status(victim).getHeader().getMemberId();
     try (var client = connect(leader);
-        var writers = new Writers(contender.channel(leader))) {
+        var writers = load.apply(contender.channel(leader))) {
       Thread.sleep(warmUp);
       writers.lap();
       Thread.sleep(row);
@@ -119,7 +140,7 @@ public final class MemberChanges {
         replace(client.membership(), victim, id);
       }
       var during = writers.lap();
-      var name = replacementName(megabytes);
+
       add(name + "seconds until it votes", during.seconds());
       add(name + "puts per second before", before.perSecond());
       add(name + "puts per second meanwhile", during.perSecond());

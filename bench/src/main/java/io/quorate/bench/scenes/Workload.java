@@ -2,12 +2,10 @@ package io.quorate.bench.scenes;
 
 import io.quorate.bench.report.Rows;
 import java.time.Duration;
+import java.util.Map;
 
 /// A scene that measures the same rows on a new cluster, and again after a warm-up.
 public interface Workload extends AutoCloseable {
-  /// A warm-up goes through all kinds of requests several times, because a new kind makes a JVM
-  /// discard compiled code.
-  int WARM_UP_LAPS = 3;
 
   /// Writes the data and measures the rows, on a new cluster.
   void measureNew(Rows rows) throws Exception;
@@ -16,9 +14,11 @@ public interface Workload extends AutoCloseable {
   void fill() throws Exception;
 
   /// Sends all kinds of requests of the rows for about this time.
-  void warmUp(Duration duration) throws Exception;
+  ///
+  /// @return some rates of that time, by name
+  Map<String, Double> lap(Duration duration) throws Exception;
 
-  /// Measures the rows after [#warmUp].
+  /// Measures the rows after a [WarmUp]. It may be repeated.
   void measureWarm(Rows rows) throws Exception;
 
   @Override

@@ -1,0 +1,131 @@
+package io.quorate.bench;
+
+import static io.quorate.bench.Options.DATA;
+
+import io.quorate.bench.report.Column;
+import io.quorate.bench.report.CompileTime;
+import io.quorate.bench.report.Rows;
+import io.quorate.bench.report.Table;
+import io.quorate.bench.scenes.Application;
+import io.quorate.bench.scenes.Clients;
+import io.quorate.bench.scenes.Workload;
+import io.quorate.bench.systems.Contender;
+import io.quorate.bench.systems.Contender.Product;
+import io.quorate.bench.systems.ZooKeeper;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Measures the scene `objects` or `clients`, on new clusters and on warm ones.
+///
+/// A warm-up takes minutes, and the speed of a machine drifts. So the last cluster of each system
+/// stays, and the warm rounds follow each other closely. The other clusters are idle meanwhile.
+final class TwoColumns {
+  /// A cluster that was idle gets load for this time before its rows.
+  private static final Duration WAKING = Duration.ofSeconds(2);
+
+  private final class Cluster implements AutoCloseable {
+    private final Product system;
+    private final AutoCloseable servers;
+    private final long[] pids;
+    private final Workload workload;
+
+    Cluster(Product system) throws Exception {
+      this.system = system;
+      List<String> addresses;
+      if (system == Product.ZOOKEEPER) {
+        var nodes = new ZooKeeper(DATA);
+        servers = nodes;
+        addresses = nodes.addresses();
+        pids = nodes.pids();
+      } else {
+        var nodes = new Contender(system, options.withoutQuota(system), DATA);
+        servers = nodes;
+        addresses = nodes.addresses();
+        pids = nodes.pids();
+      }
+      try {
+        if (servers instanceof Contender nodes) {
+          nodes.awaitLeader();
+        }
+        var row = Duration.ofSeconds(options.sizes().seconds());
+        workload =
+            scene == Scene.OBJECTS
+                ? new Application(addresses, options.objectKeys(), row)
+                : Clients.connect(system, addresses, row.dividedBy(2));
+      } catch (Exception e) {
+        servers.close();
+        throw e;
+      }
+    }
+
+    Rows rows(Column column, int round) {
+      System.err.printf("%s, round %s: %s%n", column.label, round, system.label);
+      return new Rows(table.inRound(round).in(column), system, pids, options.rows, compileTime);
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (servers) {
+        workload.close();
+      } catch (Exception e) {
+        throw new IOException("cannot stop " + system.title, e);
+      }
+    }
+  }
+
+  private final Options options;
+  private final Scene scene;
+  private final Table table;
+  private final CompileTime compileTime;
+  private final List<Cluster> running = new ArrayList<>();
+
+  TwoColumns(Options options, Scene scene, Table table, CompileTime compileTime) {
+    this.options = options;
+    this.scene = scene;
+    this.table = table;
+    this.compileTime = compileTime;
+  }
+
+  void run() throws Exception {
+    var systems = new ArrayList<>(options.systems());
+    systems.removeIf(system -> system == Product.ZOOKEEPER && scene == Scene.OBJECTS);
+    int rounds = options.once.contains(scene) ? 1 : options.lastRound();
+    int newRounds = options.hasColumn(Column.FIRST) ? rounds : 1;
+    try {
+      for (int round = 1; round <= newRounds; round++) {
+        for (var system : Main.inOrderOf(round, systems)) {
+          begin(system, round, round == newRounds && options.hasColumn(Column.WARM));
+        }
+      }
+      for (int round = 1; round <= rounds; round++) {
+        for (var cluster : Main.inOrderOf(round, running)) {
+          cluster.workload.lap(WAKING);
+          cluster.workload.measureWarm(cluster.rows(Column.WARM, round));
+        }
+      }
+    } finally {
+      for (var cluster : running) {
+        cluster.close();
+      }
+    }
+  }
+
+  /// @param stays whether the cluster is warmed up and kept
+  private void begin(Product system, int round, boolean stays) throws Exception {
+    var cluster = new Cluster(system);
+    running.add(cluster);
+    if (options.hasColumn(Column.FIRST)) {
+      cluster.workload.measureNew(cluster.rows(Column.FIRST, round));
+    } else {
+      cluster.workload.fill();
+    }
+    if (stays) {
+      System.err.println("warm-up: " + system.label);
+      options.warmUpOf(scene, system).run(cluster.workload, system, table);
+    } else {
+      running.removeLast().close();
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.quorate.bench.scenes;
+
+import io.quorate.bench.report.Table;
+import io.quorate.bench.report.WarmUpPlot;
+import io.quorate.bench.systems.Contender.Product;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+
+/// Loads a cluster and its clients in laps, and records the rates of each lap. A lap has all kinds
+/// of requests, because a new kind makes a JVM discard compiled code.
+///
+/// @param least the shortest time
+/// @param most the longest time. In between, the warm-up ends when the rates are level
+public record WarmUp(Duration least, Duration most) {
+  public static final Duration LONGEST = Duration.ofMinutes(10);
+
+  private static final Duration LAP = Duration.ofSeconds(10);
+  private static final int MIN_LAPS = 3;
+
+  /// The rates are level if those of this many laps are hardly above those of the laps before.
+  private static final int WINDOW = 6;
+
+  private static final double RISE = 1.03;
+
+  public static WarmUp lasting(Duration time) {
+    return new WarmUp(time, time);
+  }
+
+  /// @param table takes the rates
+  public void run(Workload workload, Product system, Table table) throws Exception {
+    var lap = Collections.min(List.of(LAP, most.dividedBy(MIN_LAPS)));
+    long start = System.nanoTime();
+    var means = new ArrayList<Double>();
+    var elapsed = Duration.ZERO;
+    do {
+      var rates = workload.lap(lap);
+      elapsed = Duration.ofNanos(System.nanoTime() - start);
+      long seconds = elapsed.toSeconds();
+      rates.forEach((name, rate) -> table.add(WarmUpPlot.row(name, seconds), system, rate));
+      means.add(geometricMean(rates.values()));
+      if (means.size() % WINDOW == 0) {
+        System.err.printf(
+            "  after %s s, the mean rate is %.0f per second%n", seconds, means.getLast());
+      }
+    } while (elapsed.compareTo(most) < 0 && (elapsed.compareTo(least) < 0 || !isLevel(means)));
+  }
+
+  /// @param means the mean rate of each lap so far
+  static boolean isLevel(List<Double> means) {
+    int end = means.size();
+    return end >= 2 * WINDOW
+        && Table.median(means.subList(end - WINDOW, end))
+            <= RISE * Table.median(means.subList(end - 2 * WINDOW, end - WINDOW));
+  }
+
+  private static double geometricMean(Collection<Double> rates) {
+    return Math.exp(rates.stream().mapToDouble(Math::log).average().orElseThrow());
+  }
+}
