@@ -273,6 +273,9 @@ public final class LockWaits {
     var free = new ArrayList<Waiting>();
     waiting.removeIf(each -> transactions.holding(each.by) == null && free.add(each));
     free.forEach(each -> each.waiter.attempt());
+    if (!waiting.isEmpty()) {
+      group.awaitDecisions();
+    }
   }
 
   private void setTimer() {

@@ -97,6 +97,9 @@ final class ConsistentReads {
     var ready = new ArrayList<Waiting>();
     waiting.removeIf(each -> each.revision <= revision && ready.add(each));
     ready.forEach(each -> each.read.run());
+    if (!waiting.isEmpty()) {
+      served.group().awaitDecisions();
+    }
   }
 
   private void setTimer() {
