@@ -30,7 +30,7 @@ enum Scene {
   NEIGHBOURS,
   /// The memory and CPU time of a hundred owners, beside many clusters of etcd.
   OWNERS,
-  /// A delete of a million keys, and a restart with ten million.
+  /// A delete and the end of a lease with a million keys, and a restart with ten million.
   BULK,
   /// Locks, also of ZooKeeper.
   LOCKS

@@ -7,9 +7,9 @@
 ///   changes as a [PreparedCommand]. No other command is applied meanwhile, and the loop then
 ///   applies the changes in one step. The reader checks the reads of a transaction across groups in
 ///   the same way.
-/// - A delete of more than 1,000 keys is applied without its changes: the command only counts the
-///   keys, and stores a *pending delete*. [DeleteWriter] then writes the changes in slices, while
-///   later commands are applied.
+/// - A delete of more than 1,000 keys is applied without its changes: the command only stores a
+///   *pending delete*, which hides the keys. [DeleteWriter] then writes the changes in slices,
+///   while later commands are applied.
 /// - [ApplyGate] also delays commands while the memtables are full. It checks this before each
 ///   command, so an entry may pause between two commands.
 @NullMarked

@@ -2,9 +2,9 @@
 /// "WiscKey: Separating Keys from Values in SSD-conscious Storage", FAST 2016).
 ///
 /// [ValueLog] is an engine around another one. In the family `REV`, the inner engine holds a
-/// [Pointer] in place of a large value. The rest of the store never sees pointers, so images,
-/// snapshots and hashes do not depend on where a value is. [PointerCache] spares most reads the
-/// lookup of the pointer.
+/// [Pointer] in place of a large value. The rest of the store never sees pointers, so snapshots and
+/// hashes do not depend on where a value is. Only an image copies the [StoredState]. [PointerCache]
+/// spares most reads the lookup of the pointer.
 ///
 /// | event | what happens |
 /// | --- | --- |
