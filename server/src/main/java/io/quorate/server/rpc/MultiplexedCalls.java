@@ -208,7 +208,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
       var message = Bytes.utf8(requireNonNullElse(status.getDescription(), ""));
       int code = status.getCode().value();
       long size =
-          ProtoWriter.sizeOfNumber(id)
+          (long) ProtoWriter.sizeOfNumber(id)
               + ProtoWriter.sizeOfNumber(code)
               + ProtoWriter.sizeOfBytes(message);
       for (var text : texts) {

@@ -16,6 +16,7 @@ import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.mvcc.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -95,7 +96,8 @@ public final class DeleteSlice {
       var attached = Layout.attached(old.version().lease(), key);
       // A later put with the same lease has replaced the entry.
       if (isNewest
-          || Version.CODEC.encode(old.version()).equals(engine.get(Family.META, attached))) {
+          || Objects.equals(
+              Version.CODEC.encode(old.version()), engine.get(Family.META, attached))) {
         batch.remove(Family.META, attached);
       }
     }

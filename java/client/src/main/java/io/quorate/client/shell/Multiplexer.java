@@ -32,7 +32,7 @@ final class Multiplexer {
   /// The stream ends after such a time without a call.
   private static final long PERIOD = Loop.SECOND;
 
-  /// A larger message gets a stream of its own, so that the others do not wait behind it.
+  /// A larger message gets a stream of its own, so that the others do not wait for it.
   private static final int MAX_BYTES = 32 << 10;
 
   /// After a failure or a larger response, no stream opens for this time.
