@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "{0} client loops")
 @ValueSource(ints = {0, 2})
 @Timeout(60)
+@SuppressWarnings("NullAway.Init") // each test opens its own port
 class MultiplexedCallsTest {
   private static final int UNREAD_LIMIT = 8 << 20;
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("NullAway") // the fields of a call are set as it proceeds
 class MultiplexerTest implements Loop, Multiplexer.Streams {
   private static final PutRequest PUT = PutRequest.getDefaultInstance();
 
