@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
 import java.util.regex.Pattern;
@@ -54,8 +54,8 @@ public final class WarmUpPlot {
   }
 
   /// The rates of each system by the ends of their laps.
-  private static Map<Product, SortedMap<Integer, Double>> lines(Table table, String panel) {
-    var lines = new TreeMap<Product, SortedMap<Integer, Double>>();
+  private static Map<Product, NavigableMap<Integer, Double>> lines(Table table, String panel) {
+    var lines = new TreeMap<Product, NavigableMap<Integer, Double>>();
     for (var sample : table.samples()) {
       var match = ROW.matcher(sample.row());
       if (match.matches() && match.group(2).equals(Report.JAVA_CLIENT + panel)) {
@@ -73,7 +73,7 @@ public final class WarmUpPlot {
     if (first.isEmpty()) {
       return Optional.empty();
     }
-    int seconds = first.values().stream().mapToInt(SortedMap::lastKey).max().orElseThrow();
+    int seconds = first.values().stream().mapToInt(NavigableMap::lastKey).max().orElseThrow();
     var svg =
         new Svg(
             "Requests per second while a new cluster warms up",
@@ -94,7 +94,7 @@ public final class WarmUpPlot {
   }
 
   private static void panel(
-      Svg svg, Map<Product, SortedMap<Integer, Double>> lines, int bottom, int seconds) {
+      Svg svg, Map<Product, NavigableMap<Integer, Double>> lines, int bottom, int seconds) {
     double highest =
         lines.values().stream().flatMap(line -> line.values().stream()).reduce(1.0, Math::max);
     double unit = Math.pow(10, Math.floor(Math.log10(highest / GRID_LINES)));

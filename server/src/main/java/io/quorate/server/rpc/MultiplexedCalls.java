@@ -86,7 +86,7 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
         cancelled.onCancel();
       }
       return;
-    } else if (request.id() <= lastId) {
+    } else if (Long.compareUnsigned(request.id(), lastId) <= 0) {
       throw new MalformedException("the ids of calls must rise, from 1 on");
     } else if (open.size() >= MAX_OPEN) {
       throw new MalformedException("at most %s calls may be open".formatted(MAX_OPEN));

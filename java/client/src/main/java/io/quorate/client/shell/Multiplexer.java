@@ -13,6 +13,7 @@ import io.quorate.client.core.Loop;
 import io.quorate.client.core.Transport;
 import io.quorate.client.core.Transport.Receiver;
 import io.quorate.client.core.Transport.Sender;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -54,8 +55,17 @@ final class Multiplexer {
   private int callsInPeriod;
   private long pauseEnd = Long.MIN_VALUE;
 
-  /// The plain writes without an answer. A multiplexed call could overtake them.
+  // HTTP/2 interleaves the streams of a connection. So that writes keep their order, multiplexed
+  // and
+  // plain ones are never open at the same time.
   private int plainWrites;
+  private int multiplexedPuts;
+
+  /// The plain writes that wait for the multiplexed puts before them.
+  private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+
+  /// Until this time, puts are plain too. So a mixture of writes seldom has to wait.
+  private long mixedUntil = Long.MIN_VALUE;
 
   Multiplexer(Streams streams, Loop loop) {
     this.streams = streams;
@@ -93,7 +103,7 @@ final class Multiplexer {
       return null;
     }
     shared.isUsed = true;
-    return shared.isConfirmed && plainWrites == 0 && shared.calls.size() < MAX_OPEN ? shared : null;
+    return shared.isConfirmed && shared.calls.size() < MAX_OPEN ? shared : null;
   }
 
   private void pause(long nanos) {
@@ -117,9 +127,10 @@ final class Multiplexer {
     private final MethodDescriptor<Q, A> method;
     private final Map<String, String> metadata;
     private final Receiver<A> receiver;
-    private @Nullable Sender<Q> plain;
+
     private Runnable cancellation = () -> {};
-    private boolean isPlainWrite;
+    private boolean isWrite;
+    private boolean isPlain;
 
     KeyValueCall(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
@@ -130,31 +141,65 @@ final class Multiplexer {
 
     @Override
     public void send(Q request) {
-      var wrapped = wrapped(request);
-      int metadataBytes = 0;
-      for (var value : metadata.values()) {
-        metadataBytes += value.length();
+      isWrite = !(request instanceof RangeRequest);
+      var wrapped = hasSmallMetadata() ? wrapped(request) : null;
+      if (isWrite && wrapped == null) {
+        mixedUntil = loop.nanos() + PERIOD;
       }
-      var stream = wrapped == null || metadataBytes > MAX_BYTES / 4 ? null : sharedStream();
+      boolean mayShare = !isWrite || (plainWrites == 0 && loop.nanos() >= mixedUntil);
+      var stream = wrapped != null && mayShare ? sharedStream() : null;
       if (wrapped != null && stream != null) {
         metadata.forEach((name, value) -> wrapped.addMetadata(name).addMetadata(value));
+        multiplexedPuts += isWrite ? 1 : 0;
         cancellation = stream.send(wrapped, this);
         return;
       }
-      isPlainWrite = !(request instanceof RangeRequest);
-      plainWrites += isPlainWrite ? 1 : 0;
-      plain = streams.open(method, metadata, this);
+      isPlain = true;
+      plainWrites += isWrite ? 1 : 0;
+      if (isWrite && multiplexedPuts > 0) {
+        Runnable sending = () -> sendPlain(request);
+        held.add(sending);
+        cancellation =
+            () -> {
+              if (held.remove(sending)) {
+                onEnd();
+              }
+            };
+      } else {
+        sendPlain(request);
+      }
+    }
+
+    private boolean hasSmallMetadata() {
+      int bytes = 0;
+      for (var value : metadata.values()) {
+        bytes += value.length();
+      }
+      return bytes <= MAX_BYTES / 4;
+    }
+
+    private void sendPlain(Q request) {
+      var plain = streams.open(method, metadata, this);
       cancellation = plain::cancel;
       plain.requestNext();
       plain.send(request);
+      plain.halfClose();
     }
 
-    @Override
-    public void halfClose() {
-      if (plain != null) {
-        plain.halfClose();
+    /// The call is answered, lost or cancelled.
+    void onEnd() {
+      if (isWrite && isPlain) {
+        plainWrites--;
+      } else if (isWrite && --multiplexedPuts == 0) {
+        while (!held.isEmpty()) {
+          held.remove().run();
+        }
       }
     }
+
+    /// The only request has ended the call's requests.
+    @Override
+    public void halfClose() {}
 
     /// The only response is always allowed.
     @Override
@@ -172,7 +217,7 @@ final class Multiplexer {
 
     @Override
     public void onClose(Status status, Function<String, @Nullable String> trailers) {
-      plainWrites -= isPlainWrite ? 1 : 0;
+      onEnd();
       receiver.onClose(status, trailers);
     }
 
@@ -226,6 +271,7 @@ final class Multiplexer {
       return () -> {
         if (calls.remove(id) != null) {
           sender.send(CallRequest.newBuilder().setId(id).build());
+          call.onEnd();
           endIfDone();
         }
       };

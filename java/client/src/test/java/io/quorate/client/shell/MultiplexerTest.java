@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.api.DeleteRangeRequest;
 import io.quorate.api.KVGrpc;
 import io.quorate.api.PutRequest;
 import io.quorate.api.PutResponse;
 import io.quorate.api.RangeRequest;
+import io.quorate.api.TxnRequest;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.CallRequest;
@@ -203,21 +205,38 @@ class MultiplexerTest implements Loop, Multiplexer.Streams {
   }
 
   @Test
-  void listsAndLargePutsHaveTheirOwnStreamsAndNoCallOvertakesAWrite() {
+  void listsAndLargePutsHaveTheirOwnStreams() {
     var shared = confirmed();
     var some = ByteString.copyFrom(new byte[40_000]);
 
-    call(
-        KVGrpc.getRangeMethod(),
-        RangeRequest.newBuilder().setRangeEnd(some.substring(0, 1)).build());
+    var list = RangeRequest.newBuilder().setRangeEnd(some.substring(0, 1)).build();
+    call(KVGrpc.getRangeMethod(), list);
     call(KVGrpc.getPutMethod(), PutRequest.newBuilder().setValue(some).build());
-    var large = streams.get(streams.size() - 1);
-    get(1);
     assertThat(shared.requests).isEmpty();
 
-    large.receiver.onClose(Status.OK, name -> null);
     get(1);
     assertThat(shared.requests).hasSize(1);
+  }
+
+  @Test
+  void writesKeepTheirOrder() {
+    var shared = confirmed();
+    streams.clear();
+    call(KVGrpc.getPutMethod(), PUT);
+    var cancelled = call(KVGrpc.getPutMethod(), PUT);
+    call(KVGrpc.getDeleteRangeMethod(), DeleteRangeRequest.getDefaultInstance());
+    call(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance()).sender.cancel();
+    now += 2 * SECOND;
+    call(KVGrpc.getPutMethod(), PUT);
+
+    cancelled.sender.cancel();
+    assertThat(streams).isEmpty();
+    shared.answer(CallResponse.newBuilder().setId(1).build());
+    assertThat(streams).map(each -> each.method).containsExactly("DeleteRange", "Put");
+
+    streams.forEach(each -> each.receiver.onClose(Status.OK, name -> null));
+    call(KVGrpc.getPutMethod(), PUT);
+    assertThat(streams).as("the next put is multiplexed").hasSize(2);
   }
 
   @Test
