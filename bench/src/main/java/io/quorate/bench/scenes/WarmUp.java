@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 
 /// Loads a cluster and its clients in laps, and records the rates of each lap. A lap has all kinds
 /// of requests, because a new kind makes a JVM discard compiled code.
@@ -43,7 +44,10 @@ public record WarmUp(Duration least, Duration most) {
       means.add(geometricMean(rates.values()));
       if (means.size() % WINDOW == 0) {
         System.err.printf(
-            "  after %s s, the mean rate is %.0f per second%n", seconds, means.getLast());
+            Locale.ROOT,
+            "  after %s s, the mean rate is %.0f per second%n",
+            seconds,
+            means.getLast());
       }
     } while (elapsed.compareTo(most) < 0 && (elapsed.compareTo(least) < 0 || !isLevel(means)));
   }

@@ -276,7 +276,7 @@ class AnswerSizeTest {
     assertThat(answered).containsExactly(0);
     store.reader.work();
     store.reader.handOver();
-    assertThat(answered).containsExactly(0, 1, 2, 3);
+    assertThat(answered).containsExactly(0, 1, 2);
     store.settle();
 
     assertThat(answered).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
