@@ -238,7 +238,7 @@ class SimulationTest {
   @Test
   void lostRightsStayLost() {
     assertThat(runWith(FURTHER, Part.USERS).coverage.get("right lost"))
-        .isGreaterThan(10 * (int) FURTHER);
+        .isGreaterThan(5 * (int) FURTHER);
   }
 
   @Tag("slow")

@@ -36,15 +36,15 @@ public class EngineKeys implements Keys {
     return pending;
   }
 
-  /// The same stored keys with other pending deletes.
-  protected EngineKeys with(PendingDeletes other) {
-    return new EngineKeys(view, other);
+  /// The same stored keys without a pending delete and those after it.
+  protected EngineKeys before(PendingDelete delete) {
+    return new EngineKeys(view, pending.before(delete));
   }
 
   /// Iterates over the keys whose changes a pending delete has yet to write, in order. Each has the
   /// version that was deleted.
   public final Walk deletedBy(PendingDelete delete) {
-    var before = with(pending.before(delete));
+    var before = before(delete);
     return delete.lease() == 0
         ? before.walk(delete.range(), delete.revision())
         : before.attached(delete.lease(), delete.range());

@@ -52,7 +52,7 @@ public record PendingDeletes(List<PendingDelete> all) {
   }
 
   /// Those that precede one of them.
-  PendingDeletes before(PendingDelete delete) {
+  public PendingDeletes before(PendingDelete delete) {
     return new PendingDeletes(all.subList(0, all.indexOf(delete)));
   }
 

@@ -4,6 +4,7 @@ import io.quorate.store.engine.EngineView;
 import io.quorate.store.engine.LimitedView;
 import io.quorate.store.mvcc.EngineKeys;
 import io.quorate.store.mvcc.Keys;
+import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.PendingDeletes;
 import io.quorate.store.request.KeyRange;
 import java.util.Comparator;
@@ -55,6 +56,9 @@ public final class SpannedKeys extends EngineKeys {
   /// How many spans were scanned for the current count because they had changed.
   private int changedSpans;
 
+  /// A span that has changed after this revision is always scanned.
+  private long lastExact = Long.MAX_VALUE;
+
   /// @param newest the revision of the snapshot
   /// @param tree knows all changes up to that revision
   /// @param onLoose takes a range in which loose bounds have slowed a search
@@ -73,9 +77,15 @@ public final class SpannedKeys extends EngineKeys {
     this.onLoose = onLoose;
   }
 
+  /// The tree may know slices of the delete that the snapshot lacks. So it tells nothing about
+  /// spans that have changed at the delete's revision.
   @Override
-  protected EngineKeys with(PendingDeletes other) {
-    return new SpannedKeys(snapshot, other, newest, tree, new RecentCounts(), onLoose);
+  protected EngineKeys before(PendingDelete delete) {
+    var earlier =
+        new SpannedKeys(
+            snapshot, pending().before(delete), newest, tree, new RecentCounts(), onLoose);
+    earlier.lastExact = delete.revision() - 1;
+    return earlier;
   }
 
   @Override
@@ -159,7 +169,7 @@ public final class SpannedKeys extends EngineKeys {
   private boolean mayHaveKeys(SpanTree part, KeyRange range, long revision) {
     var summary = part.summary();
     return part.keys().overlaps(range)
-        && (!summary.isExactAt(revision)
+        && (!summary.isExactAt(Math.min(revision, lastExact))
             || (summary.live() > 0
                 && !pending().hidesAll(part.keys(), summary.mod().max(), revision)));
   }

@@ -69,7 +69,11 @@ class PendingDeletesTest {
   }
 
   private static StoreHarness filled(int slice, int level) {
-    var filled = new StoreHarness(new HeapEngines(KEEPS_ALL), limits(slice));
+    return filled(slice, level, KEEPS_ALL);
+  }
+
+  private static StoreHarness filled(int slice, int level, HeapEngines.Medium medium) {
+    var filled = new StoreHarness(new HeapEngines(medium), limits(slice));
     filled.entry(StoreHarness.raiseLevel(level));
     filled.grant(LEASE, 60);
     filled.put("a", "stays");
@@ -441,35 +445,38 @@ class PendingDeletesTest {
     assertThat(slices).isBetween(2 * 64, 2 * 66);
   }
 
-  /// The lease has twice as many keys in the second store.
+  /// Runs an action before each read of the engine.
+  private static final class Observed implements HeapEngines.Medium {
+    Runnable onRead = () -> {};
+
+    @Override
+    public void onWrite(String what) {}
+
+    @Override
+    public void onRead() {
+      onRead.run();
+    }
+
+    @Override
+    public int batchesFound(int written) {
+      return written;
+    }
+  }
+
   @Test
   void endOfALeaseReadsNoMoreForMoreKeys() {
     var reads = new ArrayList<Integer>();
     for (int keys : List.of(500, 1_000)) {
-      var count = new AtomicInteger();
-      var counting =
-          new HeapEngines.Medium() {
-            @Override
-            public void onWrite(String what) {}
-
-            @Override
-            public void onRead() {
-              count.incrementAndGet();
-            }
-
-            @Override
-            public int batchesFound(int written) {
-              return written;
-            }
-          };
-      var large = new StoreHarness(new HeapEngines(counting), limits(SLICE));
+      var medium = new Observed();
+      var large = new StoreHarness(new HeapEngines(medium), limits(SLICE));
       large.entry(StoreHarness.raiseLevel(FeatureLevel.UNDERSTOOD));
       large.grant(LEASE, 60);
       IntStream.range(0, keys)
           .forEach(i -> large.put(putOf("k/%04d".formatted(i), "").setLease(LEASE)));
       large.flush();
       large.storage.delaysGentleTasks = true;
-      count.set(0);
+      var count = new AtomicInteger();
+      medium.onRead = count::incrementAndGet;
 
       large.revoke(LEASE);
 
@@ -478,5 +485,43 @@ class PendingDeletesTest {
       assertThat(large.store.counts().deletes()).isEqualTo(keys);
     }
     assertThat(reads.getLast()).isEqualTo(reads.getFirst()).isLessThan(100);
+  }
+
+  /// The storage worker runs beside the readers. So a read may get spans that know more slices than
+  /// its snapshot has.
+  @ParameterizedTest
+  @EnumSource
+  void slicesInTheMiddleOfAReadChangeNothing(Kind kind) {
+    delete(whole, kind);
+    var expected = read(whole);
+    for (int readsBefore = 0; ; readsBefore++) {
+      var medium = new Observed();
+      var racing = filled(SLICE, FeatureLevel.UNDERSTOOD, medium);
+      racing.storage.delaysGentleTasks = true;
+      delete(racing, kind);
+      racing.settle();
+      var answers = startReads(racing);
+      var left = new AtomicInteger(readsBefore);
+      medium.onRead =
+          () -> {
+            if (left.getAndDecrement() == 0) {
+              while (racing.storage.release()
+                  || racing.storage.work()
+                  || racing.storage.handOver()) {
+                // Writes all slices.
+              }
+            }
+          };
+
+      while (racing.reader.work()) {
+        racing.reader.handOver();
+      }
+      racing.settle();
+
+      assertThat(answers).as("after %s reads", readsBefore).isEqualTo(expected);
+      if (left.get() >= 0) {
+        return;
+      }
+    }
   }
 }
