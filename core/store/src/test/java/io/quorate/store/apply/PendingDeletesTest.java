@@ -149,7 +149,13 @@ class PendingDeletesTest {
   private static List<List<Object>> startReads(StoreHarness in) {
     var answers = new ArrayList<List<Object>>();
     var reads = new ArrayList<Consumer<List<Object>>>();
-    for (var range : List.of(rangeOf("k", "l"), rangeOf(key(0), ""), rangeOf(key(KEYS - 1), ""))) {
+    for (var range :
+        List.of(
+            rangeOf("k", "l"),
+            rangeOf("a", "z").setCountOnly(true),
+            rangeOf("a", "z").setLimit(1),
+            rangeOf(key(0), ""),
+            rangeOf(key(KEYS - 1), ""))) {
       reads.add(to -> in.store.range(StoreHarness.parsed(range), to::add));
     }
     reads.add(
