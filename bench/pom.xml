@@ -88,20 +88,8 @@
       <version>0.8.7</version>
     </dependency>
     <dependency>
-      <!-- ZooKeeper and its client. Both work without Netty. -->
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.6</version>
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <!-- Locks on ZooKeeper. -->
@@ -120,17 +108,13 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- ZooKeeper's server needs it, but does not declare it. -->
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.2.33</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Also needed by ZooKeeper's server, but not declared. -->
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.8</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -17,6 +17,10 @@ flags: {}
 # Further environment variables of the nodes, such as QUORATE_JAVA_OPTS, as in a container's env.
 env: []
 
+# Ports for ZooKeeper's clients, such as [{port: 2181, group: solr}]. Create each group with quorate group create.
+# tls: true uses the certificates below. With authentication, user: NAME is the user of clients without a certificate.
+zookeeper: []
+
 # The volume of each node. Kubernetes does not allow changes after the installation.
 storage:
   size: 10Gi
@@ -58,7 +62,7 @@ shrink:
 # Lets only the nodes reach the peer port.
 networkPolicy:
   enabled: true
-  # Who may reach the client port, as in a NetworkPolicy's "from". By default, everyone.
+  # Who may reach the ports for clients, as in a NetworkPolicy's "from". By default, everyone.
   clients: []
 
 monitoring:

@@ -23,6 +23,16 @@
 {{- if and .Values.topologySpreadConstraints (eq (include "quorate.zoneSpread" .) "required") }}
 {{- fail "topologySpreadConstraints takes the place of zones.spread=required: set only one of them" }}
 {{- end }}
+{{- $ports := list }}
+{{- range .Values.zookeeper }}
+{{- if has (int .port) $ports }}
+{{- fail (printf "zookeeper has the port %d twice: give each group a port of its own" (int .port)) }}
+{{- end }}
+{{- if and .tls (not $.Values.tls.serverSecret) }}
+{{- fail "a port in zookeeper has tls: true, which needs tls.serverSecret" }}
+{{- end }}
+{{- $ports = append $ports (int .port) }}
+{{- end }}
 {{- range $flag, $_ := .Values.flags }}
 {{- if hasPrefix "-" $flag }}
 {{- fail (printf "flags has the key %s: leave out the dashes at its beginning" $flag) }}

@@ -61,3 +61,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "quorate.instanceLabels" . }}
 app.kubernetes.io/component: node
 {{- end }}
+
+{{/* The value of --listen-zookeeper-urls. In a user's name, the node takes "+" literally. */}}
+{{- define "quorate.zookeeperUrls" -}}
+{{- range $index, $each := .Values.zookeeper }}
+{{- if $index }},{{ end }}
+{{- if .tls }}tls{{ else }}tcp{{ end }}://0.0.0.0:{{ int .port }}/{{ .group }}
+{{- with .user }}?user={{ urlquery . | replace "+" "%20" }}{{ end }}
+{{- end }}
+{{- end }}

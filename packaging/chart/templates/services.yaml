@@ -8,6 +8,9 @@ spec:
   selector: {{- include "quorate.nodeLabels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
+    {{- range .Values.zookeeper }}
+    - {name: zookeeper-{{ int .port }}, port: {{ int .port }}, targetPort: {{ int .port }}}
+    {{- end }}
 ---
 # Gives each node a name. Nodes must find each other before they can be ready.
 apiVersion: v1
@@ -23,3 +26,6 @@ spec:
     - {name: client, port: 2379, targetPort: client}
     - {name: peer, port: 2380, targetPort: peer}
     - {name: metrics, port: 2381, targetPort: metrics}
+    {{- range .Values.zookeeper }}
+    - {name: zookeeper-{{ int .port }}, port: {{ int .port }}, targetPort: {{ int .port }}}
+    {{- end }}

@@ -85,6 +85,9 @@ spec:
             - --initial-advertise-peer-urls={{ $peer }}://$(POD_NAME).{{ $domain }}:2380
             - --initial-cluster={{ include "quorate.initialCluster" . }}
             - --auto-join
+            {{- if .Values.zookeeper }}
+            - {{ printf "--listen-zookeeper-urls=%s" (include "quorate.zookeeperUrls" .) | quote }}
+            {{- end }}
             {{- if .Values.tls.serverSecret }}
             - --cert-file=/tls/server/tls.crt
             - --key-file=/tls/server/tls.key
@@ -122,6 +125,9 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
+            {{- range .Values.zookeeper }}
+            - {name: zookeeper-{{ int .port }}, containerPort: {{ int .port }}}
+            {{- end }}
           # Only a node that hangs is restarted. A restart repairs neither a lost quorum nor a damaged file.
           startupProbe:
             httpGet: {path: "/livez?exclude=serializable_read", port: metrics}

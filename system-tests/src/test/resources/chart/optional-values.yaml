@@ -17,4 +17,5 @@ nodeSelector: {disk: ssd}
 tolerations: [{key: dedicated, operator: Exists}]
 priorityClassName: high
 podAnnotations: {prometheus.io/port: "2381"}
+zookeeper: [{port: 2181, group: solr}, {port: 2281, group: hdfs, tls: true, user: "hdfs, prod"}]
 zones: {configMap: zones}

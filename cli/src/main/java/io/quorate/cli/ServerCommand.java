@@ -88,7 +88,7 @@ final class ServerCommand implements Callable<Integer> {
     Logging.configure(config.monitoring().logLevel(), config.monitoring().logFormat());
     CompilerPriority.lower();
     config.warnings().forEach(LOG::warn);
-    if (config.urls().isOpenToOthers()) {
+    if (config.isOpenToOthers()) {
       LOG.warn(
           "clients on other machines are served without TLS: their traffic is readable, and unless"
               + " auth is enabled, anyone who can reach the port can read and write everything");

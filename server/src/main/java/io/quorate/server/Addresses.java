@@ -39,8 +39,7 @@ final class Addresses {
             && (wanted.equals(address)
                 || (wanted.isAnyLocalAddress() && address.isAnyLocalAddress()))) {
           urls.add(
-              (endpoint.isTls() ? "https:/" : "http:/")
-                  + socket.toString().replaceFirst("^[^/]*", ""));
+              endpoint.scheme(endpoint.isTls()) + socket.toString().replaceFirst("^[^/]*/", ""));
         }
       }
     }

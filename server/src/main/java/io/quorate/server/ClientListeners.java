@@ -21,8 +21,11 @@ import io.quorate.server.rpc.DirectPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
 import io.quorate.server.tls.TlsSide;
+import io.quorate.server.zookeeper.Words;
+import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Unread;
+import io.quorate.services.tree.TreeService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -56,6 +59,7 @@ final class ClientListeners {
 
   private volatile @Nullable ClientPort grpc;
   private volatile @Nullable DirectPort direct;
+  private volatile @Nullable ZooKeeperPort zooKeeper;
   private @Nullable Gateway gateway;
 
   ClientListeners(ServerConfig config, TlsSide tls, ClientLoops loops, NodeLoop loop) {
@@ -74,6 +78,7 @@ final class ClientListeners {
       Health health,
       Supplier<String> metrics,
       Supplier<String> groupMetrics,
+      Words words,
       Unread unread,
       BooleanSupplier turnsAway)
       throws IOException {
@@ -96,6 +101,35 @@ final class ClientListeners {
     direct = new DirectPort(services, loops, config.calls().maxRequestBytes());
     openPages("HTTP", "listen-client-http-urls", config.urls().listenHttp(), all);
     openPages("metrics", "listen-metrics-urls", config.urls().listenMetrics(), toWatch);
+    if (!config.zooKeeper().listen().isEmpty()) {
+      openZooKeeper(services, words);
+    }
+  }
+
+  private void openZooKeeper(RpcServices services, Words words) throws IOException {
+    var port =
+        new ZooKeeperPort(
+            loops.group(),
+            new ZooKeeperPort.Parts(
+                services.unlisted(TreeService.CONNECT),
+                services.unfinished(),
+                words,
+                this::onNode,
+                config.calls().maxRequestBytes(),
+                config.tls().client().certAuth()));
+    zooKeeper = port;
+    for (var url : config.zooKeeper().listen()) {
+      var at = List.of(url.endpoint());
+      try {
+        var bound = port.listen(url, listenersAt(at));
+        Addresses.chosenPorts("listen-zookeeper-urls", at, List.of(bound)).ifPresent(LOG::info);
+      } catch (IOException e) {
+        throw Addresses.cannotBind("ZooKeeper", at, e);
+      }
+    }
+    LOG.info(
+        "listening for the clients of ZooKeeper at {}",
+        Addresses.urls(config.zooKeeper().endpoints()));
   }
 
   /// @param whitelist empty for the metrics listener, which etcd does not restrict either
@@ -195,6 +229,9 @@ final class ClientListeners {
   void shutDown() {
     HttpHandler.stopAll(http1);
     direct().ifPresent(DirectPort::shutDown);
+    if (zooKeeper != null) {
+      zooKeeper.shutDown();
+    }
     if (grpc != null) {
       grpc.shutDown();
     }
@@ -218,6 +255,9 @@ final class ClientListeners {
   void close() throws InterruptedException {
     direct().ifPresent(DirectPort::close);
     pages.forEach(HttpPort::close);
+    if (zooKeeper != null) {
+      zooKeeper.close();
+    }
     HttpHandler.closeAll(http1, CLOSE_MILLIS);
     if (grpc != null) {
       grpc.stop();

@@ -7,6 +7,7 @@ import io.quorate.server.config.Version;
 import io.quorate.services.ServedGroups;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
+import io.quorate.services.tree.TreeService;
 import io.quorate.store.directory.Retention;
 
 /// Translates the flags of a server into the settings of its groups.
@@ -28,7 +29,11 @@ final class GroupSettings {
         retention(config.storage().autoCompaction()),
         config.storage().corruptCheckTime().toNanos(),
         new PlacerTask.Settings(
-            config.cluster().zone(), config.cluster().replaceDeadAfter().toNanos()));
+            config.cluster().zone(), config.cluster().replaceDeadAfter().toNanos()),
+        new TreeService.Settings(
+            (int) config.zooKeeper().maxSessionTimeout().toMillis(),
+            config.zooKeeper().superDigest(),
+            config.zooKeeper().sweepInterval().toNanos()));
   }
 
   private static Retention retention(AutoCompaction compaction) {

@@ -12,6 +12,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ActivityRecorder;
 import io.quorate.server.metrics.GroupMetrics;
 import io.quorate.server.metrics.ServerMetrics;
+import io.quorate.server.zookeeper.Words;
 import io.quorate.services.ServedGroups;
 import io.quorate.services.dev.NodeControl;
 import io.quorate.store.engine.EngineException;
@@ -182,6 +183,7 @@ final class Life {
         new NodeHealth(parts.node, started),
         metrics()::text,
         new GroupMetrics(started.groups())::text,
+        new Words(config.zooKeeper(), started.groups()),
         parts.unread,
         () -> !isServing);
     if (started.isInService()) {

@@ -37,6 +37,22 @@ public enum Failure {
       Code.FAILED_PRECONDITION,
       "quorate: the history of this group is the log of a machine, as the key quorate/machine/head"
           + " says: the group compacts itself after each snapshot of the machine"),
+  WRITE_IN_TREE(
+      Code.FAILED_PRECONDITION,
+      "quorate: this group is a tree of znodes: write to it with a client of ZooKeeper"),
+  MARK_OF_TREE(
+      Code.INVALID_ARGUMENT,
+      "quorate: the key quorate/zookeeper marks a tree of znodes: choose another key"),
+  NOT_A_TREE(
+      Code.FAILED_PRECONDITION,
+      "quorate: only a group that was never written can become a tree of znodes, and default"
+          + " cannot: create another group"),
+  /// Some nodes run an earlier version.
+  NO_TREES_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: the cluster supports the clients of ZooKeeper once all nodes have started with a"
+          + " version that does"),
   LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),

@@ -7,8 +7,13 @@ import io.quorate.client.GroupRestore;
 import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.SnapshotFile;
+import io.quorate.server.restore.zookeeper.ZooKeeperData;
 import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.snapshot.PartWriter;
+import io.quorate.store.snapshot.SnapshotFormat;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,6 +26,8 @@ import picocli.CommandLine.Parameters;
       "Creates a group from a snapshot while the cluster runs.",
       "FILE is a snapshot of Quorate or of etcd 3.4 to 3.7. Keys, their history and leases are"
           + " restored. Users and roles are not.",
+      "FILE may also be the dataDir of a stopped ZooKeeper leader. The group then is a tree with"
+          + " its znodes and ACLs, without sessions and ephemerals.",
       "The group appears when it is complete. A restore that fails or is interrupted leaves nothing"
           + " behind, and replaces nothing."
     },
@@ -49,8 +56,19 @@ final class GroupRestoreCommand extends ClusterCommand {
               + " protocol, owner, replicas and limits, unless options name others.")
   boolean replaces;
 
+  @Option(
+      names = "--zookeeper-log-dir",
+      paramLabel = "DIR",
+      description = "ZooKeeper's dataLogDir, if it differs from its dataDir.")
+  @Nullable Path zooKeeperLogs;
+
   @Mixin GroupSettingOptions settings = new GroupSettingOptions();
   @Mixin RevisionOptions revisions = new RevisionOptions();
+
+  /// Verified data.
+  ///
+  /// @param reader passes them to a writer
+  private record Content(SnapshotFormat.Head head, Consumer<PartWriter> reader) {}
 
   @Override
   public Integer call() {
@@ -63,9 +81,8 @@ final class GroupRestoreCommand extends ClusterCommand {
     revisions.check();
     var chosen = protocol.isBlank() ? "" : ProtocolNames.parse(protocol);
     var options = settings.parse();
-    var file = source.singleFile(output);
-    var checked = file.check();
-    checked.requireRoomFor(revisions.bump);
+    var content = ZooKeeperData.isIn(source.file) ? ofZooKeeper() : ofSnapshot();
+    SnapshotFile.requireRoom(content.head, revisions.bump);
     try (var client = cluster.connectToAllGroups()) {
       boolean exists = client.groups().list().stream().anyMatch(each -> each.name().equals(name));
       if (replaces && !exists) {
@@ -74,7 +91,7 @@ final class GroupRestoreCommand extends ClusterCommand {
         output.note("To replace the group %s with the snapshot, add --replace.".formatted(name));
       }
       long revision =
-          upload(file, checked, client.groups().beginRestore(name, chosen, options, replaces));
+          upload(content, client.groups().beginRestore(name, chosen, options, replaces));
       output.result(
           Json.object("group", name, "revision", revision),
           "restored group %s at revision %s".formatted(name, revision));
@@ -83,14 +100,33 @@ final class GroupRestoreCommand extends ClusterCommand {
     }
   }
 
+  private Content ofSnapshot() {
+    if (zooKeeperLogs != null) {
+      throw new UsageException(
+          "--zookeeper-log-dir needs ZooKeeper's dataDir, but %s has no version-2"
+              .formatted(source.file));
+    }
+    var file = source.singleFile(output);
+    var checked = file.check();
+    return new Content(checked.summary().head(), parts -> file.readInto(parts, checked));
+  }
+
+  private Content ofZooKeeper() {
+    var data = source.zooKeeperData(zooKeeperLogs, output);
+    data.warnings().forEach(output::note);
+    output.note(
+        "Read %s znodes up to zxid 0x%s. Ephemerals are left out: %s."
+            .formatted(data.znodes(), Long.toHexString(data.lastZxid()), data.ephemerals()));
+    return new Content(data.head(), data::readInto);
+  }
+
   /// @return the revision of the group
-  private long upload(SnapshotFile file, SnapshotFile.Status checked, GroupRestore restore) {
+  private long upload(Content content, GroupRestore restore) {
     try {
       var parts =
           new PartWriter(PartWriter.Size.DEFAULT, part -> restore.send(part.asByteBuffer()));
-      file.readInto(parts, checked);
-      long revision =
-          parts.finish(checked.summary().head(), revisions.bump, revisions.markCompacted);
+      content.reader.accept(parts);
+      long revision = parts.finish(content.head, revisions.bump, revisions.markCompacted);
       restore.finish();
       return revision;
     } catch (UsageException | QuorateException e) {

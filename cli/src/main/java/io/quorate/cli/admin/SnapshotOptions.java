@@ -5,10 +5,12 @@ import io.quorate.server.config.UsageException;
 import io.quorate.server.restore.ClusterSnapshot;
 import io.quorate.server.restore.Progress;
 import io.quorate.server.restore.SnapshotFile;
+import io.quorate.server.restore.zookeeper.ZooKeeperData;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,9 +33,22 @@ final class SnapshotOptions {
   /// The same for a command that takes only a single file.
   SnapshotFile singleFile(Output output) {
     if (Files.isDirectory(file)) {
-      throw new UsageException("\"%s\" is a directory: name the file of one group".formatted(file));
+      throw new UsageException(
+          "\"%s\" is a directory: name the file of one group, or the dataDir of a ZooKeeper"
+              .formatted(file));
     }
     return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
+  }
+
+  /// @param logs ZooKeeper's `dataLogDir`; null if it is the same directory
+  ZooKeeperData zooKeeperData(@Nullable Path logs, Output output) {
+    try {
+      return new ZooKeeperData(file, logs == null ? file : logs, new ProgressLines(output));
+    } catch (OutOfMemoryError e) {
+      throw new UsageException(
+          "the znodes do not fit into memory: set QUORATE_JAVA_OPTS=-Xmx… to at least ZooKeeper's"
+              + " heap");
+    }
   }
 
   /// Prints nothing for a small file.

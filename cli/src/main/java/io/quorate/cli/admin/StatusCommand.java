@@ -10,11 +10,11 @@ import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupStatus;
-import io.quorate.client.Membership;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import io.quorate.client.TreeStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
       "If the cluster uses placement or zones, it also shows which groups are on which nodes.",
+      "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
       "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
     },
@@ -69,7 +70,8 @@ public final class StatusCommand extends ClusterCommand {
       GroupHealth groups,
       List<String> problems,
       List<String> warnings,
-      Placement placement) {}
+      Placement placement,
+      List<TreeStatus> trees) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -136,8 +138,13 @@ public final class StatusCommand extends ClusterCommand {
       answers.add(ask(client.only(i), missing));
     }
     var rows = answers.stream().flatMap(answer -> answer.rows.stream()).toList();
-    var placement = askFurthest(client, rows, Membership::placement, UNKNOWN);
-    var view = new View(rows, new GroupHealth(), new ArrayList<>(), new ArrayList<>(), placement);
+    var placement = askFurthest(client, rows, node -> node.membership().placement(), UNKNOWN);
+    var trees =
+        askFurthest(client, rows, node -> node.groups().trees(), List.<TreeStatus>of()).stream()
+            .filter(tree -> cluster.covers(tree.name()))
+            .toList();
+    var view =
+        new View(rows, new GroupHealth(), new ArrayList<>(), new ArrayList<>(), placement, trees);
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
       view.warnings.addAll(answer.warnings);
@@ -169,7 +176,8 @@ public final class StatusCommand extends ClusterCommand {
     }
     var byReason = new TreeMap<String, List<String>>();
     for (var group :
-        askFurthest(client, rows, Membership::waitingGroups, List.<Changes.Group>of())) {
+        askFurthest(
+            client, rows, node -> node.membership().waitingGroups(), List.<Changes.Group>of())) {
       if (cluster.covers(group.name())) {
         byReason.computeIfAbsent(group.description(), _ -> new ArrayList<>()).add(group.name());
       }
@@ -184,11 +192,11 @@ public final class StatusCommand extends ClusterCommand {
 
   /// Asks the node that has applied the most entries, because the others may miss changes.
   private static <T> T askFurthest(
-      QuorateClient client, List<Row> rows, Function<Membership, T> question, T otherwise) {
+      QuorateClient client, List<Row> rows, Function<QuorateClient, T> question, T otherwise) {
     var furthestFirst = Comparator.comparingLong((Row row) -> row.replica.applied()).reversed();
     for (var row : rows.stream().sorted(furthestFirst).toList()) {
       try {
-        return question.apply(client.only(client.addresses().indexOf(row.endpoint)).membership());
+        return question.apply(client.only(client.addresses().indexOf(row.endpoint)));
       } catch (QuorateException e) {
         // Nodes before version 0.3.0 lack the call. Another one may have it.
       }
@@ -200,12 +208,23 @@ public final class StatusCommand extends ClusterCommand {
     return new PlacementMap(view.placement, cluster::covers);
   }
 
-  /// The map of groups and nodes, if there is one, and the changes under way.
+  /// The map of groups and nodes, if there is one, the trees, and the changes under way.
   private List<String> planLines(View view) {
     var lines = new ArrayList<>(map(view).lines(view.groups::leaderOf));
+    view.trees.forEach(tree ->
+        lines.add(
+            "tree %s: %s, %s"
+                .formatted(
+                    tree.name(),
+                    counted(tree.sessions(), "session"),
+                    counted(tree.znodes(), "znode"))));
     ChangeReport.lines(view.placement, cluster::covers)
         .forEach(line -> lines.add("under way: " + line));
     return lines;
+  }
+
+  private static String counted(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
   }
 
   private static List<String> warningLines(View view) {
@@ -314,6 +333,15 @@ public final class StatusCommand extends ClusterCommand {
     object.add("changes", Json.array(changing.toList(), ChangeReport::json));
     if (!view.placement.groups().isEmpty()) {
       object.add("placement", map(view).json());
+    }
+    if (!view.trees.isEmpty()) {
+      object.add(
+          "trees",
+          Json.array(
+              view.trees,
+              tree ->
+                  Json.object(
+                      "group", tree.name(), "sessions", tree.sessions(), "znodes", tree.znodes())));
     }
     object.add("problems", Json.array(view.problems, JsonPrimitive::new));
     object.add("warnings", Json.array(view.warnings, JsonPrimitive::new));

@@ -5,6 +5,8 @@ import io.quorate.cli.options.ProtocolNames;
 import io.quorate.cli.output.Terminal;
 import io.quorate.cli.process.FirstFailure;
 import io.quorate.cli.process.ShutdownHook;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.ForeignDiskException;
 import io.quorate.server.Server;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,8 @@ import picocli.CommandLine.Parameters;
 public final class DevCommand extends BaseCommand {
   private static final Logger LOG = LoggerFactory.getLogger(DevCommand.class);
   private static final int PORTS_PER_NODE = 2;
+  private static final String TREE = "zookeeper";
+  private static final int ZOOKEEPER_PORT = 2181;
 
   @Option(
       names = "--nodes",
@@ -75,6 +80,19 @@ public final class DevCommand extends BaseCommand {
       completionCandidates = ProtocolNames.class)
   @Nullable String protocol;
 
+  @Option(
+      names = "--zookeeper",
+      description = "Also serve the clients of ZooKeeper, in a group with that name.")
+  boolean zooKeeper;
+
+  @Option(
+      names = "--zookeeper-port",
+      paramLabel = "PORT",
+      description =
+          "Like --zookeeper, with this port for the first node (default: 2181). The other nodes"
+              + " take the next ports.")
+  @Nullable Integer zooKeeperPort;
+
   @Parameters(
       paramLabel = "FLAG",
       description = "After --: flags of quorate server, for every node.")
@@ -93,6 +111,7 @@ public final class DevCommand extends BaseCommand {
           "--client-port %s is too high for %s nodes, which need two ports each"
               .formatted(clientPort, nodes));
     }
+    requireValidZooKeeperPorts();
     if (fresh && !deleteData()) {
       return 0;
     }
@@ -142,15 +161,41 @@ public final class DevCommand extends BaseCommand {
     return clientPort + PORTS_PER_NODE * node;
   }
 
+  /// The port of each node for ZooKeeper's clients; empty if they are not served.
+  private List<Integer> zooKeeperPorts() {
+    int first = Objects.requireNonNullElse(zooKeeperPort, ZOOKEEPER_PORT);
+    return zooKeeper || zooKeeperPort != null
+        ? IntStream.range(0, nodes).mapToObj(node -> first + node).toList()
+        : List.of();
+  }
+
+  private void requireValidZooKeeperPorts() {
+    for (int port : zooKeeperPorts()) {
+      if (port < 1 || port > 65_535) {
+        throw new UsageException(
+            "--zookeeper-port must be from 1 to %s for %s nodes".formatted(65_536 - nodes, nodes));
+      } else if (port >= clientPort && port < clientPortOf(nodes)) {
+        throw new UsageException(
+            "port %s would serve two purposes: choose another --zookeeper-port or --client-port"
+                .formatted(port));
+      }
+    }
+  }
+
   private void requireFreePorts() {
-    for (int port = clientPort; port < clientPort + PORTS_PER_NODE * nodes; port++) {
+    requireFree(IntStream.range(clientPort, clientPortOf(nodes)).boxed().toList(), "--client-port");
+    requireFree(zooKeeperPorts(), "--zookeeper-port");
+  }
+
+  private static void requireFree(List<Integer> ports, String option) {
+    for (int port : ports) {
       try (var probe = new ServerSocket()) {
         probe.setReuseAddress(true);
         probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       } catch (IOException e) {
         throw new UsageException(
-            "port %s is in use: stop the process that listens there, or choose another --client-port"
-                .formatted(port));
+            "port %s is in use: stop the process that listens there, or choose another %s"
+                .formatted(port, option));
       }
     }
   }
@@ -163,6 +208,11 @@ public final class DevCommand extends BaseCommand {
     var flags = members.get(node).flags(members, "quorate-dev", dataDir.resolve(names().get(node)));
     if (protocol != null) {
       flags.add("--protocol=" + protocol);
+    }
+    if (!zooKeeperPorts().isEmpty()) {
+      flags.add(
+          "--listen-zookeeper-urls=tcp://127.0.0.1:%s/%s"
+              .formatted(zooKeeperPorts().get(node), TREE));
     }
     flags.addAll(serverFlags);
     return ServerConfig.parse(flags, Map.of(), nodes);
@@ -204,6 +254,9 @@ public final class DevCommand extends BaseCommand {
       end.await(10, TimeUnit.MILLISECONDS);
     }
     if (end.getCount() > 0) {
+      if (!zooKeeperPorts().isEmpty()) {
+        createTree();
+      }
       greet(out);
       table.showUntil(end);
     }
@@ -225,15 +278,39 @@ public final class DevCommand extends BaseCommand {
     }
   }
 
+  /// The group exists already at a later start.
+  private void createTree() {
+    try (var client = QuorateClient.connect(endpoints())) {
+      if (client.groups().list().stream().noneMatch(group -> group.name().equals(TREE))) {
+        client.groups().create(TREE);
+      }
+    } catch (QuorateException e) {
+      LOG.warn(
+          "if the group {} does not exist, run quorate group create {}: {}",
+          TREE,
+          TREE,
+          e.getMessage());
+    }
+  }
+
+  private String endpoints() {
+    return onLoopback(IntStream.range(0, nodes).mapToObj(this::clientPortOf).toList());
+  }
+
+  private static String onLoopback(List<Integer> ports) {
+    return String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
+  }
+
   private void greet(PrintWriter out) {
-    var endpoints =
-        String.join(
-            ",", IntStream.range(0, nodes).mapToObj(i -> "127.0.0.1:" + clientPortOf(i)).toList());
+    var endpoints = endpoints();
     var options = clientPort == 2379 ? "" : " --endpoints " + endpoints;
     out.printf("%s node%s ready, data in %s%n", nodes, nodes == 1 ? "" : "s", dataDir);
     out.printf(
         "  %s put greeting hello%s%n", System.getProperty("quorate.command", "quorate"), options);
     out.printf("  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello%n", endpoints);
+    if (!zooKeeperPorts().isEmpty()) {
+      out.printf("  zkCli.sh -server %s create /greeting hello%n", onLoopback(zooKeeperPorts()));
+    }
     out.printf("Console: http://127.0.0.1:%s/console/%n", clientPortOf(0));
     if (nodes > 2) {
       out.printf("  Stop the leader there to watch a failover.%n");

@@ -74,6 +74,11 @@ public final class PlanOptions {
   boolean machines;
 
   @Option(
+      names = "--trees",
+      description = "Serve clients of ZooKeeper in each run (default: in some).")
+  boolean trees;
+
+  @Option(
       names = "--placement",
       description = "Place groups on some of the nodes, in zones, in each run. Includes --changes.")
   boolean placement;
@@ -102,6 +107,7 @@ public final class PlanOptions {
               case TRANSACTIONS -> transactions;
               case USERS -> users;
               case MACHINES -> machines;
+              case TREES -> trees;
               case PLACEMENT -> placement;
             })
         .toList();

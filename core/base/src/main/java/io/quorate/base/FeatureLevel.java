@@ -42,7 +42,9 @@ public enum FeatureLevel {
   /// A store applies further commands while it writes the changes of a large delete.
   BACKGROUND_DELETES(15, "0.5.0"),
   /// An image holds the engine's entries and the value files as they are stored.
-  BULK_IMAGES(16, "0.5.0");
+  BULK_IMAGES(16, "0.5.0"),
+  /// A group may be a tree of znodes, for the clients of ZooKeeper.
+  TREES(17, "0.5.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

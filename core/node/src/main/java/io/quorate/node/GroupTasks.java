@@ -99,6 +99,11 @@ public final class GroupTasks {
     tasks.add(new Task(isNeeded, run));
   }
 
+  /// Adds a task that runs once, as soon as it is needed.
+  public void once(BooleanSupplier isNeeded, Runnable run) {
+    whenever(isNeeded, _ -> run.run());
+  }
+
   /// Adds a task that runs at intervals while it is needed. Each interval that has begun ends with
   /// a run.
   public void every(long intervalNanos, BooleanSupplier isNeeded, Runnable run) {

@@ -16,6 +16,7 @@ import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.tree.TreeService;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,6 +45,7 @@ public final class ClientApi {
             QueueServices.TABLES,
             MemberServices.TABLES,
             Gate.TABLES,
+            List.<MethodTable<?>>of(TreeService.METHODS),
             OF_ALL_GROUPS)
         .flatMap(List::stream)
         .forEach(table -> table.rows().forEach(row -> add(row.method())));

@@ -49,6 +49,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Shares;
 import io.quorate.services.rpc.Unread;
+import io.quorate.services.tree.TreeService;
 import io.quorate.services.upkeep.AutoCompactor;
 import io.quorate.services.upkeep.CorruptionCheck;
 import io.quorate.services.upkeep.DirectoryPublisher;
@@ -79,7 +80,8 @@ public final class ServedGroups {
       EtcdServices.Settings services,
       Retention retention,
       long corruptionCheckNanos,
-      PlacerTask.Settings placement) {
+      PlacerTask.Settings placement,
+      TreeService.Settings trees) {
     GroupLimits limits() {
       return new GroupLimits(services.quotaBytes(), retention);
     }
@@ -240,6 +242,7 @@ public final class ServedGroups {
             reports.reads(),
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
+    TreeService.addTo(services, unread, watchMemory, settings.trees());
     return new Parts(store, hub, lessor, services);
   }
 
@@ -267,14 +270,7 @@ public final class ServedGroups {
     new FeatureLevelRaiser(
             node, group, store, group.number() == Node.DEFAULT_GROUP ? reports.info() : line -> {})
         .addTo(tasks);
-    var compactor = new AutoCompactor(tasks, group, store);
-    keeper.followLimits(
-        group.number(),
-        own -> {
-          var limits = own.or(settings.limits());
-          services.quota().setLimit(limits.quotaBytes());
-          compactor.retain(limits.retention());
-        });
+    followLimits(services);
     if (group.number() != Node.DEFAULT_GROUP) {
       new MachineCompactor(group, store).addTo(tasks);
     }
@@ -284,6 +280,21 @@ public final class ServedGroups {
     }
     new TransactionResolver(node, keeper, parties, services).addTo(tasks);
     new DeletionResolver(node, services).addTo(tasks);
+  }
+
+  private void followLimits(GroupServices services) {
+    var store = services.store();
+    var tasks = services.served().tasks();
+    var compactor = new AutoCompactor(tasks, services.group(), store);
+    Consumer<GroupLimits> follow =
+        own -> {
+          var limits = (store.isTree() ? own.inTree() : own).or(settings.limits());
+          services.quota().setLimit(limits.quotaBytes());
+          compactor.retain(limits.retention());
+        };
+    keeper.followLimits(services.number(), follow);
+    tasks.once(
+        store::isTree, () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
   }
 
   private String nameOf(ReplicaId replica) {

@@ -30,6 +30,10 @@ final class Alarms {
     return raised.stream().anyMatch(alarm -> alarm.type() == type);
   }
 
+  boolean hasSpace() {
+    return !isRaised(Alarm.NO_SPACE);
+  }
+
   /// Whether all writes are rejected.
   boolean isCorrupt() {
     return isRaised(Alarm.CORRUPT);
@@ -45,7 +49,7 @@ final class Alarms {
     } else if (isCorrupt()) {
       return Failure.CORRUPT;
     }
-    return QuotaCost.cost(request) > 0 && isRaised(Alarm.NO_SPACE) ? Failure.NO_SPACE : null;
+    return QuotaCost.cost(request) > 0 && !hasSpace() ? Failure.NO_SPACE : null;
   }
 
   /// Raises or disarms an alarm (etcd-M5). The response contains the alarm if it is now active or

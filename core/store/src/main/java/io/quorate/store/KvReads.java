@@ -12,6 +12,7 @@ import io.quorate.store.mvcc.Keys;
 import io.quorate.store.mvcc.Meta.Revisions;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.query.PartOutcome;
+import io.quorate.store.query.Query;
 import io.quorate.store.query.RangePart;
 import io.quorate.store.query.RangeQuery;
 import io.quorate.store.query.ResponseBudget;
@@ -62,7 +63,8 @@ final class KvReads {
   ///
   /// @param refused the answer if too many reads are pending
   /// @param read receives the callback for the answer
-  private <T> void begin(Consumer<T> then, T refused, Consumer<Consumer<T>> read) {
+  private <T extends @Nullable Object> void begin(
+      Consumer<T> then, T refused, Consumer<Consumer<T>> read) {
     if (pendingReads >= MAX_PENDING_READS) {
       then.accept(refused);
       return;
@@ -115,7 +117,7 @@ final class KvReads {
     layers
         .fetcher()
         .fetch(
-            ReadSet.key(layers.keys(), range.key()),
+            ReadSet.values(layers.keys(), List.of(range.key())),
             () -> {
               // A write may have been applied meanwhile.
               if (isOfNewest(range) && layers.keys().isInMemory(range.key(), true)) {
@@ -147,6 +149,42 @@ final class KvReads {
       }
     }
     return answer(range, state.keys(), revision, state.revisions().newest());
+  }
+
+  /// @param then gets null if the query is refused or abandoned
+  <T> void query(Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> then) {
+    var keys = query.keys();
+    if (keys == null) {
+      begin(then, null, last -> submitQuery(query, isAbandoned, last));
+      return;
+    }
+    var missing = ReadSet.values(layers.keys(), keys);
+    if (missing.isEmpty()) {
+      keys.forEach(key -> layers.cache().onRead(key, layers.memtables().newest(key)));
+      then.accept(query.answer(layers.keys(), revisions.get().newest()));
+    } else {
+      begin(
+          then,
+          null,
+          last ->
+              layers
+                  .fetcher()
+                  .fetch(
+                      missing,
+                      () -> {
+                        if (ReadSet.values(layers.keys(), keys).isEmpty()) {
+                          last.accept(query.answer(layers.keys(), revisions.get().newest()));
+                        } else {
+                          submitQuery(query, isAbandoned, last);
+                        }
+                      }));
+    }
+  }
+
+  private <T> void submitQuery(
+      Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> then) {
+    reads.<@Nullable T>submit(
+        state -> query.answer(state.keys(), state.revisions().newest()), isAbandoned, null, then);
   }
 
   void rangePart(

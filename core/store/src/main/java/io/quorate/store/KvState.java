@@ -25,6 +25,7 @@ import io.quorate.store.command.LoadPart;
 import io.quorate.store.command.Notice;
 import io.quorate.store.command.PolicyChange;
 import io.quorate.store.command.TransactionCommands;
+import io.quorate.store.command.TreeCommand;
 import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.commit.Transactions;
 import io.quorate.store.directory.RestoreStep;
@@ -65,6 +66,8 @@ import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.space.StoreSpace;
 import io.quorate.store.spans.Spans;
 import io.quorate.store.spans.Surveyor;
+import io.quorate.store.tree.Tree;
+import io.quorate.store.tree.TreeChange;
 import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.watch.WriteEvent;
@@ -105,6 +108,7 @@ final class KvState {
   private final GroupChanges groupChanges;
   private final GroupLoader loader;
   private final Transactions transactions;
+  private final Tree tree;
   private final Alarms alarms;
   private final long origin;
   private final WriteCounts counts;
@@ -124,6 +128,7 @@ final class KvState {
 
   private @Nullable WriteObserver observer;
   private Notice.Observer noticeObserver = (position, notice) -> {};
+  private Consumer<TreeChange> treeObserver = _ -> {};
 
   /// @param counts is increased by the writes of each batch
   KvState(KvStore.Ports ports, KvStore.Limits limits, SharedEngine engine, WriteCounts counts) {
@@ -201,6 +206,7 @@ final class KvState {
                 alarms::refusal,
                 () -> revisions.newest(),
                 flusher::commandPosition));
+    this.tree = new Tree(writes, featureLevel, change -> treeObserver.accept(change));
     this.purger =
         new CompactionPurger(
             engine, ports.storage(), flusher, deletes, account, () -> revisions.compacted());
@@ -233,6 +239,14 @@ final class KvState {
 
   void observeNotices(Notice.Observer by) {
     noticeObserver = by;
+  }
+
+  void observeTree(Consumer<TreeChange> by) {
+    treeObserver = by;
+  }
+
+  boolean isTree() {
+    return tree.exists();
   }
 
   String directory() {
@@ -364,6 +378,9 @@ final class KvState {
       var command = Command.decode(bytes);
       var action = command.action();
       var refusal = guard.refusal(command, action);
+      if (refusal == null) {
+        refusal = tree.refusal(action, featureLevel);
+      }
       if (refusal != null) {
         return new Outcome.Failed(refusal);
       }
@@ -429,7 +446,25 @@ final class KvState {
         policy.tokens().extend(token);
         yield done();
       }
+      case TreeCommand inTree ->
+          alarms.isCorrupt() ? new Outcome.Failed(Failure.CORRUPT) : apply(inTree);
       case Action.Malformed _ -> new Outcome.Failed(Failure.MALFORMED_REQUEST);
+    };
+  }
+
+  private Outcome apply(TreeCommand command) {
+    return switch (command) {
+      case TreeCommand.Open _
+          when !tree.exists() && (revisions.newest() > 1 || !transactions.isIdle()) ->
+          new Outcome.Failed(Failure.NOT_A_TREE);
+      case TreeCommand.Open open ->
+          tree.open(open, grant -> leases.grant(grant, memtables.active()));
+      case TreeCommand.Reconnect reconnect -> tree.reconnect(reconnect);
+      case TreeCommand.OfConnection late when !tree.isCurrent(late) ->
+          new Outcome.Failed(Failure.SESSION_ENDED);
+      case TreeCommand.Writes all -> tree.write(all, alarms.hasSpace());
+      case TreeCommand.Close close -> revoke(List.of(close.session()), false);
+      case TreeCommand.Sweep sweep -> tree.sweep(sweep);
     };
   }
 
@@ -475,6 +510,7 @@ final class KvState {
     var done = gate.prepared();
     memtables.adopt(done.changes());
     done.writes().forEach(write -> onWrite(write.revision(), write.changes(), write.pending()));
+    done.inTree().forEach(treeObserver);
     return done.outcome();
   }
 
@@ -520,7 +556,7 @@ final class KvState {
 
   /// Deletes leases together with their keys.
   private Outcome revoke(List<Long> ids, boolean expired) {
-    var outcome = gate.isPrepared() ? applyPrepared() : writes.revoke(ids);
+    var outcome = gate.isPrepared() ? applyPrepared() : tree.revoke(ids);
     for (long id : ids) {
       if (leases.contains(id)) {
         leases.remove(id, expired, memtables.active());
@@ -616,6 +652,7 @@ final class KvState {
     require(
         loaded.newest() >= revisions.newest(), "a restore went from %s to %s", revisions, loaded);
     revisions = loaded;
+    tree.lookForMark(featureLevel);
     return done();
   }
 
@@ -631,6 +668,7 @@ final class KvState {
           FeatureLevel.UNDERSTOOD);
       featureLevel = level;
       memtables.active().putFeatureLevel(level);
+      tree.lookForMark(level);
     }
     return done();
   }

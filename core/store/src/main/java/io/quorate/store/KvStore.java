@@ -24,6 +24,7 @@ import io.quorate.store.mvcc.Meta;
 import io.quorate.store.policy.Guard;
 import io.quorate.store.policy.Policy;
 import io.quorate.store.query.PartOutcome;
+import io.quorate.store.query.Query;
 import io.quorate.store.query.RangePart;
 import io.quorate.store.request.KeySet;
 import io.quorate.store.request.Outcome;
@@ -33,6 +34,7 @@ import io.quorate.store.session.Sessions;
 import io.quorate.store.snapshot.StoreInstallation;
 import io.quorate.store.snapshot.StoreSnapshot;
 import io.quorate.store.space.StoreSpace;
+import io.quorate.store.tree.TreeChange;
 import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
 import io.quorate.store.watch.History;
@@ -194,6 +196,7 @@ public final class KvStore implements StateMachine<Outcome> {
   private @Nullable LeaseObserver leaseObserver;
   private @Nullable CommandObserver commandObserver;
   private Notice.Observer noticeObserver = (position, notice) -> {};
+  private Consumer<TreeChange> treeObserver = _ -> {};
   private Runnable floorObserver = () -> {};
 
   private KvStore(Ports ports, Limits limits, SharedEngine engine) {
@@ -295,6 +298,8 @@ public final class KvStore implements StateMachine<Outcome> {
     replaced.retire(true);
     floorObserver.run();
     state.observeNotices(noticeObserver);
+    state.observeTree(treeObserver);
+    treeObserver.accept(new TreeChange.Replacement());
     if (observer != null) {
       state.observe(observer);
       observer.onReplace();
@@ -396,6 +401,29 @@ public final class KvStore implements StateMachine<Outcome> {
     if (isReadable(then)) {
       state.reads().read(txn, isAbandoned, then);
     }
+  }
+
+  /// Answers a query, within this call if its keys are in memory.
+  ///
+  /// @param then is called on the loop. It gets null if the store is deleted or has too many reads,
+  ///   or if the query is abandoned
+  public <T> void query(Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> then) {
+    if (isDeleted) {
+      then.accept(null);
+    } else {
+      state.reads().query(query, isAbandoned, then);
+    }
+  }
+
+  /// Whether the keys are the znodes of ZooKeeper's clients.
+  public boolean isTree() {
+    return state.isTree();
+  }
+
+  /// Registers the observer of a tree.
+  public void observeTree(Consumer<TreeChange> by) {
+    treeObserver = by;
+    state.observeTree(by);
   }
 
   /// Reads the keys attached to a lease, encoded as the end of a `LeaseTimeToLiveResponse`.

@@ -35,7 +35,7 @@ final class SnapshotReads {
   private static final int PAGE_FACTOR = 4;
 
   /// @param giveUp answers an abandoned read
-  private record Read<T>(
+  private record Read<T extends @Nullable Object>(
       Function<StoreView, T> work, Consumer<T> then, BooleanSupplier isAbandoned, Runnable giveUp) {
     Answer answer(StoreView state) {
       var result = work.apply(state);
@@ -70,7 +70,7 @@ final class SnapshotReads {
   /// @param work has no side effects, because it may be aborted and run again
   /// @param isAbandoned is asked by the worker
   /// @param otherwise the result of an abandoned read
-  <T> void submit(
+  <T extends @Nullable Object> void submit(
       Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
     var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
     layers.flusher().whenFlushed(() -> lookups.add(read));

@@ -15,6 +15,7 @@
 /// | `space` | the counted size, and the size on disk |
 /// | `spans` | counts of live keys, by which reads skip most of a range |
 /// | `query`, `watch`, `lease` | range queries, the changes that watchers receive, and leases |
+/// | `tree` | the znodes and sessions of ZooKeeper's clients |
 /// | `session` | the numbered writes of clients, and their stored answers |
 /// | `snapshot`, `hash` | images, snapshot files, and the hashes by which replicas are compared |
 /// | `proto` | protobuf without generated classes |

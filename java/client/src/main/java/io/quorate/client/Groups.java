@@ -179,6 +179,21 @@ public final class Groups {
                 each -> each.hasSizeInUse() ? each.getSizeInUse() : each.getSizeOnDisk()));
   }
 
+  /// Returns the groups that are trees of znodes. Like [#listSerializable], it needs no quorum.
+  public List<TreeStatus> trees() {
+    var request = ListGroupsRequest.newBuilder().setSerializable(true).build();
+    return calls.read(GroupsGrpc.getListMethod(), request).getGroupsList().stream()
+        .filter(each -> each.hasTree())
+        .map(each ->
+            new TreeStatus(
+                each.getName(),
+                each.getTree().getSessions(),
+                each.getTree().getZnodes(),
+                each.getTree().getConnections(),
+                each.getTree().getWatches()))
+        .toList();
+  }
+
   private List<GroupStatus> list(ListGroupsRequest request) {
     return usage(request).stream().map(GroupUsage::status).toList();
   }

@@ -4,6 +4,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +71,22 @@ public record Endpoint(String url, String host, int port) {
       throw new UsageException(
           "--%s: \"%s\" must have a port from %s to %s".formatted(flag, text, least, MOST_PORT));
     }
-    return new Endpoint(text, parts.group(1).replaceAll("[\\[\\]]", ""), port);
+    return new Endpoint(text, hostOf(parts), port);
+  }
+
+  /// The endpoint of a listen URL that is not for HTTP; empty unless it has an IP address and a
+  /// port.
+  static Optional<Endpoint> toBind(String url, String hostAndPort) {
+    var parts = HOST_AND_PORT.matcher(HTTPS + hostAndPort);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(new Endpoint(url, hostOf(parts), Integer.parseInt(parts.group(2))))
+        .filter(endpoint -> endpoint.port <= MOST_PORT && endpoint.address() != null);
+  }
+
+  private static String hostOf(Matcher parts) {
+    return parts.group(1).replaceAll("[\\[\\]]", "");
   }
 
   /// Whether port 0 is allowed. It is not where other nodes connect.
@@ -98,7 +115,15 @@ public record Endpoint(String url, String host, int port) {
 
   /// Whether connections use TLS.
   public boolean isTls() {
-    return url.startsWith(HTTPS);
+    return url.startsWith(HTTPS) || url.startsWith("tls://");
+  }
+
+  /// The scheme that this kind of URL has with TLS, or without it, such as `https://`.
+  public String scheme(boolean withTls) {
+    if (url.startsWith("http")) {
+      return withTls ? HTTPS : "http://";
+    }
+    return withTls ? "tls://" : "tcp://";
   }
 
   public boolean isLoopback() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The configuration of a node.
 ///
@@ -29,6 +30,7 @@ public record ServerConfig(
     TlsConfig tls,
     Auth auth,
     Gateway gateway,
+    ZooKeeperConfig zooKeeper,
     Monitoring monitoring,
     List<String> warnings) {
   public static final String WARM_UP_DIRECTORY = "warm-up";
@@ -209,6 +211,7 @@ public record ServerConfig(
             TlsConfig.of(flags),
             Auth.of(flags),
             Gateway.of(flags),
+            ZooKeeperConfig.of(flags),
             Monitoring.of(flags),
             List.copyOf(flags.warnings()));
     if (!hasBegun && !config.cluster.existing()) {
@@ -241,6 +244,12 @@ public record ServerConfig(
       }
     }
     return List.copyOf(directories);
+  }
+
+  /// Whether other machines can reach a port for clients without TLS.
+  public boolean isOpenToOthers() {
+    return Stream.concat(urls.listenClient().stream(), zooKeeper.endpoints().stream())
+        .anyMatch(endpoint -> !endpoint.isLoopback() && !endpoint.isTls());
   }
 
   /// Holds the data of the nodes that warm up the JVM.

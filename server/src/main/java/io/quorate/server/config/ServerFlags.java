@@ -60,6 +60,11 @@ final class ServerFlags {
   static final Flag<List<Endpoint>> LISTEN_METRICS_URLS =
       flag("listen-metrics-urls", MORE_URLS)
           .help("additional listen URLs for /metrics, /health, /livez and /readyz");
+  static final Flag<List<ZooKeeperConfig.Url>> LISTEN_ZOOKEEPER_URLS =
+      flag("listen-zookeeper-urls", URLS.parsedBy(ZooKeeperConfig::urls))
+          .help(
+              "listen URLs for ZooKeeper's clients, each with its group, as in"
+                  + " tcp://0.0.0.0:2181/solr");
   static final Flag<List<Endpoint>> LISTEN_PEER_URLS =
       flag("listen-peer-urls", LISTEN_URLS)
           .byDefault("http://localhost:2380")
@@ -329,6 +334,17 @@ final class ServerFlags {
           .help("cost of hashing a password, from 4 to 31");
   static final Flag<Optional<Path>> AUDIT_LOG =
       flag("audit-log", FILE).help("file to which a JSON line is appended for each checked call");
+  static final Flag<Duration> ZOOKEEPER_MAX_SESSION_TIMEOUT =
+      flag("zookeeper-max-session-timeout", DURATION.parsedBy(ZooKeeperConfig::sessionTimeout))
+          .byDefault("40s")
+          .help("longest session timeout that a client of ZooKeeper gets");
+  static final Flag<String> ZOOKEEPER_SUPER_DIGEST =
+      flag("zookeeper-super-digest", text("USER:HASH").parsedBy(ZooKeeperConfig::digest))
+          .help("digest of the ZooKeeper client that passes all ACLs");
+  static final Flag<Duration> ZOOKEEPER_SWEEP_INTERVAL =
+      flag("zookeeper-sweep-interval", duration(Duration.ofMillis(100), Duration.ofMinutes(1)))
+          .byDefault("1m")
+          .help("interval at which empty containers and expired znodes are deleted");
   static final Flag<Boolean> ENABLE_GRPC_GATEWAY =
       flag("enable-grpc-gateway", SWITCH)
           .byDefault("true")

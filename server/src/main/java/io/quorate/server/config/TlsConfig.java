@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The settings for TLS (etcd-F5). The files are read when the node starts.
@@ -21,6 +22,7 @@ public record TlsConfig(
     List<String> protocols,
     int selfSignedYears) {
 
+  private static final Pattern TLS_URL = Pattern.compile("(https|tls)://");
   private static final List<String> VERSIONS = List.of("tls1.2", "tls1.3");
   private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
@@ -137,7 +139,8 @@ public record TlsConfig(
         List.of(
             ServerFlags.LISTEN_CLIENT_URLS,
             ServerFlags.LISTEN_CLIENT_HTTP_URLS,
-            ServerFlags.LISTEN_METRICS_URLS));
+            ServerFlags.LISTEN_METRICS_URLS,
+            ServerFlags.LISTEN_ZOOKEEPER_URLS));
     return side;
   }
 
@@ -204,11 +207,19 @@ public record TlsConfig(
   }
 
   private static void requireCertificate(Flags flags, Side side, List<Flag<?>> listeners) {
-    var secure = listeners.stream().filter(flag -> flags.text(flag).contains("https://")).toList();
+    var secure =
+        listeners.stream().filter(flag -> TLS_URL.matcher(flags.text(flag)).find()).toList();
     if (!secure.isEmpty() && !side.hasCertificate()) {
       throw new UsageException(
-          "--%s has an https URL, which needs --%scert-file and --%skey-file, or --%sauto-tls; quorate certs makes certificates"
-              .formatted(secure.getFirst().name(), side.prefix, side.prefix, side.prefix));
+          "--%s has %s URL, which needs --%scert-file and --%skey-file, or --%sauto-tls; quorate certs makes certificates"
+              .formatted(
+                  secure.getFirst().name(),
+                  secure.getFirst().equals(ServerFlags.LISTEN_ZOOKEEPER_URLS)
+                      ? "a tls"
+                      : "an https",
+                  side.prefix,
+                  side.prefix,
+                  side.prefix));
     }
     if (secure.isEmpty() && (side.hasCertificate() || side.trusted.isPresent())) {
       flags.warn(

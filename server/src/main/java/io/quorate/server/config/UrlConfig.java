@@ -43,9 +43,4 @@ public record UrlConfig(
       }
     }
   }
-
-  /// Whether other machines can reach a client port without TLS.
-  public boolean isOpenToOthers() {
-    return listenClient.stream().anyMatch(endpoint -> !endpoint.isLoopback() && !endpoint.isTls());
-  }
 }

@@ -4,7 +4,9 @@ import io.quorate.services.ServedGroups;
 import io.quorate.services.groups.GroupServices;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /// The metrics with a series for each group. They name groups and users, so only the listeners of
 /// `--listen-metrics-urls` serve them, which no owner needs to reach.
@@ -49,6 +51,28 @@ public final class GroupMetrics {
             "Newest revision of a group.",
             LABELS,
             values -> add(values, group -> (double) group.store().revision()));
+    addTreeGauge(
+        "sessions",
+        "Number of ZooKeeper sessions in a tree.",
+        tree -> tree.store().leases().size());
+    addTreeGauge("znodes", "Number of znodes in a tree.", tree -> tree.treeCounts().znodes());
+    addTreeGauge(
+        "connections",
+        "Number of connections that this replica of a tree serves.",
+        tree -> tree.treeCounts().connections());
+    addTreeGauge(
+        "watches",
+        "Number of watches at this replica of a tree.",
+        tree -> tree.treeCounts().watches());
+  }
+
+  private void addTreeGauge(String name, String help, ToLongFunction<GroupServices> value) {
+    metrics.gauges(
+        "quorate_tree_" + name,
+        help,
+        LABELS,
+        values ->
+            add(values, group -> group.store().isTree(), tree -> (double) value.applyAsLong(tree)));
   }
 
   /// Dashboards divide by a quota.
@@ -57,9 +81,16 @@ public final class GroupMetrics {
   }
 
   private void add(NodeMetrics.Values values, ToDoubleFunction<GroupServices> value) {
+    add(values, _ -> true, value);
+  }
+
+  private void add(
+      NodeMetrics.Values values,
+      Predicate<GroupServices> isMeant,
+      ToDoubleFunction<GroupServices> value) {
     groups.ifPresent(served -> {
       var owners = served.ofDefault().store().policy().owners();
-      var all = served.keeper().all();
+      var all = served.keeper().all().stream().filter(isMeant).toList();
       all.stream()
           .limit(MAX_GROUPS)
           .forEach(each ->

@@ -56,12 +56,7 @@ public final class SnapshotFile {
 
     /// @throws UsageException if the revisions cannot be increased by this number
     public void requireRoomFor(long bump) {
-      long revision = summary.head().newest();
-      if (bump > LoadPart.MAX_REVISION - revision) {
-        throw new UsageException(
-            "--bump-revision %s is too large for a snapshot at revision %s"
-                .formatted(bump, revision));
-      }
+      requireRoom(summary.head(), bump);
     }
 
     /// The same with the cluster and the revisions after a restore.
@@ -69,6 +64,15 @@ public final class SnapshotFile {
       var head = new SnapshotFormat.Head(cluster, revisions.newest(), revisions.compacted());
       var restored = new SnapshotReader.Summary(head, summary.changes(), summary.groups());
       return new Status(restored, bytes, sha256);
+    }
+  }
+
+  /// See [Status#requireRoomFor].
+  public static void requireRoom(SnapshotFormat.Head head, long bump) {
+    if (bump > LoadPart.MAX_REVISION - head.newest()) {
+      throw new UsageException(
+          "--bump-revision %s is too large for a snapshot at revision %s"
+              .formatted(bump, head.newest()));
     }
   }
 

@@ -21,7 +21,17 @@ public record Caller(String address, @Nullable String commonName) {
 
   /// The attributes of a call whose certificate must not name a user (etcd-A18).
   public static Attributes at(@Nullable SocketAddress remote) {
-    return Attributes.newBuilder().set(KEY, new Caller(addressOf(remote), null)).build();
+    return at(remote, null, null);
+  }
+
+  /// The attributes of a call on a connection that is not gRPC's.
+  ///
+  /// @param verified the TLS session if its certificate names the user; otherwise null
+  /// @param otherwise the user of a client without such a session; null for none
+  public static Attributes at(
+      @Nullable SocketAddress remote, @Nullable SSLSession verified, @Nullable String otherwise) {
+    var user = verified == null ? otherwise : commonNameOf(verified);
+    return Attributes.newBuilder().set(KEY, new Caller(addressOf(remote), user)).build();
   }
 
   static Caller of(Attributes attributes) {

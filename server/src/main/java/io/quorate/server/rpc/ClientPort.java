@@ -114,7 +114,8 @@ public final class ClientPort {
     return keepalive.interval().isZero() ? Long.MAX_VALUE : keepalive.interval().toNanos();
   }
 
-  private static RecvByteBufAllocator oneRead() {
+  /// Reads [#READ_BYTES] from a connection in each turn.
+  public static RecvByteBufAllocator oneRead() {
     // Fixed size: an adaptive buffer that is too small would spread waiting input over several
     // turns.
     return new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,14 @@ public final class RpcServices {
   /// The node's methods by full name, such as `etcdserverpb.KV/Put`.
   public Map<String, ServerMethodDefinition<InputStream, Response>> methods() {
     return Map.copyOf(methods);
+  }
+
+  /// A method that gRPC and JSON do not offer; empty if the node is out of service.
+  public Optional<ServerMethodDefinition<InputStream, Response>> unlisted(
+      MethodDescriptor<?, ?> method) {
+    return rpcs.offers(method.getFullMethodName())
+        ? Optional.of(ServerMethodDefinition.create(raw(method), handler(method)))
+        : Optional.empty();
   }
 
   public UnfinishedRequests unfinished() {

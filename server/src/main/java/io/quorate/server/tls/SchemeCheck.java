@@ -72,11 +72,13 @@ final class SchemeCheck extends ChannelInboundHandlerAdapter {
 
   private void refuse(ChannelHandlerContext context, byte first) {
     isRefused = true;
+    var url = urls.getFirst();
     var why =
         first == HANDSHAKE_RECORD
-            ? "it uses TLS on a plaintext port: connect with http://, or listen with https://"
-            : "it sends plaintext to a TLS port: connect with https://";
-    side.warn(subject(context, urls.getFirst()) + ": " + why);
+            ? "it uses TLS on a plaintext port: connect with %s, or listen with %s"
+                .formatted(url.scheme(false), url.scheme(true))
+            : "it sends plaintext to a TLS port: connect with " + url.scheme(true);
+    side.warn(subject(context, url) + ": " + why);
     if (first >= 'A' && first <= 'Z') {
       context
           .writeAndFlush(Unpooled.copiedBuffer(USE_HTTPS, US_ASCII))

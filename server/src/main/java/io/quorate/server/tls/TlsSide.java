@@ -37,7 +37,7 @@ public final class TlsSide {
 
   private final TlsConfig config;
   private final TlsConfig.Side side;
-  private final QuietLog log = new QuietLog();
+  private final QuietLog log = new QuietLog(LOG);
   private final Set<Secured> open = ConcurrentHashMap.newKeySet();
 
   /// Verifies certificates off the loop. Each side has its own, so clients cannot delay peers.

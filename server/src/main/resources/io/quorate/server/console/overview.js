@@ -6,7 +6,8 @@ import { byName, hex } from './format.js';
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
- *   applied?: string, calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string } }} Group
+ *   applied?: string, calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string },
+ *   tree?: { sessions?: string, znodes?: string } }} Group
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
  *   lags?: { group: string, entries: string }[] }} Report
  * @typedef {{ ID: string, clientURLs?: string[], isLearner?: boolean }} Member

@@ -629,7 +629,7 @@ class ServerConfigTest {
   })
   void anAddressOfTheNetworkIsOpenToOthers(String urls, boolean open) {
     var config = parse("--listen-client-urls=" + urls, "--advertise-client-urls=http://n1:1");
-    assertThat(config.urls().isOpenToOthers()).isEqualTo(open);
+    assertThat(config.isOpenToOthers()).isEqualTo(open);
   }
 
   private static String[] ofFive(String... flags) {

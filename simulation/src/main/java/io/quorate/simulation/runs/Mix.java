@@ -8,6 +8,7 @@ import io.quorate.consensus.zab.Zab;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.runs.Plan.Part;
+import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.workloads.KeyWorkload;
 import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.Draw;
@@ -77,11 +78,13 @@ final class Mix {
     offer(plan, Part.TRANSACTIONS, draw.chance(0.2) && !isForMachine);
     offer(plan, Part.USERS, draw.chance(0.15) && !isForMachine);
     offer(plan, Part.MACHINES, isForMachine || new Draw(~plan.seed()).split().chance(0.1));
+    offer(plan, Part.TREES, !isForMachine && new Draw(plan.seed() * 31).split().chance(0.1));
     offer(plan, Part.PLACEMENT, places);
     boolean hasMachine = parts.contains(Part.MACHINES);
+    boolean hasTree = parts.contains(Part.TREES);
     boolean changes = parts.contains(Part.CHANGES);
     boolean sharesGroups = parts.contains(Part.TRANSACTIONS) || parts.contains(Part.USERS);
-    if (sharesGroups || hasMachine) {
+    if (sharesGroups || hasMachine || hasTree) {
       groupOfKeys = draw.chance(0.4) && !isForMachine ? KEYS : null;
     } else {
       groupOfKeys = draw.chance(changes ? 0.5 : 0.15) ? KEYS : GroupEntry.DEFAULT;
@@ -94,7 +97,10 @@ final class Mix {
     if (hasMachine) {
       groups.add(MachineWorkload.GROUP);
     }
-    var usual = hasMachine ? MachineWorkload.GROUP : groupOfKeys;
+    if (hasTree) {
+      groups.add(TreeWorkload.GROUP);
+    }
+    var usual = hasMachine || hasTree ? groups.getLast() : groupOfKeys;
     focus = usual == null ? draw.pick(groups) : usual;
     groups.forEach(group -> protocols.put(group, draw.pick(Protocols.names())));
     protocols.put(focus, plan.protocol().name());

@@ -36,6 +36,8 @@ public record Plan(
     USERS,
     /// Copies of a user's state machine.
     MACHINES,
+    /// Clients of ZooKeeper.
+    TREES,
     /// Groups on some of the nodes, in three zones. It includes [#CHANGES].
     PLACEMENT;
 

@@ -12,6 +12,7 @@ import io.quorate.simulation.machines.Digest;
 import io.quorate.simulation.machines.MachineHistory;
 import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.runs.Report.Violation;
+import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.trials.Accounts;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.RecoveryTrial;
@@ -101,6 +102,13 @@ public final class Simulation {
           machine != null ? machine : new MachineHistory<>(Digest.SUBJECT);
       workloads.add(MachineWorkload.of(cluster, draw.split(), history));
     }
+    if (mix.parts.contains(Part.TREES)) {
+      workloads.add(new TreeWorkload(cluster, draw.split(), hasSoundClocks()));
+    }
+  }
+
+  private boolean hasSoundClocks() {
+    return kept().stream().noneMatch(each -> each.fault() instanceof Fault.ClockJump);
   }
 
   private List<Planned> drawFaults(Draw draw) {
@@ -122,8 +130,7 @@ public final class Simulation {
     boolean isAlone = mix.parts.size() + (mix.groupOfKeys == null ? 0 : 1) == 1;
     if (mix.groupOfKeys != null) {
       long gap = (long) (draw.magnitude(isAlone ? 0.5 : 5, 50) * MILLISECOND);
-      boolean hasSoundClocks =
-          kept().stream().noneMatch(each -> each.fault() instanceof Fault.ClockJump);
+
       boolean hasFullDisks =
           kept().stream()
               .map(Planned::fault)
@@ -136,7 +143,7 @@ public final class Simulation {
               draw.split(),
               gap,
               plan.faults(),
-              hasSoundClocks,
+              hasSoundClocks(),
               hasFullDisks));
     }
     if (mix.parts.contains(Part.TRANSACTIONS)) {

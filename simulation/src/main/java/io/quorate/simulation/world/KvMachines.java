@@ -13,6 +13,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Unread;
+import io.quorate.services.tree.TreeService;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.Retention;
 import io.quorate.store.engine.Engines;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,6 +42,10 @@ public final class KvMachines {
   public static final long UNREAD_BYTES = 4 << 20;
 
   private static final int MAX_LEARNERS = 2;
+
+  /// Sweeps are frequent, so that they meet the writes of clients.
+  private static final TreeService.Settings TREES =
+      new TreeService.Settings(40_000, "", 700_000_000);
 
   private final KvStore.Limits limits;
 
@@ -62,6 +68,7 @@ public final class KvMachines {
 
   private final Map<Long, Unread> unread = new TreeMap<>();
 
+  private final Map<Integer, Consumer<KvStore>> storeListeners = new TreeMap<>();
   private Retention retention = Retention.EVERYTHING;
   private boolean servesOnDemand;
   private boolean autoJoin;
@@ -130,7 +137,15 @@ public final class KvMachines {
             PointerCache.small());
     var ofOthers = storageOfOthers(host);
     openGroupEngines.put(host.id(), ofOthers);
-    var opener = new KvStores(ports, ofOthers, limits, opened::put);
+    var opener =
+        new KvStores(
+            ports,
+            ofOthers,
+            limits,
+            (number, store) -> {
+              opened.put(number, store);
+              storeListeners.getOrDefault(number, _ -> {}).accept(store);
+            });
     openers.put(host.id(), opener);
     return opener;
   }
@@ -186,6 +201,16 @@ public final class KvMachines {
 
   public KvStore of(SimulatedHost host, int group) {
     return requireNonNull(all(host).get(group), () -> host + " has not opened group " + group);
+  }
+
+  /// Passes each store of a group to a listener: those that are open, and all that hosts open
+  /// later.
+  public void forEachStore(int group, Consumer<KvStore> listener) {
+    storeListeners.put(group, listener);
+    stores.values().stream()
+        .map(ofHost -> ofHost.get(group))
+        .filter(Objects::nonNull)
+        .forEach(listener);
   }
 
   /// The stores of a host by the number of their group.
@@ -247,7 +272,8 @@ public final class KvMachines {
                 "simulated", 1 << 20, 128, 1_000_000_000L, quotaBytes, MAX_LEARNERS, autoJoin),
             retention,
             corruptionChecks,
-            placement.apply(host));
+            placement.apply(host),
+            TREES);
     var reports =
         new ServedGroups.Reports(new ReadLatencies(), new TransactionLatencies(), node::log);
     try {

@@ -285,8 +285,10 @@ final class GuardedStream implements StreamRpc.Requests, Gate.Lasting {
   // The service's side
 
   private final class Responses implements StreamRpc.Responses {
+    /// The service is done with the earlier requests, so their memory counts no longer.
     @Override
     public void requestNext() {
+      intake.release();
       client.requestNext();
     }
 

@@ -8,7 +8,6 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.ApiMethod;
 import java.io.IOException;
-import java.util.Objects;
 
 /// Counts the *parts* of an encoded request: its messages, the elements of its lists, and its
 /// unknown fields. A parser makes objects for each part, and two bytes can encode one. The count
@@ -29,17 +28,16 @@ final class RequestParts {
   /// @param most the count stops above this number
   /// @return -1 if the request is malformed
   static long of(ApiMethod<?> method, Bytes request, long most) {
+    if (!(method.descriptor().getSchemaDescriptor()
+        instanceof ProtoMethodDescriptorSupplier schema)) {
+      return 0; // not protobuf: its service limits what it decodes
+    }
     var parts = new RequestParts(request, most);
     try {
-      return parts.add(typeOf(method), 0) ? parts.count : -1;
+      return parts.add(schema.getMethodDescriptor().getInputType(), 0) ? parts.count : -1;
     } catch (IOException e) {
       return -1;
     }
-  }
-
-  private static Descriptor typeOf(ApiMethod<?> method) {
-    var schema = Objects.requireNonNull(method.descriptor().getSchemaDescriptor());
-    return ((ProtoMethodDescriptorSupplier) schema).getMethodDescriptor().getInputType();
   }
 
   /// @return false if the message is nested too deeply

@@ -7,6 +7,7 @@ import io.quorate.api.quorate.GroupStatus;
 import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.ListGroupsRequest;
 import io.quorate.api.quorate.ListGroupsResponse;
+import io.quorate.api.quorate.TreeFigures;
 import io.quorate.consensus.Era;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
@@ -62,7 +63,8 @@ public final class GroupListService {
     var owners = store.policy().owners();
     var response = ListGroupsResponse.newBuilder().setHeader(served.header(store.revision()));
     if (rights.mayUse(Node.DEFAULT_GROUP)) {
-      response.addGroups(status(groups.ofDefault()).setSettings(settings(Node.DEFAULT_GROUP, "")));
+      response.addGroups(
+          status(groups.ofDefault()).setSettings(settings(Node.DEFAULT_GROUP, "", false)));
     }
     for (var entry : store.groups().groups()) {
       int number = entry.number();
@@ -70,7 +72,9 @@ public final class GroupListService {
         var here = groups.numbered(number);
         var status =
             here == null ? statusOf(entry.name(), store.plan().confirmed(entry)) : status(here);
-        response.addGroups(status.setSettings(settings(number, owners.getOrDefault(number, ""))));
+        response.addGroups(
+            status.setSettings(
+                settings(number, owners.getOrDefault(number, ""), status.hasTree())));
       }
     }
     var elsewhere = new ArrayList<>(response.getGroupsBuilderList());
@@ -93,6 +97,8 @@ public final class GroupListService {
         _ -> done.run(),
         answer -> {
           status.mergeFrom(answer).clearApplied();
+          status.setSettings(
+              settings(number.getAsInt(), status.getSettings().getOwner(), status.hasTree()));
           done.run();
         });
   }
@@ -111,9 +117,9 @@ public final class GroupListService {
         });
   }
 
-  private GroupSettings.Builder settings(int group, String owner) {
-    return GroupSettingsMessages.messageOf(
-        owner, served.store().groups().limitsOf(group).or(ofNode));
+  private GroupSettings.Builder settings(int group, String owner, boolean isTree) {
+    var own = served.store().groups().limitsOf(group);
+    return GroupSettingsMessages.messageOf(owner, (isTree ? own.inTree() : own).or(ofNode));
   }
 
   private GroupStatus.Builder status(GroupServices here) {
@@ -128,6 +134,15 @@ public final class GroupListService {
             .setSizeInUse(store.bytesInUse())
             .setApplied(replica.applied())
             .setCallsPerSecond((int) Math.ceil(here.load().callsPerSecond(served.node().now())));
+    if (store.isTree()) {
+      var counts = here.treeCounts();
+      status.setTree(
+          TreeFigures.newBuilder()
+              .setSessions(store.leases().size())
+              .setZnodes(counts.znodes())
+              .setConnections(counts.connections())
+              .setWatches(counts.watches()));
+    }
     for (var alarm : store.alarms()) {
       status.addAlarms(
           AlarmMember.newBuilder()

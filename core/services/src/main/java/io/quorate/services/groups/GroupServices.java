@@ -1,6 +1,7 @@
 package io.quorate.services.groups;
 
 import io.quorate.node.Group;
+import io.quorate.node.Node;
 import io.quorate.services.contention.Notices;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
@@ -10,6 +11,7 @@ public final class GroupServices {
   private final ServedGroup served;
   private final Quota quota;
   private final GroupLoad load = new GroupLoad();
+  private final TreeCounts treeCounts = new TreeCounts();
   private final LeaderlessStreams leaderless;
 
   public GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless) {
@@ -50,6 +52,15 @@ public final class GroupServices {
 
   public GroupLoad load() {
     return load;
+  }
+
+  /// Whether the group is a tree, or becomes one with the first session.
+  public boolean mayBeTree() {
+    return number() != Node.DEFAULT_GROUP && (store().isTree() || store().revision() == 1);
+  }
+
+  public TreeCounts treeCounts() {
+    return treeCounts;
   }
 
   public Quota quota() {

@@ -30,8 +30,10 @@ public final class Quota {
   /// Writes that may wait for those under way.
   private static final int MAX_WAITING = 10_000;
 
+  /// @param cost what it counts for the quota
+  /// @param mostBytes the most that it may store
   private record Write(
-      Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
+      long cost, long mostBytes, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
 
   private final ServedGroup served;
   private final int maxValueBytes;
@@ -92,14 +94,36 @@ public final class Quota {
   /// only applying shows what a write stores.
   public void propose(
       Request request, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
-    if (limitBytes < 0 || QuotaCost.cost(request) == 0) {
-      propose.accept(call);
+    propose(
+        new Write(
+            QuotaCost.cost(request), QuotaCost.mostStored(request, maxValueBytes), call, propose));
+  }
+
+  /// Admits and proposes a write that is no request of etcd's API. Without space, its outcome is
+  /// [Failure#NO_SPACE].
+  ///
+  /// @param cost about what it stores; 0 if it needs no space
+  public void admitAndPropose(
+      long cost, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
+    var write = new Write(cost, cost, call, propose);
+    if (cost == 0 || admits(write)) {
+      propose(write);
+    }
+  }
+
+  private boolean admits(Write write) {
+    return admits(write.cost, () -> write.call.onResult(new Outcome.Failed(Failure.NO_SPACE)));
+  }
+
+  private void propose(Write write) {
+    if (limitBytes < 0 || write.cost == 0) {
+      write.propose.accept(write.call);
     } else if (waiting.isEmpty() && hasRoomBesideOthers()) {
-      start(new Write(request, call, propose));
+      start(write);
     } else if (waiting.size() < MAX_WAITING) {
-      waiting.add(new Write(request, call, propose));
+      waiting.add(write);
     } else {
-      call.onFailure(CallFailure.TOO_MANY_REQUESTS);
+      write.call.onFailure(CallFailure.TOO_MANY_REQUESTS);
     }
   }
 
@@ -109,7 +133,7 @@ public final class Quota {
   }
 
   private void start(Write write) {
-    long bytes = QuotaCost.mostStored(write.request, maxValueBytes);
+    long bytes = write.mostBytes;
     reservedBytes += bytes;
     write.propose.accept(
         Callback.of(
@@ -131,8 +155,7 @@ public final class Quota {
     isStartingWrites = true;
     while (!waiting.isEmpty() && hasRoomBesideOthers()) {
       var next = waiting.remove();
-      Runnable refuse = () -> next.call.onResult(new Outcome.Failed(Failure.NO_SPACE));
-      if (admits(QuotaCost.cost(next.request), refuse)) {
+      if (admits(next)) {
         start(next);
       }
     }

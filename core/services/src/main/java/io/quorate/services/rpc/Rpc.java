@@ -60,6 +60,10 @@ public interface Rpc {
       return new Metadata(requiresLeader, consistency, sequence, group, credentials, checked);
     }
 
+    public Metadata requiringLeader() {
+      return new Metadata(true, consistency, sequence, group, credentials, caller);
+    }
+
     /// The same for another group.
     public Metadata in(@Nullable String name) {
       return new Metadata(requiresLeader, consistency, sequence, name, credentials, caller);

@@ -5,6 +5,7 @@ import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
+import io.quorate.store.command.TreeCommand;
 import io.quorate.store.engine.Engine.Family;
 import io.quorate.store.memtable.LayeredKeys;
 import io.quorate.store.memtable.Memtable;
@@ -17,6 +18,8 @@ import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.StoreView;
 import io.quorate.store.query.ResponseBudget;
 import io.quorate.store.request.Outcome;
+import io.quorate.store.tree.Tree;
+import io.quorate.store.tree.TreeChange;
 import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
 import io.quorate.store.txn.Write;
@@ -33,8 +36,10 @@ import java.util.List;
 ///
 /// @param changes the changes of all its writes
 /// @param writes one for each revision
+/// @param inTree what its writes have done, if the store is a tree
 /// @param outcome the outcome, unless an alarm or an invalid request rejects the command first
-public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outcome outcome) {
+public record PreparedCommand(
+    Memtable changes, List<AppliedWrite> writes, List<TreeChange> inTree, Outcome outcome) {
   /// The changes of one revision.
   ///
   /// @param changes without those of the pending deletes
@@ -55,7 +60,8 @@ public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outco
       DeleteRules.Slice slice,
       ResponseBudget budget,
       boolean responseNeeded) {
-    var rules = DeleteRules.of(Meta.featureLevel(state.engine()), slice);
+    long featureLevel = Meta.featureLevel(state.engine());
+    var rules = DeleteRules.of(featureLevel, slice);
     var changed = new Memtables();
     var parts = new ArrayList<AppliedWrite>();
     var writes =
@@ -66,8 +72,10 @@ public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outco
             () -> after(parts, state.revisions()),
             () -> rules,
             write -> parts.add(AppliedWrite.of(write)));
-    var outcome = outcome(command, writes, budget, responseNeeded);
-    return new PreparedCommand(changed.active(), parts, outcome);
+    var inTree = new ArrayList<TreeChange>();
+    var tree = new Tree(writes, featureLevel, inTree::add);
+    var outcome = outcome(command, writes, tree, budget, responseNeeded);
+    return new PreparedCommand(changed.active(), parts, inTree, outcome);
   }
 
   private static Revisions after(List<AppliedWrite> writes, Revisions before) {
@@ -77,15 +85,15 @@ public record PreparedCommand(Memtable changes, List<AppliedWrite> writes, Outco
   }
 
   private static Outcome outcome(
-      Bytes encoded, KvWrites writes, ResponseBudget budget, boolean responseNeeded) {
-    if (!(Action.of(encoded) instanceof Action.Writing action)) {
-      throw new IllegalArgumentException(
-          "not a command that scans keys: " + Command.typeOf(encoded));
-    }
-    return switch (action) {
+      Bytes encoded, KvWrites writes, Tree tree, ResponseBudget budget, boolean responseNeeded) {
+    return switch (Action.of(encoded)) {
       case Action.Write write -> writes.apply(write.op(), budget, responseNeeded);
-      case Action.Revoke revoke -> writes.revoke(List.of(revoke.request().id()));
-      case LeaseExpiry expiry -> writes.revoke(expiry.leases());
+      case Action.Revoke revoke -> tree.revoke(List.of(revoke.request().id()));
+      case LeaseExpiry expiry -> tree.revoke(expiry.leases());
+      case TreeCommand.Close close -> tree.revoke(List.of(close.session()));
+      default ->
+          throw new IllegalArgumentException(
+              "not a command that scans keys: " + Command.typeOf(encoded));
     };
   }
 }

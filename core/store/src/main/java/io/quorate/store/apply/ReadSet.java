@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
+import io.quorate.store.command.TreeCommand;
 import io.quorate.store.commit.ReadCheck;
 import io.quorate.store.memtable.LayeredKeys;
 import io.quorate.store.request.Compare;
@@ -11,6 +12,7 @@ import io.quorate.store.request.KeyRange;
 import io.quorate.store.request.Request;
 import io.quorate.store.request.SeenRange;
 import io.quorate.store.request.TransactionPart;
+import io.quorate.store.tree.Tree;
 import io.quorate.store.txn.Transaction;
 import io.quorate.store.watch.WriteObserver;
 import java.util.ArrayList;
@@ -44,9 +46,10 @@ public final class ReadSet implements Action.Reads {
     this.observer = observer;
   }
 
-  public static ReadSet key(LayeredKeys inMemory, Bytes key) {
+  /// Those of some keys whose values are not in memory.
+  public static ReadSet values(LayeredKeys inMemory, List<Bytes> keys) {
     var readSet = new ReadSet(inMemory, null);
-    readSet.key(key, true);
+    keys.forEach(readSet::valueOf);
     return readSet;
   }
 
@@ -69,7 +72,7 @@ public final class ReadSet implements Action.Reads {
     return readSet;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return keys.isEmpty() && ranges.isEmpty() && leases.isEmpty();
   }
 
@@ -103,6 +106,16 @@ public final class ReadSet implements Action.Reads {
   @Override
   public void versionOf(Bytes key) {
     key(key, false);
+  }
+
+  @Override
+  public void valueOf(Bytes key) {
+    key(key, true);
+  }
+
+  @Override
+  public void tree(TreeCommand command) {
+    Tree.declareReads(command, this);
   }
 
   @Override

@@ -57,10 +57,15 @@ public sealed interface Action {
 
     /// The live version of a key, without its value.
     void versionOf(Bytes key);
+
+    /// The same with its value.
+    void valueOf(Bytes key);
+
+    void tree(TreeCommand command);
   }
 
   /// Changes keys at once. So it waits while a backup pauses writes.
-  sealed interface Writing extends Action permits Write, Revoke, LeaseExpiry {}
+  sealed interface Writing extends Action permits Write, Revoke, LeaseExpiry, TreeCommand {}
 
   /// Checks a group's part of a transaction across groups. A backup pauses the start of the whole
   /// transaction instead.
@@ -290,6 +295,11 @@ public sealed interface Action {
       case RAISE_FLOOR -> new RaiseFloor(Floor.CODEC.decode(bytes));
       case ISSUE_TOKEN -> new IssueToken(Token.Issue.CODEC.decode(bytes));
       case EXTEND_TOKEN -> new ExtendToken(Token.CODEC.decode(bytes));
+      case TREE_OPEN -> TreeCommand.Open.read(new WireReader(bytes));
+      case TREE_RECONNECT -> TreeCommand.Reconnect.read(new WireReader(bytes));
+      case TREE_WRITES -> TreeCommand.Writes.read(new WireReader(bytes));
+      case TREE_CLOSE -> TreeCommand.Close.read(new WireReader(bytes));
+      case TREE_SWEEP -> TreeCommand.Sweep.read(new WireReader(bytes));
     };
   }
 

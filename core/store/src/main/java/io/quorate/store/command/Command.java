@@ -67,7 +67,13 @@ public record Command(
     CHANGE_POLICY(32, "ChangePolicy", Sender.CLIENT, Action.ChangePolicy.class),
     RAISE_FLOOR(33, "RaiseFloor", Sender.NODE, Action.RaiseFloor.class),
     ISSUE_TOKEN(34, "Authenticate", Sender.NODE, Action.IssueToken.class),
-    EXTEND_TOKEN(35, "ExtendToken", Sender.NODE, Action.ExtendToken.class);
+    EXTEND_TOKEN(35, "ExtendToken", Sender.NODE, Action.ExtendToken.class),
+    /// The package `tree` describes these commands, which serve the clients of ZooKeeper.
+    TREE_OPEN(36, "TreeOpen", Sender.CLIENT, TreeCommand.Open.class),
+    TREE_RECONNECT(37, "TreeReconnect", Sender.CLIENT, TreeCommand.Reconnect.class),
+    TREE_WRITES(38, "TreeWrites", Sender.CLIENT, TreeCommand.Writes.class),
+    TREE_CLOSE(39, "TreeClose", Sender.CLIENT, TreeCommand.Close.class),
+    TREE_SWEEP(40, "TreeSweep", Sender.NODE, TreeCommand.Sweep.class);
 
     private static final @Nullable Type[] BY_NUMBER = new Type[1 << Byte.SIZE];
 

@@ -13,6 +13,9 @@ public record GroupLimits(long quotaBytes, Retention retention, int replicas) {
 
   public static final GroupLimits OF_NODE = new GroupLimits(0, Retention.OF_NODE);
 
+  private static final GroupLimits OF_TREE =
+      new GroupLimits(0, new Retention.Time(10_000_000_000L));
+
   static final Codec<GroupLimits> CODEC =
       Codec.of(
           (limits, out) -> {
@@ -21,6 +24,11 @@ public record GroupLimits(long quotaBytes, Retention retention, int replicas) {
             out.u32(limits.replicas);
           },
           in -> new GroupLimits(in.u64(), Retention.CODEC.read(in), in.u32()));
+
+  /// The limits of a tree. Its clients never compact, and read no history.
+  public GroupLimits inTree() {
+    return or(OF_TREE);
+  }
 
   /// The limits that hold on a node.
   public GroupLimits or(GroupLimits ofNode) {

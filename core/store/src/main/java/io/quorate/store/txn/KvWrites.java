@@ -74,6 +74,23 @@ public final class KvWrites {
     return new Outcome.Done(revisions.get().newest(), Bytes.EMPTY);
   }
 
+  /// The newest state.
+  public Keys keys() {
+    return keys;
+  }
+
+  /// The newest revision.
+  public long revision() {
+    return revisions.get().newest();
+  }
+
+  /// Makes changes that the caller has checked and limited, in one revision.
+  public void atOnce(Consumer<Write> changes) {
+    var write = begin(new ResponseBudget(0), DeleteRules.LIMITED);
+    changes.accept(write);
+    end(write);
+  }
+
   private Write begin(ResponseBudget budget, DeleteRules its) {
     return new Write(keys, leases, memtables.active(), revisions.get().newest(), budget, its);
   }

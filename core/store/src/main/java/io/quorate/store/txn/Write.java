@@ -141,29 +141,42 @@ public final class Write {
     if (failure != null) {
       return new Outcome.Failed(failure);
     }
-    long revision = previousRevision + 1;
-    int sub = size;
     var value = put.value();
-    Version version;
+    long lease = previous != null && put.ignoreLease() ? previous.lease() : put.lease();
     Version asked = responseNeeded && put.prevKv() ? previous : null;
     boolean answers = asked != null && budget.take(ProtoWriter.sizeOfMessage(asked.size()));
     Bytes answered = null;
-    if (previous == null) {
-      version = new Version(revision, sub, revision, 1, put.lease());
-    } else {
-      long lease = put.ignoreLease() ? previous.lease() : put.lease();
-      version = new Version(revision, sub, previous.create(), previous.version() + 1, lease);
-      if (put.ignoreValue() || answers) {
-        var keyValue = keys.keyValue(key, previous);
-        value = put.ignoreValue() ? KeyValues.value(keyValue) : value;
-        answered = answers ? keyValue : null;
-      }
+    if (previous != null && (put.ignoreValue() || answers)) {
+      var keyValue = keys.keyValue(key, previous);
+      value = put.ignoreValue() ? KeyValues.value(keyValue) : value;
+      answered = answers ? keyValue : null;
     }
     if (!countChange(put.ignoreValue() ? value.length() : 0)) {
       return new Outcome.Failed(Failure.TOO_MANY_CHANGES);
     }
-    add(key, version, value, previous);
-    return new Outcome.Done(revision, responseNeeded ? Responses.put(answered) : Bytes.EMPTY);
+    add(key, versionAfter(previous, lease), value, previous);
+    return new Outcome.Done(revision(), responseNeeded ? Responses.put(answered) : Bytes.EMPTY);
+  }
+
+  /// Puts a key without any check. The lease must exist.
+  public void set(Bytes key, Bytes value, long lease) {
+    var previous = keys.live(key, Keys.NEWEST);
+    add(key, versionAfter(previous, lease), value, previous);
+  }
+
+  /// Deletes a key if it exists.
+  public void remove(Bytes key) {
+    var previous = keys.live(key, Keys.NEWEST);
+    if (previous != null) {
+      delete(new Found(key, previous));
+    }
+  }
+
+  private Version versionAfter(@Nullable Version previous, long lease) {
+    long revision = previousRevision + 1;
+    return previous == null
+        ? new Version(revision, size, revision, 1, lease)
+        : new Version(revision, size, previous.create(), previous.version() + 1, lease);
   }
 
   /// @param isFinal whether the rest of this write uses no key of the range

@@ -1,0 +1,43 @@
+package io.quorate.services.tree;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.errors.Failure;
+import io.quorate.services.rpc.RpcError;
+
+/// Why a node closes a connection. The client only sees the end, so the reason goes to the log of
+/// the node that it has connected to. `CANCELLED` marks the ends that are not worth a line.
+final class Closing {
+  static final RpcError MALFORMED =
+      of(Code.INVALID_ARGUMENT, "the client has sent a malformed frame");
+  static final RpcError SUPERSEDED = of(Code.CANCELLED, "the session has a newer connection");
+  static final RpcError SESSION_ENDED = of(Code.CANCELLED, "the session has ended");
+  static final RpcError CLIENT_LEFT = of(Code.CANCELLED, "the client has left");
+  static final RpcError IMAGE = of(Code.UNAVAILABLE, "the replica has installed an image");
+  static final RpcError READ_REFUSED = RpcError.of(Failure.TOO_MANY_REQUESTS);
+  static final RpcError SLOW_READ =
+      of(Code.RESOURCE_EXHAUSTED, "too many znodes have changed during a read");
+  static final RpcError TOO_MANY_SESSIONS =
+      of(
+          Code.RESOURCE_EXHAUSTED,
+          "the tree has %s sessions: let clients close theirs".formatted(Handshake.MAX_SESSIONS));
+  static final RpcError TOO_MANY_WATCHES =
+      of(
+          Code.RESOURCE_EXHAUSTED,
+          "the client's watches take up too much memory: use fewer, or give the node a larger"
+              + " heap");
+  static final RpcError UNREAD_EVENTS =
+      of(Code.RESOURCE_EXHAUSTED, "the client does not read its events");
+  static final RpcError NOT_AUTHENTICATED =
+      of(
+          Code.UNAUTHENTICATED,
+          "the client's authentication has failed: only the schemes digest and ip are supported,"
+              + " not SASL");
+  static final RpcError UNSUPPORTED =
+      of(Code.UNIMPLEMENTED, "the client has sent a request with an unknown opcode");
+
+  private Closing() {}
+
+  private static RpcError of(Code code, String text) {
+    return new RpcError(code, "quorate: " + text);
+  }
+}

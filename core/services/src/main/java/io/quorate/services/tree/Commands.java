@@ -1,0 +1,53 @@
+package io.quorate.services.tree;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.node.Callback;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.command.TreeCommand;
+import io.quorate.store.request.Outcome;
+import java.util.function.Consumer;
+
+/// Proposes the commands of one connection, with the authority of its caller.
+final class Commands {
+  private final ServedGroup served;
+  private final Caller caller;
+  private final Consumer<RpcError> close;
+
+  /// @param close closes the connection
+  Commands(ServedGroup served, Caller caller, Consumer<RpcError> close) {
+    this.served = served;
+    this.caller = caller;
+    this.close = close;
+  }
+
+  /// A callback that closes the connection if the outcome is unknown. The command may still take
+  /// effect, but only until the client has reconnected.
+  Callback<Outcome> orClose(Consumer<Outcome> then) {
+    return Callback.of(then, why -> close.accept(RpcError.of(why)));
+  }
+
+  /// Proposes the command again if users or roles have changed, and the caller still has its right.
+  void propose(TreeCommand command, Callback<Outcome> call) {
+    served.propose(
+        caller,
+        command.command(),
+        Callback.of(
+            outcome -> {
+              if (outcome instanceof Outcome.Failed(var why) && why == Failure.POLICY_CHANGED) {
+                caller.checkAgain(
+                    () -> propose(command, call),
+                    _ -> call.onResult(new Outcome.Failed(Failure.PERMISSION_DENIED)));
+              } else {
+                call.onResult(outcome);
+              }
+            },
+            call::onFailure));
+  }
+
+  /// The error of a command that has had no effect.
+  static RpcError errorOf(Outcome refusal) {
+    return RpcError.of(refusal instanceof Outcome.Failed(var why) ? why : Failure.LOCKED);
+  }
+}

@@ -1,0 +1,423 @@
+package io.quorate.services.tree;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireWriter;
+import io.quorate.node.Callback;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.Caller;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.store.command.TreeCommand;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.tree.TreeChange;
+import io.quorate.store.tree.TreeKeys;
+import io.quorate.store.tree.TreeRead;
+import io.quorate.store.tree.TreeSession;
+import io.quorate.store.tree.wire.Acl;
+import io.quorate.store.tree.wire.ConnectRequest;
+import io.quorate.store.tree.wire.ErrorCode;
+import io.quorate.store.tree.wire.Frames;
+import io.quorate.store.tree.wire.Jute;
+import io.quorate.store.tree.wire.Operation;
+import io.quorate.store.tree.wire.Packet;
+import io.quorate.store.tree.wire.Replies;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One connection of a ZooKeeper client.
+///
+/// It has one *step* under way: consecutive writes as one command, consecutive reads of one state,
+/// or one other request. Two commands in flight could change places, because batches do.
+final class Connection implements StreamRpc.Requests, Watches.Client {
+  /// What a write counts for the quota, without its bytes.
+  private static final int WRITE_COST = 256;
+
+  private final TreeService tree;
+  private final ServedGroup served;
+  private final Caller caller;
+  private final StreamRpc.Responses responses;
+  private final Commands commands;
+  private final Identities identities;
+  private final Inbox inbox = new Inbox();
+  private final Outbox outbox;
+  private final Watches watches;
+
+  /// 0 before the first frame.
+  private long session;
+
+  /// Null until the command of the handshake is applied.
+  private @Nullable Renewals renewals;
+
+  /// The number of this connection in its session, and the highest that the replica has applied.
+  private long number;
+
+  private long newestNumber;
+
+  /// That of the last read or write. Other replies repeat it: a client that has seen a higher one
+  /// would miss events when it sets its watches again.
+  private long lastZxid;
+
+  private boolean isStepping = true;
+  private boolean isAdvancing;
+  private boolean hasAsked;
+  private boolean isEndingSession;
+
+  /// Workers read it, to stop the reads of a closed connection.
+  private volatile boolean isClosed;
+
+  Connection(TreeService tree, Rpc.Metadata metadata, StreamRpc.Responses responses) {
+    this.tree = tree;
+    this.served = tree.services().served();
+    this.caller = metadata.caller();
+    this.responses = responses;
+    this.commands = new Commands(served, caller, this::close);
+    this.identities =
+        new Identities(metadata.credentials().address(), tree.settings().superDigest());
+    this.outbox = new Outbox(responses, tree.unread(), caller.home());
+    this.watches = new Watches(tree.watches(), this);
+    askForMore();
+  }
+
+  // Requests
+
+  @Override
+  public void onRequest(Bytes message) {
+    hasAsked = false;
+    try {
+      for (var frame : Frames.split(message)) {
+        if (isClosed) {
+          return;
+        } else if (session == 0) {
+          connect(ConnectRequest.decode(frame));
+        } else if (renewals != null && Packet.isPing(frame)) {
+          sendAtOnce(out -> Replies.ping(lastZxid, out));
+        } else {
+          inbox.add(frame);
+        }
+      }
+    } catch (MalformedException e) {
+      close(Closing.MALFORMED);
+    }
+    renew();
+    advance();
+  }
+
+  private void renew() {
+    if (renewals != null && !isClosed) {
+      renewals.onRequest();
+    }
+  }
+
+  /// Begins the steps that may begin, and sends what may be sent.
+  void advance() {
+    if (isAdvancing || isClosed) {
+      return;
+    }
+    isAdvancing = true;
+    flush();
+    while (!isClosed && !isStepping && !inbox.isEmpty() && outbox.hasRoom()) {
+      step();
+      flush();
+    }
+    isAdvancing = false;
+    if (!inbox.hasRoom() && !isStepping && responses.isReady()) {
+      // The steps wait for a renewal, and no ping can arrive to cause one.
+      renew();
+    }
+    askForMore();
+  }
+
+  private void flush() {
+    outbox.flush(renewals != null && renewals.maySend());
+  }
+
+  private void askForMore() {
+    if (!hasAsked && !isClosed && inbox.hasRoom()) {
+      hasAsked = true;
+      responses.requestNext();
+    }
+  }
+
+  private void step() {
+    isStepping = true;
+    try {
+      var packets = inbox.takeStep();
+      switch (packets.getFirst().operation()) {
+        case Operation.Write _ -> write(packets);
+        case Operation.Read _ -> read(packets);
+        case Operation.Other other -> answer(packets.getFirst().xid(), other);
+      }
+    } catch (MalformedException e) {
+      close(Closing.MALFORMED);
+    }
+  }
+
+  private void endStep() {
+    isStepping = false;
+    advance();
+  }
+
+  /// The callback of a command. If the command fails, the connection closes.
+  private Callback<Outcome> whenDone(Consumer<Outcome.Done> then) {
+    return commands.orClose(outcome -> {
+      if (outcome instanceof Outcome.Done done && !isClosed) {
+        then.accept(done);
+      } else {
+        close(Commands.errorOf(outcome));
+      }
+    });
+  }
+
+  // The session
+
+  private void connect(ConnectRequest request) {
+    var handshake = new Handshake(served, request);
+    if (handshake.exceedsLimit()) {
+      close(Closing.TOO_MANY_SESSIONS);
+      return;
+    }
+    session = handshake.session();
+    lastZxid = request.lastZxid();
+    tree.add(session, this);
+    long began = served.node().now();
+    var accepted = whenDone(done -> onConnected(handshake, Handshake.resultOf(done), began));
+    var call =
+        commands.orClose(outcome -> {
+          if (outcome instanceof Outcome.Failed(var why) && why == Failure.SESSION_ENDED) {
+            finish(handshake::refuse);
+          } else {
+            accepted.onResult(outcome);
+          }
+        });
+    served.whenSupported(
+        FeatureLevel.TREES,
+        Failure.NO_TREES_YET,
+        call,
+        () -> commands.propose(handshake.command(tree.settings()), call));
+  }
+
+  private void onConnected(Handshake handshake, TreeSession granted, long began) {
+    number = granted.connection();
+    if (newestNumber > number) {
+      close(Closing.SUPERSEDED);
+      return;
+    }
+    renewals =
+        new Renewals(
+            served, caller, session, granted.timeoutMillis(), this::advance, this::onSessionLost);
+    if (handshake.isNew()) {
+      renewals.onGrant(began);
+    }
+    handshake.accept(granted, outbox.writer());
+    renew();
+    endStep();
+  }
+
+  /// The replica has applied a command that gives the session a connection with this number.
+  void onReconnection(long itsNumber) {
+    newestNumber = itsNumber;
+    if (number != 0 && itsNumber > number) {
+      close(Closing.SUPERSEDED);
+    }
+  }
+
+  void onSessionEnd() {
+    onSessionLost(Closing.SESSION_ENDED);
+  }
+
+  private void onSessionLost(RpcError why) {
+    if (!isEndingSession) {
+      close(why);
+    }
+  }
+
+  private void closeSession(int xid) {
+    isEndingSession = true;
+    watches.clear();
+    commands.propose(
+        new TreeCommand.Close(session, number),
+        whenDone(done -> finish(out -> Replies.empty(xid, done.revision(), ErrorCode.OK, out))));
+  }
+
+  // Steps
+
+  private void write(List<Packet> packets) {
+    long cost = 0;
+    for (var packet : packets) {
+      if (packet.operation() instanceof Operation.Write write && write.needsSpace()) {
+        cost += WRITE_COST + packet.frame().length();
+      }
+    }
+    var written = whenDone(this::onWritten);
+    var admitted =
+        commands.orClose(outcome -> {
+          if (outcome instanceof Outcome.Failed(var why) && why == Failure.NO_SPACE) {
+            propose(packets, false, written); // the deletes among them still work
+          } else {
+            written.onResult(outcome);
+          }
+        });
+    tree.services().quota().admitAndPropose(cost, admitted, call -> propose(packets, true, call));
+  }
+
+  private void propose(List<Packet> packets, boolean hasSpace, Callback<Outcome> call) {
+    long now = served.node().wallMillis();
+    var all = identities.access().identities();
+    commands.propose(new TreeCommand.Writes(session, number, now, hasSpace, all, packets), call);
+  }
+
+  private void onWritten(Outcome.Done done) {
+    lastZxid = done.revision();
+    outbox.add(done.body());
+    endStep();
+  }
+
+  private void read(List<Packet> packets) {
+    var store = served.store();
+    watches.pause();
+    store.query(
+        new TreeRead(session, identities.access(), lastZxid, packets, store.responseBytes()),
+        () -> isClosed,
+        result -> {
+          if (result == null || isClosed) {
+            close(Closing.READ_REFUSED);
+          } else {
+            inbox.putBack(packets.subList(result.answered(), packets.size()));
+            onRead(result);
+          }
+        });
+  }
+
+  /// Clients drop an event that precedes the reply which sets its watch.
+  private void onRead(TreeRead.Result result) {
+    watches.fireUpTo(result.revision());
+    result.watches().forEach(watch -> watches.add(watch.path(), watch.kind()));
+    if (!isClosed) {
+      lastZxid = result.lastZxid();
+      outbox.add(result.frames());
+      watches.resume();
+      endStep();
+    }
+  }
+
+  private void answer(int xid, Operation.Other request) {
+    switch (request) {
+      case Operation.Sync(var path) ->
+          served.afterBarrier(
+              commands.orClose(_ -> {}), () -> reply(xid, out -> Jute.write(path, out)));
+      case Operation.AddWatch(var path, var kind) -> {
+        watches.add(path, kind);
+        reply(xid, out -> out.u32(ErrorCode.OK.number()));
+      }
+      case Operation.FindWatches(var path, var kinds, boolean removes) -> {
+        boolean isFound = removes ? watches.remove(path, kinds) : watches.contains(path, kinds);
+        reply(xid, isFound ? ErrorCode.OK : ErrorCode.NO_WATCHER);
+      }
+      case Operation.Authenticate secret -> {
+        if (identities.add(secret)) {
+          reply(xid, ErrorCode.OK);
+        } else {
+          refuse(xid, ErrorCode.AUTH_FAILED);
+        }
+      }
+      case Operation.WhoAmI _ -> reply(xid, identities::write);
+      case Operation.Ping _ -> reply(xid, ErrorCode.OK);
+      case Operation.CloseSession _ -> closeSession(xid);
+      case Operation.Refused(var error, boolean closes) when closes -> refuse(xid, error);
+      case Operation.Refused refused -> reply(xid, refused.error());
+    }
+  }
+
+  private void reply(int xid, Consumer<WireWriter> body) {
+    if (!isClosed) {
+      Replies.success(xid, lastZxid, body, outbox.writer());
+      endStep();
+    }
+  }
+
+  private void reply(int xid, ErrorCode error) {
+    Replies.empty(xid, lastZxid, error, outbox.writer());
+    endStep();
+  }
+
+  /// Answers a request, and closes the connection.
+  private void refuse(int xid, ErrorCode error) {
+    Replies.empty(xid, lastZxid, error, outbox.writer());
+    flush();
+    close(error == ErrorCode.AUTH_FAILED ? Closing.NOT_AUTHENTICATED : Closing.UNSUPPORTED);
+  }
+
+  // Events
+
+  @Override
+  public void onEvent(TreeChange.Event event) {
+    if (identities.access().allows(event.acl(), Acl.READ)) {
+      tree.flushLater(this);
+      sendAtOnce(out -> Replies.event(event.zxid(), event.type(), event.path(), out));
+    }
+  }
+
+  private void sendAtOnce(Consumer<WireWriter> frame) {
+    if (!outbox.addAtOnce(frame)) {
+      close(Closing.UNREAD_EVENTS);
+    }
+  }
+
+  /// Without a restricted user, each session has a share of its own.
+  @Override
+  public String holder() {
+    var user = caller.restrictedName();
+    return user == null ? TreeKeys.session(session).toUtf8() : user;
+  }
+
+  // The end
+
+  /// Sends the last frame of a client that has no session any more.
+  private void finish(Consumer<WireWriter> frame) {
+    if (!isClosed) {
+      frame.accept(outbox.writer());
+      outbox.send();
+      onCancel();
+      responses.complete();
+    }
+  }
+
+  /// The client continues on another connection, as long as its session lasts.
+  @Override
+  public void close(RpcError why) {
+    if (!isClosed) {
+      onCancel();
+      responses.fail(why);
+    }
+  }
+
+  @Override
+  public void onEnd() {
+    close(Closing.CLIENT_LEFT);
+  }
+
+  @Override
+  public void onCancel() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    inbox.clear();
+    outbox.clear();
+    watches.clear();
+    tree.services().leaderless().remove(responses);
+    if (session != 0) {
+      tree.remove(session, this);
+    }
+  }
+
+  @Override
+  public void onReady() {
+    advance();
+  }
+}

@@ -1,0 +1,90 @@
+package io.quorate.services.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireWriter;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.command.TreeCommand;
+import io.quorate.store.request.Outcome;
+import io.quorate.store.snapshot.SnapshotFormat;
+import io.quorate.store.tree.TreeSession;
+import io.quorate.store.tree.wire.ConnectRequest;
+
+/// Opens the session of a connection, or reconnects to it. Both are commands. So when the node
+/// answers, it has applied all that the client has seen at other nodes.
+final class Handshake {
+  /// Each session stays on the heap of every replica. Those that are being opened can exceed this.
+  static final int MAX_SESSIONS = 100_000;
+
+  private final ServedGroup served;
+  private final ConnectRequest request;
+  private final long session;
+  private final Bytes password;
+
+  Handshake(ServedGroup served, ConnectRequest request) {
+    this.served = served;
+    this.request = request;
+    var random = served.node().random();
+    if (isNew()) {
+      var drawn = new byte[ConnectRequest.PASSWORD_BYTES];
+      random.nextBytes(drawn);
+      this.password = Bytes.of(drawn);
+      // ZooKeeper's clients take some negative owners for containers and TTLs.
+      this.session = random.nextLong(1, Long.MAX_VALUE);
+    } else {
+      this.password = request.password();
+      this.session = request.session();
+    }
+  }
+
+  boolean isNew() {
+    return request.session() == 0;
+  }
+
+  long session() {
+    return session;
+  }
+
+  boolean exceedsLimit() {
+    return isNew() && served.store().leases().size() >= MAX_SESSIONS;
+  }
+
+  TreeCommand command(TreeService.Settings settings) {
+    int timeout =
+        Math.clamp(
+            request.timeoutMillis(),
+            TreeService.Settings.MIN_TIMEOUT_MILLIS,
+            settings.maxTimeoutMillis());
+    return isNew()
+        ? new TreeCommand.Open(session, passwordHash(), timeout)
+        : new TreeCommand.Reconnect(session, passwordHash());
+  }
+
+  /// The hash also covers the cluster and the group. A session in a restored tree may have missed
+  /// writes that its client has seen, so it has to count as expired.
+  private Bytes passwordHash() {
+    var text = new WireWriter();
+    text.u64(served.node().members().cluster());
+    text.u64(served.store().origin());
+    text.u32(served.group().number());
+    text.raw(password);
+    return Bytes.of(SnapshotFormat.digest().digest(text.toBytes().array()));
+  }
+
+  /// The session as the command has left it.
+  static TreeSession resultOf(Outcome.Done done) {
+    try {
+      return TreeSession.CODEC.decode(done.body());
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the store returned an invalid session: " + done.body(), e);
+    }
+  }
+
+  void accept(TreeSession granted, WireWriter out) {
+    request.accept(granted.timeoutMillis(), session, password, out);
+  }
+
+  void refuse(WireWriter out) {
+    request.refuse(out);
+  }
+}

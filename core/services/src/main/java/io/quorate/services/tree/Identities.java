@@ -1,0 +1,56 @@
+package io.quorate.services.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.store.tree.Access;
+import io.quorate.store.tree.wire.Identity;
+import io.quorate.store.tree.wire.Jute;
+import io.quorate.store.tree.wire.Operation;
+import java.security.MessageDigest;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/// Who a connection has proved to be. Each of its commands carries this list.
+final class Identities {
+  private static final int MAX_BYTES = 4 << 10;
+
+  private final Bytes superDigest;
+  private Access access;
+
+  /// @param address the client's IP address; empty if it is unknown
+  Identities(String address, String superDigest) {
+    this.superDigest = Bytes.utf8(superDigest);
+    var withoutZone = Bytes.utf8(address.replaceFirst("%.*", ""));
+    this.access =
+        new Access(address.isEmpty() ? List.of() : List.of(new Identity(Identity.IP, withoutZone)));
+  }
+
+  Access access() {
+    return access;
+  }
+
+  /// Any secret proves a digest, although no ACL may name it.
+  ///
+  /// @return false if the scheme is not supported, or if the connection has too many identities
+  boolean add(Operation.Authenticate request) {
+    if (!request.scheme().equals(Identity.DIGEST)) {
+      return request.scheme().equals(Identity.IP);
+    }
+    var proved = Identity.ofSecret(request.secret());
+    var all = new LinkedHashSet<>(access.identities());
+    all.add(proved);
+    if (MessageDigest.isEqual(proved.id().toArray(), superDigest.toArray())) {
+      all.add(Identity.SUPER);
+    }
+    access = new Access(List.copyOf(all));
+    return all.stream().mapToLong(Identity::length).sum() <= MAX_BYTES;
+  }
+
+  /// Writes the reply to `whoAmI`.
+  void write(WireWriter out) {
+    Jute.write(
+        access.identities(),
+        (each, to) -> Identity.CODEC.write(new Identity(each.scheme(), each.user()), to),
+        out);
+  }
+}

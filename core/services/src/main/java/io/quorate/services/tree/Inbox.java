@@ -1,0 +1,74 @@
+package io.quorate.services.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.store.tree.wire.Operation;
+import io.quorate.store.tree.wire.Packet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The requests of a connection that wait for their step. They stay encoded until then.
+final class Inbox {
+  private static final int STEP_REQUESTS = 256;
+  private static final int STEP_BYTES = 256 << 10;
+
+  /// Above this size, the connection reads no further requests.
+  private static final int ROOM_BYTES = 128 << 10;
+
+  /// The estimated heap use of a request, without its bytes.
+  private static final int REQUEST_OVERHEAD = 32;
+
+  private final ArrayDeque<Bytes> frames = new ArrayDeque<>(2);
+  private long bytes;
+
+  void add(Bytes frame) {
+    frames.addLast(frame);
+    bytes += REQUEST_OVERHEAD + frame.length();
+  }
+
+  boolean isEmpty() {
+    return frames.isEmpty();
+  }
+
+  boolean hasRoom() {
+    return bytes < ROOM_BYTES;
+  }
+
+  /// Takes the next step: consecutive writes, consecutive reads, or one other request.
+  List<Packet> takeStep() throws MalformedException {
+    var step = new ArrayList<Packet>();
+    long stepBytes = 0;
+    while (!frames.isEmpty() && step.size() < STEP_REQUESTS) {
+      stepBytes += frames.getFirst().length();
+      if (!step.isEmpty() && stepBytes > STEP_BYTES) {
+        break;
+      }
+      var next = Packet.decode(frames.getFirst());
+      if (!step.isEmpty() && !shareStep(step.getFirst().operation(), next.operation())) {
+        break;
+      }
+      step.add(next);
+      bytes -= REQUEST_OVERHEAD + frames.removeFirst().length();
+    }
+    return step;
+  }
+
+  private static boolean shareStep(Operation first, Operation next) {
+    return (first instanceof Operation.Write && next instanceof Operation.Write)
+        || (first instanceof Operation.Read && next instanceof Operation.Read);
+  }
+
+  /// Returns the end of a step that was not answered.
+  void putBack(List<Packet> packets) {
+    for (var packet : packets.reversed()) {
+      frames.addFirst(packet.frame());
+      bytes += REQUEST_OVERHEAD + packet.frame().length();
+    }
+  }
+
+  void clear() {
+    frames.clear();
+    bytes = 0;
+  }
+}

@@ -1,0 +1,115 @@
+package io.quorate.services.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The frames that a connection has not sent yet. They count as unread responses.
+final class Outbox {
+  /// Above this size, the connection begins no further step.
+  private static final int ROOM_BYTES = 256 << 10;
+
+  /// The most events and pings that wait for one client.
+  private static final long MAX_EVENT_BYTES = 16 << 20;
+
+  /// A client with less is not to blame for a full account.
+  private static final long FEW_EVENT_BYTES = 64 << 10;
+
+  private final StreamRpc.Responses responses;
+  private final Unread unread;
+  private final int home;
+
+  private Bytes first = Bytes.EMPTY;
+
+  /// Follows [#first]; null while nothing does. Most messages are the replies of one step, which
+  /// then need no copy.
+  private @Nullable WireWriter rest;
+
+  private long countedBytes;
+  private long eventBytes;
+
+  Outbox(StreamRpc.Responses responses, Unread unread, int home) {
+    this.responses = responses;
+    this.unread = unread;
+    this.home = home;
+  }
+
+  private int length() {
+    return first.length() + (rest == null ? 0 : rest.length());
+  }
+
+  boolean hasRoom() {
+    return length() < ROOM_BYTES;
+  }
+
+  /// Takes further frames.
+  WireWriter writer() {
+    if (rest == null) {
+      rest = new WireWriter(128);
+    }
+    return rest;
+  }
+
+  void add(Bytes frames) {
+    if (length() == 0) {
+      first = frames;
+    } else {
+      writer().raw(frames);
+    }
+  }
+
+  /// Adds a frame that does not wait for room: an event, or the reply to a ping.
+  ///
+  /// @return false if there are too many of them
+  boolean addAtOnce(Consumer<WireWriter> frame) {
+    int before = length();
+    frame.accept(writer());
+    eventBytes += length() - before;
+    count();
+    return eventBytes <= FEW_EVENT_BYTES || (eventBytes <= MAX_EVENT_BYTES && !unread.isFull(home));
+  }
+
+  /// Sends all frames if the client keeps up, and if the node may send.
+  void flush(boolean maySend) {
+    if (maySend && length() > 0) {
+      // Otherwise frames that fill the account would wait for themselves.
+      uncount();
+      if (responses.isReady()) {
+        send();
+      }
+    }
+    count();
+  }
+
+  void send() {
+    var frames = rest == null ? first : first.concat(Bytes.of(rest.array(), 0, rest.length()));
+    clear();
+    if (!frames.isEmpty()) {
+      responses.send(frames);
+    }
+  }
+
+  void clear() {
+    first = Bytes.EMPTY;
+    rest = null;
+    eventBytes = 0;
+    uncount();
+  }
+
+  private void count() {
+    if (length() > countedBytes) {
+      unread.addPart(home, length() - countedBytes);
+      countedBytes = length();
+    }
+  }
+
+  private void uncount() {
+    if (countedBytes > 0) {
+      unread.remove(home, countedBytes);
+      countedBytes = 0;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.quorate.services.tree;
+
+import io.quorate.node.Callback;
+import io.quorate.node.GroupTasks;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.groups.Quota;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.command.Command;
+import io.quorate.store.mvcc.Alarm;
+import io.quorate.store.request.Request;
+
+/// Disarms the alarm `NOSPACE` of a tree that has shrunk below three quarters of its quota, because
+/// ZooKeeper's clients cannot.
+///
+/// Each node disarms its own alarm. The leader also disarms those of nodes that are down or have no
+/// replica any more.
+final class SpaceAlarms {
+  private static final long INTERVAL_NANOS = 1_000_000_000;
+
+  private final ServedGroup served;
+  private final Quota quota;
+
+  SpaceAlarms(GroupServices services) {
+    this.served = services.served();
+    this.quota = services.quota();
+  }
+
+  void addTo(GroupTasks tasks) {
+    tasks.every(
+        INTERVAL_NANOS,
+        () -> served.store().isTree() && !served.store().alarms().isEmpty(),
+        this::check);
+  }
+
+  private void check() {
+    long limit = quota.limitBytes();
+    if (limit < 0 || served.store().bytesInUse() < limit / 4 * 3) {
+      served.store().alarms().stream().filter(this::isToDisarm).forEach(this::disarm);
+    }
+  }
+
+  private boolean isToDisarm(Alarm alarm) {
+    var group = served.group();
+    boolean isAbsent =
+        !served.node().isReachable(alarm.node())
+            || group.replica().era().members().stream()
+                .noneMatch(each -> each.node() == alarm.node());
+    return alarm.type() == Alarm.NO_SPACE
+        && (alarm.node() == served.node().id() || (group.isLeader() && isAbsent));
+  }
+
+  private void disarm(Alarm alarm) {
+    var request =
+        new Request.ChangeAlarm(Request.ChangeAlarm.Action.DEACTIVATE, alarm.node(), alarm.type());
+    served
+        .group()
+        .propose(
+            Command.ofNode(Command.Type.ALARM, request.encode()).encode(),
+            Callback.of(
+                _ ->
+                    served.log(
+                        "the tree is below three quarters of its quota: the alarm NOSPACE is"
+                            + " disarmed"),
+                _ -> {}));
+  }
+}

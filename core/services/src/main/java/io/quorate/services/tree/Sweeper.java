@@ -1,0 +1,56 @@
+package io.quorate.services.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.node.Callback;
+import io.quorate.node.GroupTasks;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.store.tree.DueZnodes;
+import io.quorate.store.tree.ZnodePaths;
+import org.jspecify.annotations.Nullable;
+
+/// The leader of a tree deletes the containers and the znodes with a TTL that are due. A sweep that
+/// fails is repeated after the next interval.
+final class Sweeper {
+  private final ServedGroup served;
+
+  Sweeper(ServedGroup served) {
+    this.served = served;
+  }
+
+  void addTo(GroupTasks tasks, long intervalNanos) {
+    tasks.whenever(
+        this::isNeeded,
+        done ->
+            served
+                .node()
+                .after(served.group(), intervalNanos, () -> sweepFrom(ZnodePaths.ROOT, done)));
+  }
+
+  private boolean isNeeded() {
+    return served.store().isTree() && served.group().isLeader();
+  }
+
+  /// @param path null after the last page
+  private void sweepFrom(@Nullable Bytes path, GroupTasks.Done done) {
+    if (path == null || !isNeeded()) {
+      done.after(0);
+      return;
+    }
+    served
+        .store()
+        .query(
+            new DueZnodes(path, served.node().wallMillis()),
+            () -> false,
+            page -> {
+              if (page == null || page.sweep().znodes().isEmpty()) {
+                sweepFrom(page == null ? null : page.next(), done);
+              } else {
+                served
+                    .locks()
+                    .propose(
+                        page.sweep().command().encode(),
+                        Callback.of(_ -> sweepFrom(page.next(), done), _ -> done.after(0)));
+              }
+            });
+  }
+}

@@ -1,0 +1,197 @@
+package io.quorate.services.tree;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.api.errors.Failure;
+import io.quorate.base.Bytes;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.Demand;
+import io.quorate.services.rpc.IgnoredRequests;
+import io.quorate.services.rpc.KeyUses;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Reader;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import io.quorate.services.rpc.Shares;
+import io.quorate.services.rpc.StreamRpc;
+import io.quorate.services.rpc.Unread;
+import io.quorate.store.request.KeyRange;
+import io.quorate.store.tree.TreeChange;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The connections of ZooKeeper's clients to one group on this node.
+public final class TreeService {
+  /// Its messages are frames of ZooKeeper's protocol. The client port does not offer it.
+  public static final MethodDescriptor<Bytes, Bytes> CONNECT =
+      MethodDescriptor.newBuilder(new Unchanged(), new Unchanged())
+          .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+          .setFullMethodName("quorate.v1.Trees/Connect")
+          .build();
+
+  /// No key is empty.
+  private static final KeyRange ALL_KEYS = new KeyRange(Bytes.of(new byte[1]), null, false);
+
+  public static final MethodTable<TreeService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(CONNECT, Reader.UNREAD, Scope.GROUP, call -> demand(call.metadata())).stream(
+              TreeService::demand, TreeService::open));
+
+  /// The settings of all trees of a node.
+  ///
+  /// @param maxTimeoutMillis the longest timeout that a session gets
+  /// @param superDigest the digest that passes all ACLs; empty if there is none
+  /// @param sweepNanos the interval at which containers and znodes with a TTL are deleted
+  public record Settings(int maxTimeoutMillis, String superDigest, long sweepNanos) {
+    public static final int MIN_TIMEOUT_MILLIS = 4_000;
+  }
+
+  private final GroupServices services;
+  private final Unread unread;
+  private final Settings settings;
+  private final WatchTable watches;
+  private final ZnodeCounter znodes;
+
+  /// By session. One has several while its client reconnects.
+  private final Map<Long, List<Connection>> connections = new TreeMap<>();
+
+  /// Those that have got events in this turn.
+  private final Set<Connection> notified = new LinkedHashSet<>();
+
+  private TreeService(
+      GroupServices services, Unread unread, Shares watchMemory, Settings settings) {
+    this.services = services;
+    this.unread = unread;
+    this.settings = settings;
+    this.watches = new WatchTable(watchMemory, services.treeCounts());
+    this.znodes = new ZnodeCounter(services.store(), services.treeCounts());
+  }
+
+  /// Offers the method, and starts the tasks that the group needs once it is a tree.
+  ///
+  /// @param watchMemory that of all watchers of the node
+  public static void addTo(
+      GroupServices services, Unread unread, Shares watchMemory, Settings settings) {
+    var service = new TreeService(services, unread, watchMemory, settings);
+    var served = services.served();
+    served.offer(METHODS, service);
+    services.store().observeTree(service::onChange);
+    services.group().onProgress(service::onProgress);
+    service.znodes.addTo(served.tasks());
+    new Sweeper(served).addTo(served.tasks(), settings.sweepNanos);
+    new SpaceAlarms(services).addTo(served.tasks());
+  }
+
+  /// ACLs restrict a connection further, but etcd's permissions do not know them.
+  private static Demand demand(Rpc.Metadata metadata) {
+    return new KeyUses(metadata.groupName()).readAndWrite(ALL_KEYS).demand();
+  }
+
+  private StreamRpc.Requests open(Rpc.Metadata metadata, StreamRpc.Responses responses) {
+    if (!services.mayBeTree()) {
+      responses.fail(Failure.NOT_A_TREE);
+      return IgnoredRequests.INSTANCE;
+    }
+    return services
+        .leaderless()
+        .open(
+            metadata.requiringLeader(), responses, () -> new Connection(this, metadata, responses));
+  }
+
+  GroupServices services() {
+    return services;
+  }
+
+  Unread unread() {
+    return unread;
+  }
+
+  Settings settings() {
+    return settings;
+  }
+
+  WatchTable watches() {
+    return watches;
+  }
+
+  void add(long session, Connection connection) {
+    connections.computeIfAbsent(session, _ -> new ArrayList<>(1)).add(connection);
+    services.treeCounts().addConnections(1);
+    services.group().awaitDecisions();
+  }
+
+  void remove(long session, Connection connection) {
+    var its = requireNonNull(connections.get(session));
+    its.remove(connection);
+    if (its.isEmpty()) {
+      connections.remove(session);
+    }
+    notified.remove(connection);
+    services.treeCounts().addConnections(-1);
+  }
+
+  /// The connection sends its events when the round has applied its entries.
+  void flushLater(Connection connection) {
+    notified.add(connection);
+  }
+
+  private void onChange(TreeChange change) {
+    switch (change) {
+      case TreeChange.Event event -> {
+        znodes.onEvent(event);
+        watches.onEvent(event);
+      }
+      case TreeChange.Reconnection(long session, long number) ->
+          connectionsOf(session).forEach(each -> each.onReconnection(number));
+      case TreeChange.SessionEnd(long session) ->
+          connectionsOf(session).forEach(Connection::onSessionEnd);
+      case TreeChange.Replacement _ -> {
+        znodes.countAgain();
+        // Their clients set the watches again, and so get the events that the image hides.
+        connections.values().stream()
+            .flatMap(List::stream)
+            .toList()
+            .forEach(each -> each.close(Closing.IMAGE));
+      }
+    }
+  }
+
+  private List<Connection> connectionsOf(long session) {
+    return List.copyOf(connections.getOrDefault(session, List.of()));
+  }
+
+  private void onProgress() {
+    if (!connections.isEmpty()) {
+      services.group().awaitDecisions();
+      var due = List.copyOf(notified);
+      notified.clear();
+      due.forEach(Connection::advance);
+    }
+  }
+
+  private static final class Unchanged implements MethodDescriptor.Marshaller<Bytes> {
+    @Override
+    public InputStream stream(Bytes frames) {
+      return new ByteArrayInputStream(frames.array(), frames.offset(), frames.length());
+    }
+
+    @Override
+    public Bytes parse(InputStream frames) {
+      try {
+        return Bytes.of(frames.readAllBytes());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.quorate.services.tree;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.services.groups.TreeCounts;
+import io.quorate.services.rpc.Shares;
+import io.quorate.store.tree.TreeChange;
+import io.quorate.store.tree.ZnodePaths;
+import io.quorate.store.tree.wire.WatchKind;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the connections that watch a changed znode, and keeps the changes for those whose events
+/// are paused.
+final class WatchTable {
+  /// The most changes that are kept for a paused connection.
+  private static final long MAX_KEPT_BYTES = 16 << 20;
+
+  /// The estimated heap use of a kept change, without its path and the entries of its ACL.
+  private static final int CHANGE_OVERHEAD = 128;
+
+  private static final int ACL_ENTRY_BYTES = 128;
+
+  /// A kept change. The list is linked forward only, so changes that all have handled are garbage.
+  static final class Link {
+    private final TreeChange.@Nullable Event event;
+
+    /// The size of this change and all earlier ones.
+    private final long totalBytes;
+
+    private @Nullable Link next;
+
+    private Link(TreeChange.@Nullable Event event, long totalBytes) {
+      this.event = event;
+      this.totalBytes = totalBytes;
+    }
+
+    TreeChange.Event event() {
+      return requireNonNull(event);
+    }
+
+    Link next() {
+      return requireNonNull(next);
+    }
+
+    boolean isFollowedUpTo(long revision) {
+      return next != null && next.event().zxid() <= revision;
+    }
+  }
+
+  private final Shares memory;
+  private final TreeCounts counts;
+  private final Map<Bytes, Set<Watches>> byPath = new LinkedHashMap<>();
+  private long recursive;
+
+  /// In the order of their pauses, each with the [Link#totalBytes] at that time.
+  private final LinkedHashMap<Watches, Long> paused = new LinkedHashMap<>();
+
+  private Link last = new Link(null, 0);
+
+  /// @param memory that of all watchers of the node
+  WatchTable(Shares memory, TreeCounts counts) {
+    this.memory = memory;
+    this.counts = counts;
+  }
+
+  Shares memory() {
+    return memory;
+  }
+
+  void add(Bytes path, Watches watches) {
+    byPath.computeIfAbsent(path, _ -> new LinkedHashSet<>(2)).add(watches);
+  }
+
+  void remove(Bytes path, Watches watches) {
+    var all = requireNonNull(byPath.get(path));
+    all.remove(watches);
+    if (all.isEmpty()) {
+      byPath.remove(path);
+    }
+  }
+
+  void count(WatchKind kind, int by) {
+    recursive += kind == WatchKind.RECURSIVE ? by : 0;
+    counts.addWatches(by);
+  }
+
+  /// @return the link that later changes follow
+  Link pause(Watches watches) {
+    paused.put(watches, last.totalBytes);
+    return last;
+  }
+
+  void resume(Watches watches) {
+    paused.remove(watches);
+  }
+
+  void onEvent(TreeChange.Event event) {
+    if (!paused.isEmpty()) {
+      keep(event);
+    }
+    if (byPath.isEmpty()) {
+      return;
+    }
+    var concerned = new LinkedHashSet<Watches>();
+    addWatchersOf(event.path(), concerned);
+    if (recursive > 0 && WatchKind.RECURSIVE.firesOn(event.type())) {
+      ZnodePaths.ancestors(event.path()).forEach(above -> addWatchersOf(above, concerned));
+    }
+    concerned.forEach(each -> each.onEvent(event));
+  }
+
+  private void addWatchersOf(Bytes path, Set<Watches> concerned) {
+    var all = byPath.get(path);
+    if (all != null) {
+      concerned.addAll(all);
+    }
+  }
+
+  /// The path is copied, because it is a part of a larger command.
+  private void keep(TreeChange.Event event) {
+    long bytes =
+        CHANGE_OVERHEAD
+            + event.path().length()
+            + (long) ACL_ENTRY_BYTES * event.acl().entries().size();
+    var kept =
+        new TreeChange.Event(event.zxid(), event.type(), event.path().compact(), event.acl());
+    last.next = new Link(kept, last.totalBytes + bytes);
+    last = last.next;
+    while (!paused.isEmpty() && last.totalBytes - paused.firstEntry().getValue() > MAX_KEPT_BYTES) {
+      paused.pollFirstEntry().getKey().onOverflow();
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.quorate.services.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.services.rpc.RpcError;
+import io.quorate.store.tree.TreeChange;
+import io.quorate.store.tree.ZnodePaths;
+import io.quorate.store.tree.wire.WatchKind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The watches of one connection. A change gives it one event at most.
+///
+/// While a worker reads for the connection, its events are *paused*, because only the result tells
+/// which changes the read has seen.
+final class Watches {
+  /// The estimated heap use of the watches on a path, without the path.
+  private static final int PATH_OVERHEAD = 320;
+
+  interface Client {
+    void onEvent(TreeChange.Event event);
+
+    /// The name under which its watches count in [Shares].
+    String holder();
+
+    void close(RpcError why);
+  }
+
+  private final WatchTable table;
+  private final Client client;
+  private final Map<Bytes, EnumSet<WatchKind>> byPath = new LinkedHashMap<>();
+  private int recursive;
+
+  /// Null before the first watch.
+  private @Nullable String holder;
+
+  /// The last change that is handled; null unless the events are paused.
+  private WatchTable.@Nullable Link handled;
+
+  private boolean isEnded;
+
+  Watches(WatchTable table, Client client) {
+    this.table = table;
+    this.client = client;
+  }
+
+  /// Closes the connection if the watch does not fit into memory.
+  void add(Bytes path, WatchKind kind) {
+    if (isEnded) {
+      return;
+    }
+    var kinds = byPath.get(path);
+    if (kinds == null) {
+      holder = holder == null ? client.holder() : holder;
+      if (!table.memory().hasRoom(holder)) {
+        client.close(Closing.TOO_MANY_WATCHES);
+        return;
+      }
+      var kept = path.compact();
+      kinds = EnumSet.noneOf(WatchKind.class);
+      byPath.put(kept, kinds);
+      table.add(kept, this);
+      table.memory().add(holder, PATH_OVERHEAD + path.length());
+    }
+    if (kinds.add(kind)) {
+      count(kind, 1);
+    }
+  }
+
+  private void count(WatchKind kind, int by) {
+    recursive += kind == WatchKind.RECURSIVE ? by : 0;
+    table.count(kind, by);
+  }
+
+  boolean contains(Bytes path, List<WatchKind> kinds) {
+    var present = byPath.get(path);
+    return present != null && kinds.stream().anyMatch(present::contains);
+  }
+
+  /// @return whether there was such a watch
+  boolean remove(Bytes path, List<WatchKind> kinds) {
+    var present = byPath.get(path);
+    if (present == null) {
+      return false;
+    }
+    int before = present.size();
+    for (var kind : kinds) {
+      if (present.remove(kind)) {
+        count(kind, -1);
+      }
+    }
+    if (present.isEmpty()) {
+      byPath.remove(path);
+      table.remove(path, this);
+      table.memory().add(holder, -(PATH_OVERHEAD + path.length()));
+    }
+    return present.size() < before;
+  }
+
+  /// Removes all watches, and takes no further ones.
+  void clear() {
+    isEnded = true;
+    List.copyOf(byPath.keySet()).forEach(path -> remove(path, List.of(WatchKind.values())));
+    resume();
+  }
+
+  /// Takes a change that the replica applies.
+  void onEvent(TreeChange.Event event) {
+    if (handled == null) {
+      fire(event);
+    }
+  }
+
+  private void fire(TreeChange.Event event) {
+    var fired = new ArrayList<WatchKind>(2);
+    for (var kind : byPath.getOrDefault(event.path(), EnumSet.noneOf(WatchKind.class))) {
+      if (kind.firesOn(event.type())) {
+        fired.add(kind);
+      }
+    }
+    if (!fired.isEmpty() || isWatchedFromAbove(event)) {
+      fired.removeIf(kind -> !kind.firesOnce());
+      remove(event.path(), fired);
+      client.onEvent(event);
+    }
+  }
+
+  private boolean isWatchedFromAbove(TreeChange.Event event) {
+    return recursive > 0
+        && WatchKind.RECURSIVE.firesOn(event.type())
+        && ZnodePaths.ancestors(event.path()).stream()
+            .anyMatch(above -> contains(above, List.of(WatchKind.RECURSIVE)));
+  }
+
+  void pause() {
+    handled = table.pause(this);
+  }
+
+  /// Handles the changes since the pause, up to a revision.
+  void fireUpTo(long revision) {
+    while (handled != null && handled.isFollowedUpTo(revision)) {
+      handled = handled.next();
+      if (!byPath.isEmpty()) {
+        fire(handled.event());
+      }
+    }
+  }
+
+  /// Handles the remaining changes, and ends the pause.
+  void resume() {
+    fireUpTo(Long.MAX_VALUE);
+    handled = null;
+    table.resume(this);
+  }
+
+  /// The table keeps no more changes for this connection.
+  void onOverflow() {
+    client.close(Closing.SLOW_READ);
+  }
+}

@@ -1,0 +1,63 @@
+package io.quorate.services.tree;
+
+import io.quorate.node.GroupTasks;
+import io.quorate.services.groups.TreeCounts;
+import io.quorate.store.KvStore;
+import io.quorate.store.tree.TreeChange;
+import io.quorate.store.tree.ZnodeCount;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the znodes of a tree once, and then follows their creates and deletes.
+final class ZnodeCounter {
+  private final KvStore store;
+  private final TreeCounts counts;
+  private boolean isCounted;
+
+  /// While a worker counts: how each revision has changed the number. Otherwise null.
+  private @Nullable TreeMap<Long, Long> meanwhile;
+
+  ZnodeCounter(KvStore store, TreeCounts counts) {
+    this.store = store;
+    this.counts = counts;
+  }
+
+  void addTo(GroupTasks tasks) {
+    tasks.whenever(() -> !isCounted && store.isTree(), this::count);
+  }
+
+  void countAgain() {
+    isCounted = false;
+    meanwhile = null;
+  }
+
+  private void count(GroupTasks.Done done) {
+    meanwhile = new TreeMap<>();
+    store.query(
+        new ZnodeCount(),
+        () -> false,
+        result -> {
+          if (result != null && meanwhile != null) {
+            var later = meanwhile.tailMap(result.revision(), false).values();
+            counts.setZnodes(result.znodes() + later.stream().mapToLong(Long::longValue).sum());
+            isCounted = true;
+          }
+          meanwhile = null;
+          done.after(isCounted ? 0 : GroupTasks.RETRY_NANOS);
+        });
+  }
+
+  void onEvent(TreeChange.Event event) {
+    long change =
+        switch (event.type()) {
+          case CREATED -> 1;
+          case DELETED -> -1;
+          case DATA_CHANGED, CHILDREN_CHANGED -> 0;
+        };
+    if (isCounted) {
+      counts.setZnodes(counts.znodes() + change);
+    } else if (meanwhile != null && change != 0) {
+      meanwhile.merge(event.zxid(), change, Long::sum);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.quorate.store.tree;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.mvcc.Keys;
+import io.quorate.store.query.Query;
+import io.quorate.store.tree.wire.Operation;
+import io.quorate.store.tree.wire.Packet;
+import io.quorate.store.tree.wire.WatchKind;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Consecutive reads of a connection, which all see one state.
+///
+/// @param lastZxid that of the connection's last reply
+/// @param packets each has an [Operation.Read]
+/// @param maxReplyBytes a larger reply is replaced by an error
+public record TreeRead(
+    long session, Access access, long lastZxid, List<Packet> packets, long maxReplyBytes)
+    implements Query<TreeRead.Result> {
+  /// Once the replies have this size, the remaining requests wait for the next state.
+  static final int STEP_BYTES = 256 << 10;
+
+  public record Watch(Bytes path, WatchKind kind) {}
+
+  /// @param revision that of the state
+  /// @param answered how many of the requests have their reply
+  /// @param lastZxid that of the last of these replies
+  /// @param frames the replies, and the events that `setWatches` has fired
+  /// @param watches begin at the revision
+  public record Result(
+      long revision, int answered, long lastZxid, Bytes frames, List<Watch> watches) {}
+
+  @Override
+  public @Nullable List<Bytes> keys() {
+    var keys = new ArrayList<Bytes>(2 * packets.size());
+    for (var packet : packets) {
+      if (!addKeys((Operation.Read) packet.operation(), keys)) {
+        return null;
+      }
+    }
+    return keys;
+  }
+
+  /// @return false if the read is not for the loop
+  private static boolean addKeys(Operation.Read read, List<Bytes> keys) {
+    return switch (read) {
+      case Operation.GetChildren _,
+          Operation.CountDescendants _,
+          Operation.GetEphemerals _,
+          Operation.SetWatches _,
+          Operation.MultiRead _ ->
+          false;
+      case Operation.SingleRead single -> {
+        if (ZnodePaths.isValid(single.path())) {
+          keys.add(TreeKeys.stat(single.path()));
+          if (single instanceof Operation.GetData) {
+            keys.add(single.path());
+          }
+        }
+        yield true;
+      }
+    };
+  }
+
+  @Override
+  public Result answer(Keys state, long revision) {
+    return new ZnodeReads(this, state, revision).answer();
+  }
+}

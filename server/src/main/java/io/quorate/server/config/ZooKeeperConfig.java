@@ -1,0 +1,113 @@
+package io.quorate.server.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.services.tree.TreeService;
+import io.quorate.store.directory.GroupEntry;
+import java.net.URLDecoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The settings for the clients of ZooKeeper.
+///
+/// @param superDigest the digest that passes all ACLs; empty if there is none
+public record ZooKeeperConfig(
+    List<Url> listen, Duration maxSessionTimeout, String superDigest, Duration sweepInterval) {
+  private static final String EXAMPLE = "tcp://0.0.0.0:2181/solr";
+  private static final Pattern URL =
+      Pattern.compile("(tcp|tls)://([^/?]*)(?:/([^?]*))?(?:\\?(.*))?");
+  private static final Pattern DIGEST = Pattern.compile("[^:]+:[A-Za-z0-9+/]{27}=");
+  private static final String USER = "user=";
+  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
+
+  /// A listen URL. It names one group, because a client never sends its chroot.
+  ///
+  /// @param user the user of clients without a certificate
+  public record Url(Endpoint endpoint, String group, Optional<String> user) {}
+
+  static ZooKeeperConfig of(Flags flags) {
+    return new ZooKeeperConfig(
+        flags.get(ServerFlags.LISTEN_ZOOKEEPER_URLS),
+        flags.get(ServerFlags.ZOOKEEPER_MAX_SESSION_TIMEOUT),
+        flags.get(ServerFlags.ZOOKEEPER_SUPER_DIGEST),
+        flags.get(ServerFlags.ZOOKEEPER_SWEEP_INTERVAL));
+  }
+
+  public List<Endpoint> endpoints() {
+    return listen.stream().map(Url::endpoint).toList();
+  }
+
+  static List<Url> urls(String flag, String text) {
+    var urls = new ArrayList<Url>();
+    for (var each : FlagType.list("URL").parse(flag, text)) {
+      var url = url(flag, each);
+      var address = url.endpoint.bindAddress();
+      if (address.getPort() != 0
+          && urls.stream().anyMatch(other -> other.endpoint.bindAddress().equals(address))) {
+        throw new UsageException(
+            "--%s has the port %s twice: give each group a port of its own"
+                .formatted(flag, address.getPort()));
+      }
+      urls.add(url);
+    }
+    return List.copyOf(urls);
+  }
+
+  private static Url url(String flag, String text) {
+    var parts = URL.matcher(text);
+    if (!parts.matches()) {
+      throw invalid(flag, text, "must begin with tcp:// or tls://");
+    }
+    var group = Objects.requireNonNullElse(parts.group(3), "").replaceFirst("/$", "");
+    if (group.isEmpty() || group.equals(GroupEntry.DEFAULT)) {
+      throw invalid(flag, text, "must end with the name of a group other than default");
+    } else if (!GroupEntry.isName(group)) {
+      throw invalid(flag, text, "must end with one valid name of a group, without a chroot");
+    }
+    var endpoint =
+        Endpoint.toBind(text, parts.group(2))
+            .orElseThrow(() -> invalid(flag, text, "must have an IP address and a port"));
+    return new Url(
+        endpoint, group, Optional.ofNullable(parts.group(4)).map(query -> user(flag, text, query)));
+  }
+
+  private static String user(String flag, String text, String query) {
+    try {
+      if (query.startsWith(USER) && query.length() > USER.length() && !query.contains("&")) {
+        return URLDecoder.decode(query.substring(USER.length()).replace("+", "%2B"), UTF_8);
+      }
+    } catch (IllegalArgumentException e) {
+      // An incomplete escape gets the same message.
+    }
+    throw new UsageException(
+        "--%s: \"%s\" may only have ?user=NAME after the group".formatted(flag, text));
+  }
+
+  private static UsageException invalid(String flag, String text, String rule) {
+    return new UsageException("--%s: \"%s\" %s, as in %s".formatted(flag, text, rule, EXAMPLE));
+  }
+
+  /// The message leaves out the text, which may be a password.
+  static String digest(String flag, String text) {
+    var digest = text.strip();
+    if (!digest.isEmpty() && !DIGEST.matcher(digest).matches()) {
+      throw new UsageException(
+          "--%s must be USER:HASH. This command prints the hash: printf USER:PASSWORD | openssl sha1 -binary | base64"
+              .formatted(flag));
+    }
+    return digest;
+  }
+
+  static Duration sessionTimeout(String flag, String text) {
+    var time = FlagType.DURATION.parse(flag, text);
+    if (time.toMillis() < TreeService.Settings.MIN_TIMEOUT_MILLIS
+        || time.compareTo(LONGEST_TIMEOUT) > 0) {
+      throw UsageException.mustBe(flag, "from 4s to 24h", text);
+    }
+    return time;
+  }
+}

@@ -1,0 +1,133 @@
+package io.quorate.server.restore.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.server.restore.Progress;
+import io.quorate.store.mvcc.Version;
+import io.quorate.store.snapshot.StoreImport;
+import io.quorate.store.tree.Access;
+import io.quorate.store.tree.BuiltIn;
+import io.quorate.store.tree.TreeKeys;
+import io.quorate.store.tree.Znode;
+import io.quorate.store.tree.ZnodePaths;
+import io.quorate.store.tree.wire.Acl;
+import io.quorate.store.tree.wire.Identity;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The znodes of a ZooKeeper, in memory. Their children are counted only in [#finish].
+final class ImportedTree {
+  /// A snapshot may lack the ACL of a znode that has changed while it was taken. A later
+  /// transaction then has it.
+  static final Acl UNKNOWN_ACL =
+      new Acl(List.of(new Acl.Entry(0, new Identity(Bytes.EMPTY, Bytes.EMPTY))));
+
+  private static final Bytes QUOTAS = Bytes.utf8("/zookeeper/quota/");
+
+  private record Stored(Znode znode, Bytes data) {}
+
+  private final TreeMap<Bytes, Stored> znodes = new TreeMap<>();
+  private long ephemerals;
+
+  /// Copies what is a part of a larger transaction.
+  void put(Bytes path, Znode znode, @Nullable Bytes data) {
+    var kept = znode.acl().equals(Acl.OPEN) ? znode.with(Acl.OPEN, znode.aversion()) : znode;
+    znodes.put(path.compact(), new Stored(kept, data == null ? Bytes.EMPTY : data.compact()));
+  }
+
+  void remove(Bytes path) {
+    znodes.remove(path);
+  }
+
+  /// @return false if the znode is missing
+  boolean change(Bytes path, UnaryOperator<Znode> change) {
+    return znodes.computeIfPresent(path, (_, old) -> new Stored(change.apply(old.znode), old.data))
+        != null;
+  }
+
+  void setData(Bytes path, Znode.Content content, @Nullable Bytes data) {
+    var old = znodes.get(path);
+    if (old != null) {
+      put(path, old.znode.with(content), data);
+    }
+  }
+
+  /// Drops the ephemerals, checks all other znodes, and counts their children.
+  void finish() throws MalformedException {
+    ephemerals = znodes.values().stream().filter(ImportedTree::isEphemeral).count();
+    znodes.values().removeIf(ImportedTree::isEphemeral);
+    // It lists the old servers, to which some clients would return.
+    znodes.remove(BuiltIn.CONFIG);
+    BuiltIn.ZNODES.forEach((path, znode) ->
+        znodes.putIfAbsent(path, new Stored(znode.with(new Znode.Children(0, 0, 0)), Bytes.EMPTY)));
+    for (var each : znodes.entrySet()) {
+      var path = each.getKey();
+      if (!ZnodePaths.isValid(path)) {
+        throw new MalformedException("a znode has the invalid path " + path);
+      } else if (each.getValue().znode.acl().equals(UNKNOWN_ACL)) {
+        throw new MalformedException("the ACL of %s is missing".formatted(path));
+      } else if (!path.equals(ZnodePaths.ROOT)
+          && !change(ZnodePaths.parent(path), ImportedTree::withOneMoreChild)) {
+        throw new MalformedException("the parent of %s is missing".formatted(path));
+      }
+    }
+  }
+
+  private static boolean isEphemeral(Stored stored) {
+    return stored.znode.lifetime().kind() == Znode.Kind.EPHEMERAL;
+  }
+
+  private static Znode withOneMoreChild(Znode parent) {
+    var before = parent.children();
+    return parent.with(new Znode.Children(before.pzxid(), before.made(), before.count() + 1));
+  }
+
+  int size() {
+    return znodes.size();
+  }
+
+  /// The number of dropped ephemerals.
+  long ephemerals() {
+    return ephemerals;
+  }
+
+  /// The znodes whose ACL names a scheme that no client of a tree can have, such as `sasl`.
+  List<Bytes> withUnsupportedAcl() {
+    return znodes.entrySet().stream()
+        .filter(each ->
+            each.getValue().znode.acl().entries().stream()
+                .anyMatch(entry -> !Access.isValid(entry.identity())))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  boolean hasQuotas() {
+    var first = znodes.ceilingKey(QUOTAS);
+    return first != null && first.startsWith(QUOTAS);
+  }
+
+  /// Writes the keys of the tree. The mark and each znode get a revision.
+  ///
+  /// @param after the revision before the first one
+  void writeTo(StoreImport.Sink sink, long after, Progress progress) {
+    long revision = after + 1;
+    sink.change(created(revision, 0), TreeKeys.MARK, TreeKeys.MARK_VALUE);
+    for (var each : znodes.entrySet()) {
+      revision++;
+      var znode = each.getValue().znode;
+      sink.change(created(revision, 0), each.getKey(), each.getValue().data);
+      sink.change(created(revision, 1), TreeKeys.stat(each.getKey()), Znode.CODEC.encode(znode));
+      if (znode.isSwept()) {
+        sink.change(created(revision, 2), TreeKeys.sweep(each.getKey()), Bytes.EMPTY);
+      }
+      progress.onProgress(Progress.Step.RESTORING, revision - after, znodes.size());
+    }
+  }
+
+  private static Version created(long revision, int sub) {
+    return new Version(revision, sub, revision, 1, 0);
+  }
+}

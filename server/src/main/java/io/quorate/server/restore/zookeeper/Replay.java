@@ -1,0 +1,138 @@
+package io.quorate.server.restore.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.store.tree.Znode;
+import io.quorate.store.tree.ZnodePaths;
+import io.quorate.store.tree.wire.Acl;
+import io.quorate.store.tree.wire.Jute;
+import io.quorate.store.tree.wire.OpCode;
+import java.util.function.UnaryOperator;
+
+/// Applies ZooKeeper's transactions to the tree of a snapshot.
+///
+/// A snapshot is *fuzzy*: it has some of the transactions after its zxid. So each transaction
+/// overwrites its fields, and skips missing znodes.
+final class Replay {
+  private static final int OPEN_SESSION = -10;
+
+  /// The parent's number of created children, in a transaction that does not state it.
+  private static final int NOT_STATED = -1;
+
+  private final ImportedTree tree;
+  private long zxid;
+  private long session;
+  private long time;
+
+  /// @param zxid that of the snapshot
+  Replay(ImportedTree tree, long zxid) {
+    this.tree = tree;
+    this.zxid = zxid;
+  }
+
+  /// That of the last transaction, or of the snapshot.
+  long zxid() {
+    return zxid;
+  }
+
+  /// Skips a transaction that is not after the last one.
+  void apply(Bytes transaction) throws MalformedException {
+    var in = new WireReader(transaction);
+    session = in.u64();
+    in.u32(); // the client's number for the request
+    long next = in.u64();
+    if (next <= zxid) {
+      return;
+    }
+    // The upper half is the epoch, in which the lower half counts from 1.
+    boolean beginsEpoch =
+        next >> Integer.SIZE > zxid >> Integer.SIZE && Integer.toUnsignedLong((int) next) <= 1;
+    if (next != zxid + 1 && !beginsEpoch) {
+      throw new MalformedException(
+          "the transactions between 0x%s and 0x%s are missing"
+              .formatted(Long.toHexString(zxid), Long.toHexString(next)));
+    }
+    zxid = next;
+    time = in.u64();
+
+    apply(in.u32(), in, false);
+  }
+
+  private void apply(int opCode, WireReader in, boolean isPart) throws MalformedException {
+    switch (opCode) {
+      case OpCode.CREATE, OpCode.CREATE_WITH_STAT, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL ->
+          create(opCode, in);
+      case OpCode.DELETE, OpCode.DELETE_CONTAINER -> delete(Jute.string(in));
+      case OpCode.SET_DATA -> {
+        var path = Jute.string(in);
+        var data = Jute.buffer(in);
+        tree.setData(path, Znode.Content.of(zxid, time, in.u32(), data), data);
+      }
+      case OpCode.SET_ACL -> {
+        var path = Jute.string(in);
+        var acl = Acl.CODEC.read(in);
+        int version = in.u32();
+        tree.change(path, znode -> znode.with(acl, version));
+      }
+      case OpCode.CLOSE_SESSION -> {
+        // Before version 3.6, it names no ephemerals. They are dropped in the end.
+        if (in.remaining() > 0) {
+          Jute.list(in, Jute::string).forEach(this::delete);
+        }
+      }
+      case OpCode.MULTI -> {
+        if (isPart) {
+          throw new MalformedException("a multi contains another one");
+        }
+        applyMulti(in);
+      }
+      case OPEN_SESSION, OpCode.CHECK, OpCode.RECONFIG, OpCode.ERROR -> {}
+      default -> throw new MalformedException("a transaction has the unknown type " + opCode);
+    }
+  }
+
+  private void applyMulti(WireReader in) throws MalformedException {
+    record Part(int opCode, Bytes body) {}
+    var parts = Jute.list(in, each -> new Part(each.u32(), Jute.string(each)));
+    if (parts.stream().noneMatch(part -> part.opCode == OpCode.ERROR)) {
+      for (var part : parts) {
+        apply(part.opCode, new WireReader(part.body), true);
+      }
+    }
+  }
+
+  private void create(int opCode, WireReader in) throws MalformedException {
+    var path = Jute.string(in);
+    var data = Jute.buffer(in);
+    var acl = Acl.CODEC.read(in);
+    boolean isEphemeral =
+        (opCode == OpCode.CREATE || opCode == OpCode.CREATE_WITH_STAT) && Jute.flag(in);
+    int made = in.u32();
+    var lifetime =
+        switch (opCode) {
+          case OpCode.CREATE_CONTAINER -> Znode.Lifetime.CONTAINER;
+          case OpCode.CREATE_TTL -> new Znode.Lifetime(Znode.Kind.WITH_TTL, in.u64());
+          default ->
+              isEphemeral
+                  ? new Znode.Lifetime(Znode.Kind.EPHEMERAL, session)
+                  : Znode.Lifetime.PERSISTENT;
+        };
+    UnaryOperator<Znode> counted =
+        parent ->
+            parent.with(
+                new Znode.Children(
+                    zxid, made == NOT_STATED ? parent.children().made() + 1 : made, 0));
+    if (tree.change(ZnodePaths.parent(path), counted)) {
+      tree.put(path, Znode.created(lifetime, zxid, time, data, acl), data);
+    }
+  }
+
+  /// The snapshot may lack the znode, and still have its parent from before.
+  private void delete(Bytes path) {
+    tree.remove(path);
+    tree.change(
+        ZnodePaths.parent(path),
+        parent -> parent.with(new Znode.Children(zxid, parent.children().made(), 0)));
+  }
+}

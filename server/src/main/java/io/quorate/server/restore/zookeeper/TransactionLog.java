@@ -1,0 +1,71 @@
+package io.quorate.server.restore.zookeeper;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// Reads one log file of ZooKeeper. A record is a checksum, a length, a transaction and the letter
+/// `B`. Zeros follow the last one.
+final class TransactionLog {
+  private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
+
+  interface Receiver {
+    void accept(Bytes transaction) throws MalformedException;
+  }
+
+  private TransactionLog() {}
+
+  /// @return whether the file ends with an incomplete record, as after a crash
+  /// @throws MalformedException if a record before the last one is damaged
+  static boolean read(Path path, Receiver receiver) throws IOException, MalformedException {
+    try (var file = new MappedFile(path)) {
+      if (file.size() < MappedFile.HEADER_BYTES || file.longAt(0) == 0) {
+        return requireNoRecordFrom(file, 0); // ZooKeeper has stopped before its first flush
+      }
+      file.requireHeader("ZKLG");
+      long position = MappedFile.HEADER_BYTES;
+      for (int length = lengthAt(file, position); length > 0; length = lengthAt(file, position)) {
+        receiver.accept(file.bytes(position + HEAD_BYTES, length));
+        position += HEAD_BYTES + length + 1L;
+      }
+      return requireNoRecordFrom(file, position);
+    }
+  }
+
+  /// The length of the transaction; 0 unless an intact record begins at the position.
+  private static int lengthAt(MappedFile file, long position) throws MalformedException {
+    if (position + HEAD_BYTES > file.size() || file.intAt(position) != 0) {
+      return 0; // the checksum has only 32 bits
+    }
+    int length = file.intAt(position + Long.BYTES);
+    long start = position + HEAD_BYTES;
+    boolean isIntact =
+        length > 0
+            && start + length < file.size()
+            && file.byteAt(start + length) == 'B'
+            && file.longAt(position) == file.adler32(start, length);
+    return isIntact ? length : 0;
+  }
+
+  /// A damaged length says nothing about the next record. So this looks at each position.
+  ///
+  /// @return whether any byte is not zero
+  private static boolean requireNoRecordFrom(MappedFile file, long start)
+      throws MalformedException {
+    boolean hasRemains = false;
+    for (long position = start; position < file.size(); ) {
+      if (position + 2 * Long.BYTES <= file.size()
+          && file.longAt(position) == 0
+          && file.longAt(position + Long.BYTES) == 0) {
+        position += Long.BYTES;
+      } else if (lengthAt(file, position) > 0) {
+        throw new MalformedException(
+            "the record at byte %s is damaged, and others follow it".formatted(start));
+      } else {
+        hasRemains |= file.byteAt(position++) != 0;
+      }
+    }
+    return hasRemains;
+  }
+}

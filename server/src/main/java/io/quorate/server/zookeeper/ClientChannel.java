@@ -1,0 +1,280 @@
+package io.quorate.server.zookeeper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
+import io.quorate.api.connection.Headers;
+import io.quorate.api.errors.Failure;
+import io.quorate.base.MalformedException;
+import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.rpc.BytesMarshaller;
+import io.quorate.server.rpc.Caller;
+import io.quorate.server.rpc.MetadataKeys;
+import io.quorate.server.rpc.Response;
+import io.quorate.server.rpc.UnfinishedRequests;
+import io.quorate.server.tls.QuietLog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One connection of a ZooKeeper client. From its first frame on, it takes the place of a gRPC
+/// call. So it shares the client loops, the limits and the counters of other calls.
+final class ClientChannel extends ChannelInboundHandlerAdapter {
+  /// The time for the first frame, including a TLS handshake.
+  static final int FIRST_FRAME_SECONDS = 10;
+
+  /// The time that a client gets to read the last replies.
+  private static final int CLOSE_SECONDS = 2;
+
+  private static final String NO_USER =
+      "authentication is on, so the client needs a certificate, or the URL needs ?user=NAME";
+
+  private final Channel channel;
+  private final ZooKeeperConfig.Url url;
+  private final ZooKeeperPort.Parts parts;
+  private final QuietLog log;
+  private final FrameBuffer input;
+  private final UnfinishedRequests.Share memory;
+
+  /// Null before the first frame, and after the end of the call.
+  private ServerCall.@Nullable Listener<InputStream> handler;
+
+  private @Nullable Future<?> timer;
+  private int demand;
+  private boolean isOver;
+
+  ClientChannel(Channel channel, ZooKeeperConfig.Url url, ZooKeeperPort.Parts parts, QuietLog log) {
+    this.channel = channel;
+    this.url = url;
+    this.parts = parts;
+    this.log = log;
+    this.input = new FrameBuffer(parts.maxFrameBytes());
+    this.memory =
+        parts.unfinished().newShare().onRefusal(channel.eventLoop(), why -> abort(why.text()));
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    closeIn(FIRST_FRAME_SECONDS);
+  }
+
+  private void closeIn(int seconds) {
+    cancelTimer();
+    // The first handler's context skips TLS, which would wait for the client.
+    timer =
+        channel
+            .eventLoop()
+            .schedule(() -> channel.pipeline().firstContext().close(), seconds, TimeUnit.SECONDS);
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel(false);
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    var data = (ByteBuf) message;
+    try {
+      if (!isOver) {
+        input.add(data);
+        input.word().ifPresentOrElse(this::answer, this::deliver);
+      }
+    } finally {
+      data.release();
+    }
+  }
+
+  private void answer(String word) {
+    end();
+    parts
+        .node()
+        .execute(() -> {
+          var text = Unpooled.copiedBuffer(parts.words().answer(word, url), UTF_8);
+          channel.writeAndFlush(text).addListener(ChannelFutureListener.CLOSE);
+        });
+  }
+
+  private void deliver() {
+    try {
+      if (!isOver && handler == null && input.hasFrames()) {
+        start();
+      }
+      if (handler != null && demand > 0 && input.hasFrames()) {
+        demand--;
+        handler.onMessage(BytesMarshaller.INSTANCE.stream(input.take()));
+      }
+      channel.config().setAutoRead(!input.hasFrames());
+      memory.hold(input.capacity());
+    } catch (MalformedException e) {
+      abort(e.getMessage());
+    }
+  }
+
+  private void start() {
+    var method = parts.method().orElse(null);
+    if (method == null) {
+      abort("this node is out of service");
+      return;
+    }
+    cancelTimer();
+    var headers = new Metadata();
+    headers.put(MetadataKeys.named(Headers.GROUP), url.group());
+    handler =
+        method.getServerCallHandler().startCall(new Call(method.getMethodDescriptor()), headers);
+  }
+
+  /// The client cannot be told why, so the log is.
+  private void abort(String why) {
+    if (!isOver) {
+      warn(why);
+      end();
+      channel.close();
+    }
+  }
+
+  /// Leaves out the port of the client, so that its attempts give the same line.
+  private void warn(String why) {
+    var from = (InetSocketAddress) channel.remoteAddress();
+    log.warn(
+        "closed a connection from %s to %s: %s"
+            .formatted(
+                from == null ? "an unknown address" : from.getHostString(),
+                url.endpoint(),
+                why.replaceFirst("^(quorate|etcdserver): ", "")));
+  }
+
+  /// Takes no further input.
+  private void end() {
+    isOver = true;
+    input.clear();
+    memory.hold(0);
+    if (channel.isActive()) {
+      closeIn(CLOSE_SECONDS);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (channel.isWritable()) {
+      // The change may happen within a call of the handler.
+      channel.eventLoop().execute(() -> tell(ServerCall.Listener::onReady));
+    }
+  }
+
+  private void tell(Consumer<ServerCall.Listener<InputStream>> event) {
+    if (handler != null) {
+      event.accept(handler);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    end();
+    cancelTimer();
+    tell(ServerCall.Listener::onCancel);
+    handler = null;
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    if (cause instanceof IOException) {
+      channel.close(); // the client has gone
+    } else {
+      abort(cause.toString());
+    }
+  }
+
+  /// Like gRPC, it never calls the handler from within one of the handler's own calls.
+  private final class Call extends ServerCall<InputStream, Response> {
+    private final MethodDescriptor<InputStream, Response> method;
+
+    Call(MethodDescriptor<InputStream, Response> method) {
+      this.method = method;
+    }
+
+    @Override
+    public Attributes getAttributes() {
+      var tls = parts.certificatesNameUsers() ? channel.pipeline().get(SslHandler.class) : null;
+      return Caller.at(
+          channel.remoteAddress(),
+          tls == null ? null : tls.engine().getSession(),
+          url.user().orElse(null));
+    }
+
+    @Override
+    public void request(int count) {
+      demand += count;
+      if (!channel.config().isAutoRead()) {
+        channel.eventLoop().execute(ClientChannel.this::deliver);
+      }
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(Response response) {
+      var frames = response.joined();
+      channel.writeAndFlush(
+          Unpooled.wrappedBuffer(frames.array(), frames.offset(), frames.length()),
+          channel.voidPromise());
+    }
+
+    @Override
+    public void setOnReadyThreshold(int bytes) {
+      channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(bytes / 2, bytes));
+    }
+
+    @Override
+    public boolean isReady() {
+      return !isOver && channel.isWritable();
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (isOver) {
+        return;
+      }
+      var text = String.valueOf(status.getDescription());
+      if (!status.isOk()
+          && status.getCode() != Status.Code.CANCELLED
+          && !text.equals(Failure.STOPPED.text())) {
+        warn(text.equals(Failure.USER_EMPTY.text()) ? NO_USER : text);
+      }
+      end();
+      if (channel.isWritable()) {
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+      } else {
+        closeIn(0); // the unread replies count in no account any more
+      }
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return isOver;
+    }
+
+    @Override
+    public MethodDescriptor<InputStream, Response> getMethodDescriptor() {
+      return method;
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.quorate.server.zookeeper;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// The bytes that a client has sent, until they are taken as whole frames.
+final class FrameBuffer {
+  /// A request to connect has 45 bytes. So a stranger can make the node hold little.
+  static final int MAX_FIRST_FRAME_BYTES = 1 << 10;
+
+  private static final byte[] NONE = new byte[0];
+
+  private final int maxFrameBytes;
+  private byte[] array = NONE;
+  private int length;
+
+  /// The end of the last whole frame.
+  private int whole;
+
+  private boolean hasHadFrame;
+
+  FrameBuffer(int maxFrameBytes) {
+    this.maxFrameBytes = maxFrameBytes;
+  }
+
+  /// Memory grows with the bytes that have arrived, not with the length that a frame states.
+  void add(ByteBuf data) {
+    int added = data.readableBytes();
+    if (length + added > array.length) {
+      array = Arrays.copyOf(array, Math.max(length + added, Math.min(2 * length, maxFrameBytes)));
+    }
+    data.readBytes(array, length, added);
+    length += added;
+  }
+
+  int capacity() {
+    return array.length;
+  }
+
+  /// The command of four letters with which the connection begins, if it does.
+  Optional<String> word() {
+    return hasHadFrame || length < Integer.BYTES
+        ? Optional.empty()
+        : Optional.of(new String(array, 0, Integer.BYTES, US_ASCII))
+            .filter(text -> text.matches("[a-z]{4}"));
+  }
+
+  /// @throws MalformedException if a frame states a length beyond the limit
+  boolean hasFrames() throws MalformedException {
+    var bytes = ByteBuffer.wrap(array);
+    while (length - whole >= Integer.BYTES) {
+      int stated = bytes.getInt(whole);
+      if (!hasHadFrame && (stated < 0 || stated > MAX_FIRST_FRAME_BYTES)) {
+        throw new MalformedException("it does not speak ZooKeeper's protocol");
+      } else if (stated < 0 || stated > maxFrameBytes) {
+        throw new MalformedException(
+            "a request has %s bytes, and --max-request-bytes is %s"
+                .formatted(Integer.toUnsignedLong(stated), maxFrameBytes));
+      } else if (stated > length - whole - Integer.BYTES) {
+        break;
+      }
+      whole += Integer.BYTES + stated;
+      hasHadFrame = true;
+    }
+    return whole > 0;
+  }
+
+  /// Takes the whole frames that [#hasFrames] has found.
+  Bytes take() {
+    var frames = Bytes.of(array, 0, whole);
+    array = whole == length ? NONE : Arrays.copyOfRange(array, whole, length);
+    length -= whole;
+    whole = 0;
+    return frames;
+  }
+
+  void clear() {
+    array = NONE;
+    length = 0;
+    whole = 0;
+  }
+}

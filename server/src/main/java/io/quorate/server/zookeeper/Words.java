@@ -1,0 +1,111 @@
+package io.quorate.server.zookeeper;
+
+import io.quorate.server.config.Version;
+import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.services.ServedGroups;
+import io.quorate.services.groups.GroupKeeper;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.tree.TreeService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Answers ZooKeeper's commands of four letters, which probes and monitors use. They need no
+/// session, so they name no path and no client. Used on the node loop.
+public final class Words {
+  /// Clients choose their features by the first numbers.
+  private static final String VERSION = "3.9.6-quorate-" + Version.QUORATE;
+
+  private static final String NOT_SERVING =
+      "This ZooKeeper instance is not currently serving requests\n";
+
+  private final ZooKeeperConfig config;
+  private final Optional<ServedGroups> groups;
+
+  /// @param groups empty if the node is out of service
+  public Words(ZooKeeperConfig config, Optional<ServedGroups> groups) {
+    this.config = config;
+    this.groups = groups;
+  }
+
+  String answer(String word, ZooKeeperConfig.Url url) {
+    var keeper = groups.map(ServedGroups::keeper).filter(each -> serves(each, url.group()));
+    var here = keeper.map(each -> each.named(url.group()));
+    return switch (word) {
+      case "ruok" -> "imok";
+      case "isro" -> keeper.isPresent() ? "rw" : "null";
+      case "envi" -> "Environment:\nzookeeper.version=%s\n".formatted(VERSION);
+      case "srvr", "stat" -> keeper.isPresent() ? summary(here) : NOT_SERVING;
+      case "mntr" -> keeper.isPresent() ? figures(here) : NOT_SERVING;
+      case "conf" -> keeper.isPresent() ? settings(url) : NOT_SERVING;
+      default -> word + " is not executed because it is not in the whitelist.\n";
+    };
+  }
+
+  /// A node without the replica forwards its connections.
+  private static boolean serves(GroupKeeper keeper, String group) {
+    var number = keeper.numberOf(group);
+    var here = keeper.named(group);
+    if (number.isEmpty() || keeper.ofDefault().served().node().outOfService() != null) {
+      return false;
+    }
+    return here == null
+        ? keeper.isElsewhere(number.getAsInt())
+        : here.mayBeTree()
+            && here.group().leadership().leader() != null
+            && here.group().fitness().refusal() == null;
+  }
+
+  private static String mode(Optional<GroupServices> here) {
+    var group = here.map(GroupServices::group).orElse(null);
+    if (group == null || !group.replica().voters().contains(group.replica().id())) {
+      return "observer";
+    } else if (group.replica().era().members().size() == 1) {
+      return "standalone";
+    }
+    return group.isLeader() ? "leader" : "follower";
+  }
+
+  private static String summary(Optional<GroupServices> here) {
+    var lines = new ArrayList<>(List.of("Zookeeper version: " + VERSION));
+    here.ifPresent(tree -> {
+      lines.add("Connections: " + tree.treeCounts().connections());
+      lines.add("Zxid: 0x" + Long.toHexString(tree.store().revision()));
+    });
+    lines.add("Mode: " + mode(here));
+    here.ifPresent(tree -> lines.add("Node count: " + tree.treeCounts().znodes()));
+    return text(lines);
+  }
+
+  private static String figures(Optional<GroupServices> here) {
+    var lines =
+        new ArrayList<>(List.of("zk_version\t" + VERSION, "zk_server_state\t" + mode(here)));
+    here.ifPresent(tree -> {
+      lines.add("zk_num_alive_connections\t" + tree.treeCounts().connections());
+      lines.add("zk_global_sessions\t" + tree.store().leases().size());
+      lines.add("zk_znode_count\t" + tree.treeCounts().znodes());
+      lines.add("zk_watch_count\t" + tree.treeCounts().watches());
+      if (mode(here).equals("leader")) {
+        var replica = tree.group().replica();
+        long up =
+            replica.voters().stream()
+                .filter(each -> !each.equals(replica.id()) && !replica.isDown(each))
+                .count();
+        lines.add("zk_synced_followers\t" + up);
+      }
+    });
+    return text(lines);
+  }
+
+  private String settings(ZooKeeperConfig.Url url) {
+    return text(
+        List.of(
+            (url.endpoint().isTls() ? "secureClientPort=" : "clientPort=") + url.endpoint().port(),
+            "minSessionTimeout=" + TreeService.Settings.MIN_TIMEOUT_MILLIS,
+            "maxSessionTimeout=" + config.maxSessionTimeout().toMillis()));
+  }
+
+  private static String text(List<String> lines) {
+    return String.join("\n", lines) + "\n";
+  }
+}

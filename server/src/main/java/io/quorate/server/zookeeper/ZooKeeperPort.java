@@ -1,0 +1,97 @@
+package io.quorate.server.zookeeper;
+
+import io.grpc.ServerMethodDefinition;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.quorate.server.config.ZooKeeperConfig;
+import io.quorate.server.rpc.ClientPort;
+import io.quorate.server.rpc.Response;
+import io.quorate.server.rpc.UnfinishedRequests;
+import io.quorate.server.tls.QuietLog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
+
+/// The listeners for ZooKeeper's clients.
+public final class ZooKeeperPort {
+  /// What all connections share.
+  ///
+  /// @param method serves a connection; empty if the node is out of service
+  /// @param node runs a task on the node loop
+  /// @param certificatesNameUsers whether `--client-cert-auth` is set
+  public record Parts(
+      Optional<ServerMethodDefinition<InputStream, Response>> method,
+      UnfinishedRequests unfinished,
+      Words words,
+      Executor node,
+      int maxFrameBytes,
+      boolean certificatesNameUsers) {}
+
+  private final EventLoopGroup loops;
+  private final Parts parts;
+  private final QuietLog log = new QuietLog(LoggerFactory.getLogger(ZooKeeperPort.class));
+  private final List<Channel> listening = new CopyOnWriteArrayList<>();
+
+  /// Once closed, it also closes new connections.
+  private final ChannelGroup connections;
+
+  /// @param loops own the connections
+  public ZooKeeperPort(EventLoopGroup loops, Parts parts) {
+    this.loops = loops;
+    this.parts = parts;
+    this.connections = new DefaultChannelGroup(loops.next(), true);
+  }
+
+  /// Called outside the loops.
+  ///
+  /// @return the bound address, with the actual port where 0 was configured
+  /// @throws IOException if the address is not available
+  public SocketAddress listen(
+      ZooKeeperConfig.Url url, ChannelFactory<? extends ServerChannel> listeners)
+      throws IOException {
+    var binding =
+        new ServerBootstrap()
+            .group(loops)
+            .channelFactory(listeners)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, ClientPort.oneRead())
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    connections.add(channel);
+                    channel.pipeline().addLast(new ClientChannel(channel, url, parts, log));
+                  }
+                })
+            .bind(url.endpoint().bindAddress())
+            .awaitUninterruptibly();
+    if (!binding.isSuccess()) {
+      throw new IOException(binding.cause());
+    }
+    listening.add(binding.channel());
+    return binding.channel().localAddress();
+  }
+
+  /// Accepts no more connections. Open ones remain.
+  public void shutDown() {
+    listening.forEach(Channel::close);
+  }
+
+  public void close() {
+    shutDown();
+    connections.close();
+  }
+}

@@ -1,0 +1,149 @@
+package io.quorate.simulation.trees;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.store.tree.wire.EventType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The watches of one session as its client knows them, and the events that it must get (ZK3).
+/// Positions are indexes in the list of all events.
+final class ExpectedEvents {
+  /// In the order of `setWatches`.
+  enum Kind {
+    DATA,
+    EXIST,
+    CHILDREN,
+    PERSISTENT,
+    RECURSIVE;
+
+    boolean firesOnce() {
+      return this != PERSISTENT && this != RECURSIVE;
+    }
+  }
+
+  private static final class Watch {
+    final Kind kind;
+    final String path;
+
+    /// The events from this position on must arrive. Some watches begin at an unknown position
+    /// before it.
+    int due;
+
+    Watch(Kind kind, String path, int due) {
+      this.kind = kind;
+      this.path = path;
+      this.due = due;
+    }
+
+    boolean firesOn(EventType type, String changed) {
+      boolean isOfChildren = type == EventType.CHILDREN_CHANGED;
+      return switch (kind) {
+        case DATA, EXIST -> changed.equals(path) && !isOfChildren;
+        case CHILDREN -> changed.equals(path) && (isOfChildren || type == EventType.DELETED);
+        case PERSISTENT -> changed.equals(path);
+        case RECURSIVE -> !isOfChildren && (changed.equals(path) || changed.startsWith(path + "/"));
+      };
+    }
+  }
+
+  private final List<ModelTree.Event> all;
+  private final List<Watch> watches = new ArrayList<>();
+
+  /// The position after the last event that has arrived on this connection.
+  private int arrived;
+
+  /// @param all grows
+  ExpectedEvents(List<ModelTree.Event> all) {
+    this.all = all;
+  }
+
+  /// A reply has set a watch.
+  ///
+  /// @param zxid that of the read; [Long#MAX_VALUE] if it is not known
+  void add(Kind kind, String path, long zxid) {
+    if (watches.stream().noneMatch(each -> each.kind == kind && each.path.equals(path))) {
+      watches.add(new Watch(kind, path, positionAfter(zxid)));
+    }
+  }
+
+  private int positionAfter(long zxid) {
+    int position = all.size();
+    while (position > 0 && all.get(position - 1).zxid() > zxid) {
+      position--;
+    }
+    return position;
+  }
+
+  /// The client sees the state at a zxid.
+  void onReply(long zxid) {
+    requireArrived(positionAfter(zxid), "the reply with zxid " + zxid);
+  }
+
+  private void requireArrived(int before, String later) {
+    for (var watch : watches) {
+      for (; watch.due < before; watch.due++) {
+        var event = all.get(watch.due);
+        check(
+            !watch.firesOn(event.type(), event.path()),
+            "ZK3",
+            "%s arrives before %s, for a watch of the kind %s",
+            later,
+            event,
+            watch.kind);
+      }
+    }
+  }
+
+  void onEvent(ModelTree.Event event) {
+    int found = all.subList(arrived, all.size()).indexOf(event);
+    check(found >= 0, "ZK3", "%s has not happened after the last event", event);
+    int position = arrived + found;
+    requireArrived(position, event.toString());
+    var fired = watches.stream().filter(each -> each.firesOn(event.type(), event.path())).toList();
+    check(!fired.isEmpty(), "ZK3", "%s arrives without a watch", event);
+    arrived = position + 1;
+    fired.forEach(each -> each.due = Math.max(each.due, arrived));
+    watches.removeIf(each -> each.kind.firesOnce() && fired.contains(each));
+  }
+
+  /// An event of `setWatches`, which tells only the result of the missed changes.
+  void onMissed(EventType type, String path) {
+    var fired =
+        watches.stream().filter(each -> each.kind.firesOnce() && each.firesOn(type, path)).toList();
+    // A deleted znode fires its data watch and its child watch one after the other.
+    check(
+        fired.stream().anyMatch(this::hasMissed) || (fired.isEmpty() && type == EventType.DELETED),
+        "ZK3",
+        "%s of %s arrives, but the client has missed nothing",
+        type,
+        path);
+    watches.removeAll(fired);
+  }
+
+  private boolean hasMissed(Watch watch) {
+    return all.stream()
+        .skip(watch.due)
+        .anyMatch(event -> watch.firesOn(event.type(), event.path()));
+  }
+
+  /// The request that sets the watches on a new connection.
+  TreeRequest.SetWatches onReconnect(long zxid) {
+    arrived = 0;
+    return new TreeRequest.SetWatches(
+        zxid,
+        Stream.of(Kind.values())
+            .map(kind ->
+                watches.stream().filter(each -> each.kind == kind).map(each -> each.path).toList())
+            .toList());
+  }
+
+  /// As in ZooKeeper, lasting watches miss the changes between two connections. So does an exist
+  /// watch whose znode has come and gone.
+  void onWatchesSet() {
+    watches.stream()
+        .filter(each -> each.kind != Kind.DATA && each.kind != Kind.CHILDREN)
+        .forEach(each -> each.due = all.size());
+  }
+}

@@ -1,0 +1,380 @@
+package io.quorate.simulation.trees;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
+import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.world.Caller;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedHost;
+import io.quorate.simulation.world.World;
+import io.quorate.store.tree.wire.EventType;
+import io.quorate.store.tree.wire.Frames;
+import io.quorate.store.tree.wire.Jute;
+import io.quorate.store.tree.wire.OpCode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A client of ZooKeeper. It pings, gives up a silent connection, and reconnects with its session
+/// and its watches. It never repeats a request. Each reply is checked against the model (ZK2).
+public final class TreeClient {
+  static final long TIMEOUT = 4_000_000_000L;
+
+  private static final long MILLISECOND = 1_000_000;
+  private static final long READ_TIMEOUT = 2 * TIMEOUT / 3;
+  private static final int EVENT_XID = -1;
+  private static final int PING_XID = -2;
+
+  /// @param currentZxid for `sync`: the highest zxid that a client had seen when it was sent
+  private record Pending(int xid, TreeRequest request, long currentZxid) {}
+
+  /// One connection.
+  final class Link implements TreeSocket.Receiver {
+    private final SimulatedHost host;
+    private final TreeSocket socket;
+    private final Deque<Pending> pending = new ArrayDeque<>();
+    private final int number = ++links;
+
+    /// A forwarded reply has been under way for an unknown time.
+    private boolean mayBeForwarded;
+
+    private boolean isConnected;
+    private long heardAt = now();
+    private long nodeSentAt;
+    private long sentAt = now();
+
+    private Link(SimulatedHost host) {
+      this.host = host;
+      this.socket = new TreeSocket(world, host, caller, draw, this);
+      noteForwarding();
+    }
+
+    private void noteForwarding() {
+      var node = host.node();
+      mayBeForwarded |=
+          node == null
+              || node.groups().stream()
+                  .noneMatch(each -> each.number() == group && each.fitness().refusal() == null);
+    }
+
+    /// Whether the client has seen a later connection succeed.
+    boolean isReplaced() {
+      return number < lastConnected;
+    }
+
+    @Override
+    public void onFrames(Bytes frames, long at) {
+      try {
+        for (var frame : Frames.split(frames)) {
+          if (this.equals(link)) {
+            heardAt = now();
+            nodeSentAt = at;
+            onFrame(this, new WireReader(frame));
+          }
+        }
+      } catch (MalformedException e) {
+        throw new ViolationException("ZK2", "a node has sent a malformed frame: " + frames);
+      }
+    }
+
+    @Override
+    public void onClose(String why) {
+      if (this.equals(link)) {
+        world.trace().line(() -> "%s closes a tree's connection: %s".formatted(host, why));
+        disconnect();
+      }
+    }
+  }
+
+  private final World world;
+  private final Caller caller;
+  private final int group;
+  private final Draw draw;
+  private final TreeHistory history;
+  private Supplier<SimulatedHost> hosts;
+
+  private @Nullable Link link;
+  private int links;
+  private int lastConnected;
+  private ExpectedEvents events;
+  private long session;
+  private Bytes password = Bytes.EMPTY;
+  private int lastXid;
+  private long lastZxid;
+
+  /// The next read must see this zxid, because of a `sync`.
+  private long syncedZxid;
+
+  private long frozenUntil;
+  private int answered;
+  private int unknown;
+  private int notified;
+
+  /// Begins to connect.
+  public TreeClient(
+      SimulatedCluster cluster, Draw draw, TreeHistory history, Supplier<SimulatedHost> hosts) {
+    this.world = cluster.world;
+    this.caller = cluster.root.in(TreeWorkload.GROUP);
+    this.group = cluster.numberOf(TreeWorkload.GROUP);
+    this.draw = draw;
+    this.history = history;
+    this.hosts = hosts;
+    this.events = new ExpectedEvents(history.events());
+    tick();
+  }
+
+  private long now() {
+    return world.timeline().now();
+  }
+
+  private void tick() {
+    if (frozenUntil == Long.MAX_VALUE) {
+      return;
+    }
+    world.timeline().in(draw.between(20 * MILLISECOND, 100 * MILLISECOND), this::tick);
+    if (now() < frozenUntil) {
+      return;
+    } else if (link == null) {
+      connect();
+    } else if (now() - link.heardAt >= READ_TIMEOUT) {
+      world.coverage().record("client of a tree gives up a silent node");
+      disconnect();
+    } else if (link.isConnected && now() - link.sentAt >= TIMEOUT / 3 - 100 * MILLISECOND) {
+      link.sentAt = now();
+      link.socket.send(new TreeRequest.Empty(OpCode.PING).frame(PING_XID));
+    }
+  }
+
+  private void connect() {
+    var out = new WireWriter();
+    int frame = Frames.begin(out);
+    out.u32(0);
+    out.u64(lastZxid);
+    out.u32((int) (TIMEOUT / MILLISECOND));
+    out.u64(session);
+    Jute.write(password, out);
+    Frames.end(out, frame);
+    link = new Link(hosts.get());
+    link.socket.send(out.toBytes());
+  }
+
+  // What a workload or a scenario does
+
+  public boolean isConnected() {
+    return link != null && link.isConnected;
+  }
+
+  public boolean isIdle() {
+    return link != null && link.isConnected && link.pending.isEmpty();
+  }
+
+  /// 0 while it has none.
+  public long session() {
+    return session;
+  }
+
+  public int answered() {
+    return answered;
+  }
+
+  int unknown() {
+    return unknown;
+  }
+
+  /// The number of events that it has got.
+  public int notified() {
+    return notified;
+  }
+
+  /// Later connections go to this host.
+  public void use(SimulatedHost host) {
+    hosts = () -> host;
+  }
+
+  /// Does nothing without a connection.
+  public void send(TreeRequest request) {
+    if (link != null && link.isConnected && now() >= frozenUntil) {
+      int xid = ++lastXid;
+      if (request instanceof TreeRequest.Write write) {
+        history.onSent(session, xid, write, link);
+      }
+      link.pending.addLast(new Pending(xid, request, history.answeredZxid()));
+      link.sentAt = now();
+      link.socket.send(request.frame(xid));
+    }
+  }
+
+  public void ping() {
+    if (link != null && link.isConnected) {
+      link.socket.send(new TreeRequest.Empty(OpCode.PING).frame(PING_XID));
+    }
+  }
+
+  /// The outcome of its pending requests stays unknown.
+  public void disconnect() {
+    if (link != null) {
+      unknown +=
+          (int)
+              link.pending.stream()
+                  .filter(each -> each.request instanceof TreeRequest.Write)
+                  .count();
+      link.socket.close();
+      link = null;
+    }
+  }
+
+  /// The client does nothing for this time, as in a long pause of its process.
+  public void freeze(long nanos) {
+    disconnect();
+    frozenUntil = Math.max(frozenUntil, now() + nanos);
+  }
+
+  /// The client ends without closing its session.
+  public void die() {
+    disconnect();
+    frozenUntil = Long.MAX_VALUE;
+  }
+
+  public void holdRequests(long nanos) {
+    if (link != null) {
+      link.socket.holdRequests(nanos);
+    }
+  }
+
+  public void holdResponses(long nanos) {
+    if (link != null) {
+      link.socket.holdResponses(nanos);
+    }
+  }
+
+  /// Whether the client has this session, and has heard of it so recently that it acts on it.
+  boolean reliesOn(long id) {
+    return id == session
+        && link != null
+        && link.isConnected
+        && !link.mayBeForwarded
+        && now() - link.nodeSentAt < READ_TIMEOUT;
+  }
+
+  // Replies and events
+
+  private void onFrame(Link from, WireReader in) throws MalformedException {
+    if (!from.isConnected) {
+      onHandshake(from, in);
+      return;
+    }
+    int xid = in.u32();
+    var reply = new ModelTree.Reply(in.u64(), in.u32(), in.raw(in.remaining()));
+    if (xid == EVENT_XID) {
+      onEvent(reply.zxid(), new WireReader(reply.body()));
+      return;
+    }
+    var asked = xid == PING_XID ? null : from.pending.pollFirst();
+    check(
+        xid == PING_XID || (asked != null && asked.xid == xid),
+        "ZK2",
+        "the reply %s arrives instead of %s",
+        xid,
+        asked);
+    if (asked != null && asked.request.opCode() == OpCode.CLOSE_SESSION) {
+      forgetSession();
+      return;
+    }
+    check(reply.zxid() >= lastZxid, "ZK2", "the zxid falls from %s to %s", lastZxid, reply.zxid());
+    if (reply.zxid() > lastZxid) {
+      events.onReply(reply.zxid());
+    }
+    lastZxid = reply.zxid();
+    history.onReply(lastZxid);
+    if (asked != null) {
+      answered++;
+      onReply(asked, reply);
+    }
+  }
+
+  private void onHandshake(Link from, WireReader in) throws MalformedException {
+    in.u32();
+    if (in.u32() == 0) {
+      check(history.hasEnded(session), "ZK4", "a node calls a living session expired");
+      forgetSession();
+      return;
+    }
+    from.isConnected = true;
+    from.noteForwarding();
+    lastConnected = from.number;
+    boolean isNew = session == 0;
+    session = in.u64();
+    password = Jute.string(in);
+    history.onSession(session, this);
+    if (!isNew) {
+      world.coverage().record("session of a tree continued on a new connection");
+      send(events.onReconnect(lastZxid));
+    }
+  }
+
+  /// The next connection opens a new session.
+  private void forgetSession() {
+    disconnect();
+    session = 0;
+    lastZxid = 0;
+    events = new ExpectedEvents(history.events());
+  }
+
+  private void onEvent(long zxid, WireReader in) throws MalformedException {
+    var type = EventType.values()[in.u32() - 1];
+    in.u32();
+    var path = Jute.string(in).toUtf8();
+    notified++;
+    if (zxid < 0) {
+      world.coverage().record("missed event of a tree fired at a reconnect");
+      events.onMissed(type, path);
+    } else {
+      events.onEvent(new ModelTree.Event(zxid, type, path));
+    }
+  }
+
+  private void onReply(Pending asked, ModelTree.Reply reply) {
+    switch (asked.request) {
+      case TreeRequest.Write write ->
+          requireEqual(write, reply, history.replyTo(session, asked.xid));
+      case TreeRequest.Read read -> {
+        check(
+            reply.zxid() >= syncedZxid,
+            "ZK2",
+            "a read after sync sees zxid %s instead of %s",
+            reply.zxid(),
+            syncedZxid);
+        requireEqual(read, reply, history.at(reply.zxid()).read(read));
+        if (read.watches() && (reply.error() == 0 || read.opCode() == OpCode.EXISTS)) {
+          events.add(kindOf(read, reply), read.path(), reply.zxid());
+        }
+      }
+      case TreeRequest.AddWatch(var path, boolean isRecursive) ->
+          events.add(
+              isRecursive ? ExpectedEvents.Kind.RECURSIVE : ExpectedEvents.Kind.PERSISTENT,
+              path,
+              Long.MAX_VALUE);
+      case TreeRequest.SetWatches _ -> events.onWatchesSet();
+      case TreeRequest.Sync _ -> syncedZxid = asked.currentZxid;
+      case TreeRequest.Empty _ -> {}
+    }
+  }
+
+  private static ExpectedEvents.Kind kindOf(TreeRequest.Read read, ModelTree.Reply reply) {
+    if (read.opCode() == OpCode.GET_CHILDREN_WITH_STAT) {
+      return ExpectedEvents.Kind.CHILDREN;
+    }
+    return reply.error() == 0 ? ExpectedEvents.Kind.DATA : ExpectedEvents.Kind.EXIST;
+  }
+
+  private static void requireEqual(
+      TreeRequest request, ModelTree.Reply got, ModelTree.@Nullable Reply expected) {
+    check(got.equals(expected), "ZK2", "%s gets %s instead of %s", request, got, expected);
+  }
+}

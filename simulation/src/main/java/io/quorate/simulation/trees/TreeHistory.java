@@ -1,0 +1,216 @@
+package io.quorate.simulation.trees;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.base.Bytes;
+import io.quorate.simulation.watch.Coverage;
+import io.quorate.store.CommandObserver;
+import io.quorate.store.KvStore;
+import io.quorate.store.command.Action;
+import io.quorate.store.command.LeaseExpiry;
+import io.quorate.store.command.TreeCommand;
+import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// All states of a tree, by the commands that its replicas apply.
+public final class TreeHistory {
+  /// A write that a client has sent.
+  private static final class Sent {
+    final TreeRequest.Write request;
+    final TreeClient.Link link;
+
+    /// Null until a replica has applied it.
+    ModelTree.@Nullable Reply reply;
+
+    Sent(TreeRequest.Write request, TreeClient.Link link) {
+      this.request = request;
+      this.link = link;
+    }
+  }
+
+  private static final class Session {
+    final Map<Integer, Sent> writes = new TreeMap<>();
+    int lastAppliedXid;
+    boolean hasEnded;
+
+    /// Null until the client knows that it has this session.
+    @Nullable TreeClient client;
+  }
+
+  private final Coverage coverage;
+  private final boolean hasSoundClocks;
+
+  /// By zxid, from 1 on.
+  private final List<ModelTree> states = new ArrayList<>(List.of(new ModelTree()));
+
+  private final List<ModelTree.Event> events = new ArrayList<>();
+  private final Map<Long, Session> sessions = new TreeMap<>();
+
+  /// The highest zxid of a reply that any client has got.
+  private long answeredZxid;
+
+  private boolean isOver;
+
+  /// @param hasSoundClocks false if a clock jumps, which may end a session early
+  public TreeHistory(Coverage coverage, boolean hasSoundClocks) {
+    this.coverage = coverage;
+    this.hasSoundClocks = hasSoundClocks;
+  }
+
+  /// Follows the commands of a store from its start.
+  public void follow(KvStore store) {
+    store.observeCommands(
+        new CommandObserver() {
+          private Bytes command = Bytes.EMPTY;
+          private long before;
+
+          @Override
+          public void onCommandStart(Bytes next) {
+            command = next;
+            before = store.revision();
+          }
+
+          @Override
+          public void onCommandEnd(Outcome outcome) {
+            if (!isOver && outcome instanceof Outcome.Done) {
+              onApplied(Action.of(command), before, store.revision());
+            }
+          }
+
+          @Override
+          public void onDelete() {}
+        });
+  }
+
+  /// Later commands are not checked, such as those of a recovery.
+  void end() {
+    isOver = true;
+  }
+
+  private void onApplied(Action action, long before, long after) {
+    var tree = at(before);
+    switch (action) {
+      case TreeCommand.Open _, TreeCommand.Reconnect _ -> tree = keep(tree.next());
+      case TreeCommand.Writes writes -> {
+        for (var packet : writes.packets()) {
+          tree = onWrite(tree, writes, packet.xid());
+        }
+      }
+      case TreeCommand.Close close -> tree = onEnd(tree, close.session(), false);
+      case LeaseExpiry expiry when after > before ->
+          tree = onEnd(tree, expiry.leases().getFirst(), true);
+      case TreeCommand.Sweep(var all) -> {
+        for (var due : all) {
+          var next = tree.sweep(due.path().toUtf8(), due.revision());
+          coverage.record(next == tree ? "sweep of a changed znode" : "container swept");
+          tree = keep(next);
+        }
+      }
+      default -> {}
+    }
+    check(
+        tree.zxid == after,
+        "ZK2",
+        "%s leads from zxid %s to %s instead of %s",
+        action,
+        before,
+        after,
+        tree.zxid);
+  }
+
+  private ModelTree keep(ModelTree tree) {
+    if (tree.zxid > states.size()) {
+      states.add(tree);
+      events.addAll(tree.events);
+    }
+    check(at(tree.zxid).isSame(tree), "ZK2", "replicas differ at zxid %s", tree.zxid);
+    return at(tree.zxid);
+  }
+
+  private ModelTree onWrite(ModelTree tree, TreeCommand.Writes command, int xid) {
+    var session = session(command.session());
+    var sent = requireNonNull(session.writes.get(xid));
+    var step =
+        tree.write(sent.request, command.session(), command.timeMillis(), command.hasSpace());
+    if (sent.reply == null) {
+      check(
+          xid > session.lastAppliedXid,
+          "ZK1",
+          "write %s of a session is applied after %s",
+          xid,
+          session.lastAppliedXid);
+      check(
+          !sent.link.isReplaced(),
+          "ZK1",
+          "%s is applied after its client has reconnected",
+          sent.request);
+      session.lastAppliedXid = xid;
+      sent.reply = step.reply();
+    }
+    check(step.reply().equals(sent.reply), "ZK1", "%s is applied twice", sent.request);
+    return keep(step.tree());
+  }
+
+  private ModelTree onEnd(ModelTree tree, long id, boolean hasExpired) {
+    var session = session(id);
+    if (!session.hasEnded && hasExpired) {
+      coverage.record("session of a tree expired");
+      check(
+          !hasSoundClocks || session.client == null || !session.client.reliesOn(id),
+          "ZK4",
+          "a session expires while its client is connected");
+    }
+    session.hasEnded = true;
+    return keep(tree.endSession(id));
+  }
+
+  private Session session(long id) {
+    return sessions.computeIfAbsent(id, _ -> new Session());
+  }
+
+  // For clients
+
+  void onSession(long id, TreeClient client) {
+    session(id).client = client;
+  }
+
+  boolean hasEnded(long id) {
+    return session(id).hasEnded;
+  }
+
+  void onSent(long id, int xid, TreeRequest.Write request, TreeClient.Link link) {
+    session(id).writes.put(xid, new Sent(request, link));
+  }
+
+  /// Null if no replica has applied the write.
+  ModelTree.@Nullable Reply replyTo(long id, int xid) {
+    return requireNonNull(session(id).writes.get(xid)).reply;
+  }
+
+  void onReply(long zxid) {
+    answeredZxid = Math.max(answeredZxid, zxid);
+  }
+
+  long answeredZxid() {
+    return answeredZxid;
+  }
+
+  ModelTree at(long zxid) {
+    check(zxid >= 1 && zxid <= states.size(), "ZK2", "no replica has applied zxid %s", zxid);
+    return states.get((int) zxid - 1);
+  }
+
+  ModelTree newest() {
+    return states.getLast();
+  }
+
+  /// All events so far, in order.
+  List<ModelTree.Event> events() {
+    return events;
+  }
+}
