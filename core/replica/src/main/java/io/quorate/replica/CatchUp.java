@@ -35,6 +35,10 @@ final class CatchUp implements ImageLimits.Receiver {
     /// Begins to fill a state machine beside the present one.
     StateMachine.Installation begin(ReplicaMessage.Offer offer);
 
+    /// Whether a state is from an era that has a later replica on this node. That replica may begin
+    /// with an earlier state, so this one must not show the later one to clients.
+    boolean isOfSuccessor(StateMachine.Durable state);
+
     /// The image is complete and durable. [CatchUp#onSwitched] must follow.
     void onInstalled(StateMachine.Installation installation, StateMachine.Durable state);
   }
@@ -48,7 +52,7 @@ final class CatchUp implements ImageLimits.Receiver {
     FOR_ANSWER,
     /// For its turn to receive an image.
     FOR_TURN,
-    /// For the time to try again after an image that did not fit.
+    /// For the time to try again after an image that did not fit, or that is of a successor.
     FOR_ROOM,
     /// For the installed state to replace the one before.
     FOR_SWITCH
@@ -406,13 +410,17 @@ final class CatchUp implements ImageLimits.Receiver {
     long now = clock.getAsLong();
     boolean fits = limits.fits(this, replica.group(), offer.bytes(), storedBytes, now);
     if (!fits) {
-      dropInstallation();
-      limits.endReceiving(this);
-      request++; // a repeated offer is ignored
-      hasAnswered = false;
-      await(Waiting.FOR_ROOM, now + TIMEOUTS_FOR_ROOM * timeoutNanos);
+      pauseImages();
     }
     return fits;
+  }
+
+  private void pauseImages() {
+    dropInstallation();
+    limits.endReceiving(this);
+    request++; // a repeated offer is ignored
+    hasAnswered = false;
+    await(Waiting.FOR_ROOM, clock.getAsLong() + TIMEOUTS_FOR_ROOM * timeoutNanos);
   }
 
   private void askPiece(Download download) {
@@ -512,6 +520,8 @@ final class CatchUp implements ImageLimits.Receiver {
   private void onStored(Download download, StoredPiece result, long nextAt) {
     if (isStopped) {
       dropInstallation();
+    } else if (result.state != null && replica.isOfSuccessor(result.state)) {
+      pauseImages(); // the node replaces this replica when it hears of that era
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;
       replica.onInstalled(download.installation, result.state);

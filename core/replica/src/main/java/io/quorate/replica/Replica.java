@@ -681,6 +681,12 @@ public final class Replica<R> {
     }
 
     @Override
+    public boolean isOfSuccessor(StateMachine.Durable state) {
+      var member = ReplicaMetadata.of(state).era().memberOn(id().node());
+      return member != null && member.era() > id().era();
+    }
+
+    @Override
     public void onInstalled(StateMachine.Installation installation, StateMachine.Durable state) {
       writeCheckpointIfDue();
       imageSwitch.onInstalled(installation, state);

@@ -35,6 +35,7 @@ class CatchUpTest {
   private long now;
   private long decided;
   private boolean isEmpty;
+  private boolean isOfSuccessor;
 
   private final class Target implements CatchUp.Target {
     @Override
@@ -83,6 +84,11 @@ class CatchUpTest {
     public StateMachine.Installation begin(ReplicaMessage.Offer offer) {
       done.add("begins");
       return new Installation();
+    }
+
+    @Override
+    public boolean isOfSuccessor(StateMachine.Durable state) {
+      return isOfSuccessor;
     }
 
     @Override
@@ -166,6 +172,19 @@ class CatchUpTest {
     catchUp.onPiece(FIRST, new ReplicaMessage.Piece(7, 1, true, Bytes.EMPTY));
     assertThat(done).containsExactly("begins", "adds", "installed");
     assertThat(catchUp.isIdle()).isTrue();
+  }
+
+  /// The node has missed that its replica was removed and added again. The new replica may get an
+  /// earlier image, and clients would then see the node's revision fall.
+  @Test
+  void imageOfAnEraWithASuccessorIsDropped() {
+    isOfSuccessor = true;
+    offered();
+    catchUp.onPiece(FIRST, new ReplicaMessage.Piece(7, 0, true, Bytes.EMPTY));
+
+    assertThat(done).containsExactly("begins", "abandons");
+    assertThat(asked()).isEmpty();
+    assertThat(catchUp.nextDeadline() - now).isGreaterThan(TIMEOUT);
   }
 
   @Test
