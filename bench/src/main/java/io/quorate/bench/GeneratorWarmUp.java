@@ -13,15 +13,16 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/// Lets this JVM compile the code of the scenes `objects` and `clients` before any row counts. It
-/// calls each of the systems, because their answers take different paths. Each has only one node
-/// here, which leaves more CPU time to the compilers.
+/// Lets this JVM compile the code of the scenes `objects`, `clients` and `trees` before any row
+/// counts. It calls each of the systems, because their answers take different paths. Each has only
+/// one node here, which leaves more CPU time to the compilers.
 final class GeneratorWarmUp {
   private static final Duration MAX_LOAD = Duration.ofSeconds(34);
   private static final Duration MAX_REST = Duration.ofSeconds(3);
 
   private final boolean hasObjects;
   private final boolean hasClients;
+  private final boolean hasTrees;
   private final Options options;
   private final long start = System.nanoTime();
   private final Duration load;
@@ -33,9 +34,11 @@ final class GeneratorWarmUp {
     this.options = options;
     hasObjects = options.scenes.contains(Scene.OBJECTS);
     hasClients = options.scenes.contains(Scene.CLIENTS);
+    hasTrees = options.scenes.contains(Scene.TREES);
     load = Collections.min(List.of(MAX_LOAD, options.warmUp().multipliedBy(2)));
     for (var system : options.systems()) {
       partsLeft += (hasObjects && system != Product.ZOOKEEPER ? 1 : 0) + (hasClients ? 1 : 0);
+      partsLeft += hasTrees && system == Product.ZOOKEEPER ? 1 : 0;
     }
   }
 
@@ -52,7 +55,7 @@ final class GeneratorWarmUp {
   }
 
   private void call(Product system) throws Exception {
-    if (system != Product.ZOOKEEPER) {
+    if (system != Product.ZOOKEEPER && (hasObjects || hasClients)) {
       try (var node = new Contender(system, options.withoutQuota(system), Options.DATA, 1, false)) {
         node.awaitLeader();
         var addresses = thrice(node.addresses());
@@ -63,9 +66,16 @@ final class GeneratorWarmUp {
           exercise(system, Clients.connect(system, addresses, Duration.ZERO));
         }
       }
-    } else if (hasClients) {
-      try (var node = new ZooKeeper(Options.DATA, 1)) {
-        exercise(system, Clients.connect(system, thrice(node.addresses()), Duration.ZERO));
+    } else if (system == Product.ZOOKEEPER) {
+      if (hasClients) {
+        try (var node = new ZooKeeper(Options.DATA, 1)) {
+          exercise(system, Clients.connect(system, thrice(node.addresses()), Duration.ZERO));
+        }
+      }
+      if (hasTrees) {
+        try (var node = new ZooKeeper(Options.DATA, 1)) {
+          exercise(system, Clients.ofZooKeeper(thrice(node.addresses()), Duration.ZERO));
+        }
       }
     }
   }

@@ -54,7 +54,7 @@ public final class Main implements Callable<Integer> {
     var compileTime = new CompileTime();
     int elections = 0;
     GeneratorWarmUp.run(options);
-    for (var scene : List.of(Scene.OBJECTS, Scene.CLIENTS)) {
+    for (var scene : List.of(Scene.OBJECTS, Scene.CLIENTS, Scene.TREES)) {
       try {
         if (options.scenes.contains(scene)) {
           new TwoColumns(options, scene, table, compileTime).run();

@@ -8,6 +8,10 @@ import io.quorate.bench.scenes.Application;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.WarmUp;
 import io.quorate.bench.systems.Contender.Product;
+import io.quorate.bench.systems.Ensemble;
+import io.quorate.bench.systems.TreeNodes;
+import io.quorate.bench.systems.ZooKeeper;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -52,7 +57,8 @@ final class Options {
   @Option(
       names = "--column",
       paramLabel = "COLUMN",
-      description = "Measure only this column of the scenes objects and clients: first or warm.")
+      description =
+          "Measure only this column of the scenes objects, clients and trees: first or warm.")
   @Nullable Column column;
 
   @Option(
@@ -195,10 +201,18 @@ final class Options {
   List<Product> systems() {
     var systems = new ArrayList<>(List.of(Product.QUORATE));
     systems.add(baseline == null ? Product.ETCD : Product.BASELINE);
-    if (baseline == null && (scenes.contains(Scene.CLIENTS) || scenes.contains(Scene.LOCKS))) {
+    if (baseline == null
+        && (Stream.of(Scene.CLIENTS, Scene.TREES, Scene.LOCKS).anyMatch(scenes::contains))) {
       systems.add(Product.ZOOKEEPER);
     }
     return systems.stream().filter(each -> only.isEmpty() || only.equals(each.label)).toList();
+  }
+
+  /// Starts the servers of the scene `trees`.
+  Ensemble newEnsemble(Product system) throws IOException, InterruptedException {
+    return system == Product.ZOOKEEPER
+        ? new ZooKeeper(DATA)
+        : new TreeNodes(withoutQuota(system), DATA);
   }
 
   boolean hasColumn(Column wanted) {

@@ -1,11 +1,15 @@
 package io.quorate.bench;
 
+import io.quorate.bench.systems.Contender.Product;
+
 /// The measurements, in the order in which they run.
 enum Scene {
   /// Creations, updates, counts, lists and watches of objects of some kilobytes.
   OBJECTS,
   /// Small writes, reads and watches through the Java client of each system, also of ZooKeeper.
   CLIENTS,
+  /// ZooKeeper's Java client against a tree and against ZooKeeper, and the pause after a kill.
+  TREES,
   /// The CPU time on the node loop, without and with client loops. Only Quorate has them.
   LOOPS,
   /// Three rows of [#LOAD], in less time.
@@ -33,5 +37,14 @@ enum Scene {
   /// A delete and the end of a lease with a million keys, and a restart with ten million.
   BULK,
   /// Locks, also of ZooKeeper.
-  LOCKS
+  LOCKS;
+
+  /// Whether a system takes part in one of the scenes with two columns.
+  boolean measures(Product system) {
+    return switch (this) {
+      case OBJECTS -> system != Product.ZOOKEEPER;
+      case TREES -> system == Product.QUORATE || system == Product.ZOOKEEPER;
+      default -> true;
+    };
+  }
 }

@@ -17,6 +17,7 @@ import io.quorate.bench.scenes.PlacedLoad;
 import io.quorate.bench.scenes.SessionCost;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.TransactionLoad;
+import io.quorate.bench.scenes.TreeFailOver;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Locker;
@@ -50,6 +51,9 @@ final class Turn {
   void run() throws Exception {
     if (system != Product.ZOOKEEPER) {
       play();
+    }
+    if (scenes.contains(Scene.TREES) && options.selectsAny(List.of(TreeFailOver.ROW))) {
+      treeFailOver();
     }
     if (scenes.contains(Scene.LOCKS)) {
       locks();
@@ -142,6 +146,16 @@ final class Turn {
     return Duration.ofSeconds(options.sizes().seconds());
   }
 
+  private void treeFailOver() throws Exception {
+    if (system == Product.QUORATE || system == Product.ZOOKEEPER) {
+      try (var servers = options.newEnsemble(system)) {
+        for (int i = 0; i < 4; i++) {
+          table.add(TreeFailOver.ROW, system, TreeFailOver.once(servers));
+        }
+      }
+    }
+  }
+
   private void loops() throws Exception {
     for (int count : List.of(0, 2)) {
       var program = options.withoutQuota(system, "--client-loops=" + count);
@@ -231,7 +245,7 @@ final class Turn {
                 table,
                 warmUp,
                 rowSeconds,
-                servers.leader(),
+                servers.awaitLeader(),
                 node -> new Locker.OfCurator(servers.address(node), "bench"))
             .measure();
       }

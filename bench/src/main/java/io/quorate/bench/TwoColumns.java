@@ -11,13 +11,12 @@ import io.quorate.bench.scenes.Clients;
 import io.quorate.bench.scenes.Workload;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
-import io.quorate.bench.systems.ZooKeeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Measures the scene `objects` or `clients`, on new clusters and on warm ones.
+/// Measures the scene `objects`, `clients` or `trees`, on new clusters and on warm ones.
 ///
 /// A warm-up takes minutes, and the speed of a machine drifts. So the last cluster of each system
 /// stays, and the warm rounds follow each other closely. The other clusters are idle meanwhile.
@@ -34,8 +33,8 @@ final class TwoColumns {
     Cluster(Product system) throws Exception {
       this.system = system;
       List<String> addresses;
-      if (system == Product.ZOOKEEPER) {
-        var nodes = new ZooKeeper(DATA);
+      if (system == Product.ZOOKEEPER || scene == Scene.TREES) {
+        var nodes = options.newEnsemble(system);
         servers = nodes;
         addresses = nodes.addresses();
         pids = nodes.pids();
@@ -51,9 +50,11 @@ final class TwoColumns {
         }
         var row = Duration.ofSeconds(options.sizes().seconds());
         workload =
-            scene == Scene.OBJECTS
-                ? new Application(addresses, options.objectKeys(), row)
-                : Clients.connect(system, addresses, row.dividedBy(2));
+            switch (scene) {
+              case OBJECTS -> new Application(addresses, options.objectKeys(), row);
+              case TREES -> Clients.ofZooKeeper(addresses, row.dividedBy(2));
+              default -> Clients.connect(system, addresses, row.dividedBy(2));
+            };
       } catch (Exception e) {
         servers.close();
         throw e;
@@ -90,7 +91,7 @@ final class TwoColumns {
 
   void run() throws Exception {
     var systems = new ArrayList<>(options.systems());
-    systems.removeIf(system -> system == Product.ZOOKEEPER && scene == Scene.OBJECTS);
+    systems.removeIf(system -> !scene.measures(system));
     int rounds = options.once.contains(scene) ? 1 : options.lastRound();
     int newRounds = options.hasColumn(Column.FIRST) ? rounds : 1;
     try {

@@ -21,6 +21,9 @@ public final class Suite {
   public static final String SOAK = "soak";
   public static final String UPGRADE = "upgrade";
 
+  /// Programs that use ZooKeeper run against a tree: `.ci/full zookeeper`.
+  public static final String ZOOKEEPER = "zookeeper";
+
   /// The source of arguments for tests of an API.
   public static final String PROTOCOLS = "io.quorate.system.Suite#protocols";
 

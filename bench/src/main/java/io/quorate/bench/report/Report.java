@@ -19,6 +19,9 @@ public final class Report {
   /// Starts the names of the rows of the scene `clients`.
   public static final String JAVA_CLIENT = "Java client, ";
 
+  /// The same for the scene `trees`.
+  public static final String ZOOKEEPER_CLIENT = "ZooKeeper's client, ";
+
   private static final String MISSING = "–";
 
   private final List<Table> parts;
@@ -26,20 +29,26 @@ public final class Report {
   public Report(Table table) {
     var plain = table.filter(sample -> sample.column() == Column.NONE && !WarmUpPlot.isLap(sample));
     parts =
-        Stream.of(objects(table), clients(table), plain)
+        Stream.of(objects(table), clients(table), withColumns(table, ZOOKEEPER_CLIENT), plain)
             .filter(part -> !part.samples().isEmpty())
             .toList();
   }
 
   /// The rows of the scenes `objects` and `small`.
   static Table objects(Table table) {
-    return table.filter(
-        each -> each.column() != Column.NONE && !each.row().startsWith(JAVA_CLIENT));
+    return table.filter(each ->
+        each.column() != Column.NONE
+            && !each.row().startsWith(JAVA_CLIENT)
+            && !each.row().startsWith(ZOOKEEPER_CLIENT));
   }
 
   /// The rows of the scene `clients`.
   static Table clients(Table table) {
-    return table.filter(each -> each.column() != Column.NONE && each.row().startsWith(JAVA_CLIENT));
+    return withColumns(table, JAVA_CLIENT);
+  }
+
+  private static Table withColumns(Table table, String prefix) {
+    return table.filter(each -> each.column() != Column.NONE && each.row().startsWith(prefix));
   }
 
   public String markdown() {

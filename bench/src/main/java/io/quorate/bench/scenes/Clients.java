@@ -11,6 +11,7 @@ import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.StoreClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 
-/// Small writes, reads and watches through a system's own Java client. There is a client for each
-/// node, and they take turns, so no result depends on which node leads.
+/// Small writes, reads and watches through a system's own Java client, or through ZooKeeper's.
+/// There is a client for each node, and they take turns, so no result depends on which node leads.
 public final class Clients implements Workload {
 
   private static final List<Integer> IN_FLIGHT = List.of(1, 64, 256);
@@ -31,8 +32,13 @@ public final class Clients implements Workload {
   private static final int WATCHED_KEYS = 100;
   private static final int CREATIONS_IN_FLIGHT = 64;
   private static final String DATA = "/data";
+  private static final String CREATED = "/created";
+  private static final int PARENTS = 20;
+  private static final int CHILDREN = 20;
 
   private enum Kind {
+    CREATE("creates"),
+    CHILDREN("lists of 20 children"),
     WRITE("writes"),
     LOCAL_READ("local reads"),
     UP_TO_DATE_READ("up-to-date reads"),
@@ -45,10 +51,29 @@ public final class Clients implements Workload {
     }
   }
 
+  /// @param prefix starts the names of the rows
+  private record Mix(String prefix, List<Kind> kinds) {
+    static final Mix OWN_CLIENT =
+        new Mix(
+            Report.JAVA_CLIENT,
+            List.of(Kind.WRITE, Kind.LOCAL_READ, Kind.UP_TO_DATE_READ, Kind.WATCHED_WRITE));
+    static final Mix ZNODES =
+        new Mix(
+            Report.ZOOKEEPER_CLIENT,
+            List.of(Kind.CREATE, Kind.WRITE, Kind.LOCAL_READ, Kind.CHILDREN, Kind.WATCHED_WRITE));
+  }
+
+  private final Mix mix;
   private final List<StoreClient> clients;
   private final Duration time;
   private final SplittableRandom random = new SplittableRandom(42);
   private final List<String> keys = children(DATA, KEYS);
+
+  private final List<String> parents = children("/parents", PARENTS);
+
+  /// The znodes of the current row of creates. They are deleted after it, so the tree keeps its
+  /// size.
+  private final List<String> created = new ArrayList<>();
 
   /// The keys that each client watches.
   private final List<List<String>> watchedKeys = new ArrayList<>();
@@ -58,17 +83,32 @@ public final class Clients implements Workload {
 
   /// @param time duration of a row
   Clients(List<StoreClient> clients, Duration time) {
+    this(Mix.OWN_CLIENT, clients, time);
+  }
+
+  private Clients(Mix mix, List<StoreClient> clients, Duration time) {
+    this.mix = mix;
     this.clients = clients;
     this.time = time;
   }
 
   public static Clients connect(Product system, List<String> addresses, Duration time)
       throws Exception {
+    return new Clients(connect(system, addresses), time);
+  }
+
+  /// Uses ZooKeeper's client, whichever system serves it.
+  public static Clients ofZooKeeper(List<String> addresses, Duration time) throws Exception {
+    return new Clients(Mix.ZNODES, connect(Product.ZOOKEEPER, addresses), time);
+  }
+
+  private static List<StoreClient> connect(Product system, List<String> addresses)
+      throws Exception {
     var clients = new ArrayList<StoreClient>();
     for (var address : addresses) {
       clients.add(StoreClient.connect(system, address));
     }
-    return new Clients(clients, time);
+    return clients;
   }
 
   private static List<String> children(String parent, int count) {
@@ -84,6 +124,13 @@ public final class Clients implements Workload {
   @Override
   public void fill() throws Exception {
     create(DATA, keys);
+    if (mix.kinds.contains(Kind.CHILDREN)) {
+      create(CREATED, List.of());
+      create("/parents", parents);
+      for (var parent : parents) {
+        createAll(children(parent, CHILDREN));
+      }
+    }
     for (var client : clients) {
       var parent = "/watched" + watchedKeys.size();
       var watched = children(parent, WATCHED_KEYS);
@@ -96,8 +143,12 @@ public final class Clients implements Workload {
   }
 
   private void create(String parent, List<String> children) throws Exception {
+    clients.getFirst().create(parent, newValue()).get();
+    createAll(children);
+  }
+
+  private void createAll(List<String> children) throws InterruptedException {
     var client = clients.getFirst();
-    client.create(parent, newValue()).get();
     new Generator(CREATIONS_IN_FLIGHT)
         .run(
             sent -> sent < children.size(),
@@ -106,9 +157,9 @@ public final class Clients implements Workload {
 
   @Override
   public Map<String, Double> lap(Duration duration) throws InterruptedException {
-    var slice = duration.dividedBy((long) Kind.values().length * IN_FLIGHT.size());
+    var slice = duration.dividedBy((long) mix.kinds.size() * IN_FLIGHT.size());
     var rates = new LinkedHashMap<String, Double>();
-    for (var kind : Kind.values()) {
+    for (var kind : mix.kinds) {
       for (int inFlight : IN_FLIGHT) {
         rates.put(name(kind, inFlight), run(kind, inFlight, slice).perSecond());
       }
@@ -116,8 +167,8 @@ public final class Clients implements Workload {
     return rates;
   }
 
-  private static String name(Kind kind, int inFlight) {
-    return "%s%s, %s in flight".formatted(Report.JAVA_CLIENT, kind.label, inFlight);
+  private String name(Kind kind, int inFlight) {
+    return "%s%s, %s in flight".formatted(mix.prefix, kind.label, inFlight);
   }
 
   @Override
@@ -126,7 +177,7 @@ public final class Clients implements Workload {
   }
 
   private void measure(Rows rows) throws Exception {
-    for (var kind : Kind.values()) {
+    for (var kind : mix.kinds) {
       for (int inFlight : IN_FLIGHT) {
         rows.measure(name(kind, inFlight), () -> run(kind, inFlight, time), Rows.Unit.RATE);
       }
@@ -134,13 +185,28 @@ public final class Clients implements Workload {
   }
 
   private Result run(Kind kind, int inFlight, Duration duration) throws InterruptedException {
-    return new Generator(inFlight)
-        .run(Generator.during(duration), number -> () -> send(kind, number % clients.size()));
+    var result =
+        new Generator(inFlight)
+            .run(Generator.during(duration), number -> () -> send(kind, number % clients.size()));
+    new Generator(Collections.max(IN_FLIGHT))
+        .run(
+            sent -> sent < created.size(),
+            number -> () -> clients.getFirst().delete(created.get(number)));
+    created.clear();
+    return result;
   }
 
   private CompletableFuture<?> send(Kind kind, int node) {
     var client = clients.get(node);
     return switch (kind) {
+      case CREATE -> {
+        created.add(CREATED + "/" + created.size());
+        yield client.create(created.getLast(), newValue());
+      }
+      case CHILDREN ->
+          client
+              .children(anyOf(parents))
+              .thenAccept(count -> Dataset.expect("children", CHILDREN, count));
       case WRITE -> client.write(anyOf(keys), newValue());
       case LOCAL_READ -> client.readLocal(anyOf(keys)).thenAccept(Clients::checkLength);
       case UP_TO_DATE_READ -> client.readUpToDate(anyOf(keys)).thenAccept(Clients::checkLength);

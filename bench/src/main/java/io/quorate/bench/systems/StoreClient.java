@@ -29,6 +29,16 @@ public interface StoreClient extends AutoCloseable {
   /// The same, but it sees all writes that were completed before.
   CompletableFuture<Integer> readUpToDate(String key);
 
+  /// Counts the children of a znode by listing them. Only ZooKeeper's client can.
+  default CompletableFuture<Integer> children(String parent) {
+    throw new UnsupportedOperationException("only znodes have children");
+  }
+
+  /// Deletes a znode. Only ZooKeeper's client is asked to.
+  default CompletableFuture<?> delete(String key) {
+    throw new UnsupportedOperationException("only znodes are deleted");
+  }
+
   /// Reports the key of each write below a parent, from the return of this call until [#close].
   void watch(String parent, Consumer<String> listener) throws Exception;
 

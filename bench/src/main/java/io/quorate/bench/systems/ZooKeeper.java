@@ -4,29 +4,25 @@ import io.quorate.bench.load.Generator;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.NodeProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// ZooKeeper processes on loopback, from the jars of this benchmark.
-public final class ZooKeeper implements AutoCloseable {
+public final class ZooKeeper implements Ensemble {
   private static final int FIRST_PORT = 26_790;
-  private static final int SECONDS = 30;
 
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final int WARM_UP_BYTES = 256;
 
   private final List<NodeProcess> processes = new ArrayList<>();
   private final int nodes;
+  private final Path directory;
 
   /// Starts three servers on an empty directory, and returns once one of them leads.
   public ZooKeeper(Path parent) throws IOException, InterruptedException {
@@ -35,11 +31,12 @@ public final class ZooKeeper implements AutoCloseable {
 
   public ZooKeeper(Path parent, int nodes) throws IOException, InterruptedException {
     this.nodes = nodes;
-    var directory = parent.resolve("zookeeper");
+    this.directory = parent.resolve("zookeeper");
     Trees.delete(directory);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     for (int node = 1; node <= nodes; node++) {
-      start(node, directory.resolve("n" + node));
+      processes.add(new NodeProcess(directory.resolve("n%s/log".formatted(node))));
+      start(node);
     }
     awaitLeader();
   }
@@ -60,23 +57,28 @@ public final class ZooKeeper implements AutoCloseable {
     return "127.0.0.1:" + port(node + 1);
   }
 
+  @Override
   public List<String> addresses() {
     return IntStream.range(0, nodes).mapToObj(this::address).toList();
   }
 
+  @Override
   public long[] pids() {
     return processes.stream().mapToLong(each -> each.process().pid()).toArray();
   }
 
-  /// The number of the leader, from 0.
-  public int leader() {
-    return IntStream.range(0, nodes)
-        .filter(node -> says(node + 1, "Mode: leader"))
-        .findFirst()
-        .orElseThrow();
+  @Override
+  public void kill(int node) {
+    processes.get(node).kill();
   }
 
-  private void start(int node, Path data) throws IOException {
+  @Override
+  public void restart(int node) throws IOException {
+    start(node + 1);
+  }
+
+  private void start(int node) throws IOException {
+    var data = directory.resolve("n" + node);
     Files.createDirectories(data);
     Files.writeString(data.resolve("myid"), String.valueOf(node));
     var settings =
@@ -94,52 +96,31 @@ public final class ZooKeeper implements AutoCloseable {
         """
             .formatted(data, port(node), servers("server.%1$s=127.0.0.1:%3$s:%4$s", "\n"));
     var file = Files.writeString(data.resolve("zoo.cfg"), settings);
-    var process = new NodeProcess(data.resolve("log"));
-    processes.add(process);
-    process.start(
-        List.of(
-            ProcessHandle.current().info().command().orElse("java"),
-            "-Xms1g",
-            "-Xmx1g",
-            "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent collector
-            "-XX:+UseCompactObjectHeaders",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "org.apache.zookeeper.server.quorum.QuorumPeerMain"),
-        List.of(file.toString()));
+    processes
+        .get(node - 1)
+        .start(
+            List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-Xms1g",
+                "-Xmx1g",
+                "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent
+                // collector
+                "-XX:+UseCompactObjectHeaders",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "org.apache.zookeeper.server.quorum.QuorumPeerMain"),
+            List.of(file.toString()));
   }
 
   /// Writes a key for this time, with many requests in flight.
   public void warmUp(int seconds) throws Exception {
-    try (var client = StoreClient.connect(Contender.Product.ZOOKEEPER, address(leader()))) {
+    try (var client = StoreClient.connect(Contender.Product.ZOOKEEPER, address(awaitLeader()))) {
       var value = new byte[WARM_UP_BYTES];
       client.create("/warm-up", value).get();
       new Generator(WARM_UP_IN_FLIGHT)
           .run(
               Generator.during(Duration.ofSeconds(seconds)),
               _ -> () -> client.write("/warm-up", value));
-    }
-  }
-
-  private void awaitLeader() throws InterruptedException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
-    while (System.nanoTime() < end) {
-      if (IntStream.rangeClosed(1, nodes).allMatch(node -> says(node, "Mode: "))) {
-        return;
-      }
-      Thread.sleep(100);
-    }
-    throw new IllegalStateException("ZooKeeper has no leader; see target/bench/zookeeper");
-  }
-
-  /// Whether the state of a node contains a text.
-  private static boolean says(int node, String text) {
-    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
-      socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-      var answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return answer.contains(text);
-    } catch (IOException e) {
-      return false;
     }
   }
 

@@ -61,6 +61,24 @@ final class ZooKeeperStoreClient implements StoreClient {
     return synced.thenCombine(readLocal(key), (_, length) -> length);
   }
 
+  @Override
+  public CompletableFuture<Integer> children(String parent) {
+    var answer = new CompletableFuture<Integer>();
+    client.getChildren(
+        parent,
+        false,
+        (code, _, _, names) -> complete(answer, code, parent, names == null ? 0 : names.size()),
+        parent);
+    return answer;
+  }
+
+  @Override
+  public CompletableFuture<?> delete(String key) {
+    var answer = new CompletableFuture<Integer>();
+    client.delete(key, ANY_VERSION, (code, _, _) -> complete(answer, code, key, 0), key);
+    return answer;
+  }
+
   private static void complete(
       CompletableFuture<Integer> answer, int code, String key, int length) {
     if (code == KeeperException.Code.OK.intValue()) {

@@ -88,7 +88,7 @@ public final class TreeHistory {
   }
 
   /// Later commands are not checked, such as those of a recovery.
-  void end() {
+  public void end() {
     isOver = true;
   }
 

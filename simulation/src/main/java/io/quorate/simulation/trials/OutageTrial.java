@@ -3,6 +3,7 @@ package io.quorate.simulation.trials;
 import static io.quorate.simulation.watch.ViolationException.check;
 
 import io.quorate.api.errors.Failure;
+import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.Draw;
@@ -40,7 +41,9 @@ public final class OutageTrial {
     this.world = cluster.world;
     this.draw = draw;
     this.groups =
-        cluster.groups().stream().filter(group -> !group.equals(MachineWorkload.GROUP)).toList();
+        cluster.groups().stream()
+            .filter(group -> !List.of(MachineWorkload.GROUP, TreeWorkload.GROUP).contains(group))
+            .toList();
   }
 
   /// Draws the node and its fault. It does nothing if some group needs each of its voters.

@@ -63,6 +63,21 @@ class ChartIT {
   }
 
   @Test
+  void zooKeeperPortsAreOpened() throws Exception {
+    var values =
+        "tls.serverSecret=s,zookeeper[0].port=2181,zookeeper[0].group=solr,zookeeper[1].port=2281,zookeeper[1].group=hdfs,zookeeper[1].tls=true,zookeeper[1].user=a"
+            + " b";
+    assertThat(render(values, "statefulset.yaml"))
+        .contains(
+            "--listen-zookeeper-urls=tcp://0.0.0.0:2181/solr,tls://0.0.0.0:2281/hdfs?user=a%20b",
+            "containerPort: 2281");
+    assertThat(render(values, "services.yaml")).contains("{name: zookeeper-2181, port: 2181,");
+    assertThat(render(values, "network-policy.yaml")).contains("{port: 2181}, {port: 2281}");
+    assertThat(helm("template", "shop", Release.CHART, "--set=zookeeper=null").success())
+        .doesNotContain("zookeeper");
+  }
+
+  @Test
   void scalingChangesNoPod() throws Exception {
     assertThat(render("replicas=64", "statefulset.yaml"))
         .isEqualTo(render("replicas=3", "statefulset.yaml").replace("replicas: 3", "replicas: 64"));
@@ -109,6 +124,8 @@ class ChartIT {
           zones.spread=required,topologySpreadConstraints[0].maxSkew=1 | set only one of them
           replicaCount=5             | replicaCount
           backup.keep=0              | /backup/keep
+          zookeeper[0].port=2379,zookeeper[0].group=a | /zookeeper/0/port
+          zookeeper[0].port=2181,zookeeper[0].group=a,zookeeper[0].tls=true | needs tls.serverSecret
           backup.keep=null           | missing property 'keep'
           shrink=null                | missing property 'shrink'
           image.repository=r/q:0.5.0 | move its version to image.tag

@@ -12,6 +12,7 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.SocketFactory;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
@@ -30,12 +31,18 @@ final class RawSession implements AutoCloseable {
   /// The events that have arrived.
   final List<Event> events = new ArrayList<>();
 
+  private final SocketFactory sockets;
   private Socket socket;
   private DataInputStream in;
   private ConnectResponse granted = new ConnectResponse(0, 40_000, 0, new byte[16], false);
   private int xid;
 
   RawSession(int port) throws IOException {
+    this(port, SocketFactory.getDefault());
+  }
+
+  RawSession(int port, SocketFactory sockets) throws IOException {
+    this.sockets = sockets;
     connect(port);
   }
 
@@ -43,7 +50,7 @@ final class RawSession implements AutoCloseable {
   ///
   /// @return the timeout, which is 0 if the session has expired
   int connect(int port) throws IOException {
-    socket = new Socket("127.0.0.1", port);
+    socket = sockets.createSocket("127.0.0.1", port);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));

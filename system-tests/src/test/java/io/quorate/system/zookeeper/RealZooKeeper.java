@@ -1,16 +1,26 @@
 package io.quorate.system.zookeeper;
 
+import io.quorate.base.Bytes;
 import io.quorate.server.net.FreePorts;
+import io.quorate.store.tree.wire.Identity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /// One server of ZooKeeper in this process.
 final class RealZooKeeper implements AutoCloseable {
+  static final String SUPER_SECRET = "super:secret";
+
   static {
+    System.setProperty(
+        "zookeeper.DigestAuthenticationProvider.superDigest",
+        Identity.ofSecret(Bytes.utf8(SUPER_SECRET)).id().toUtf8());
     System.setProperty("zookeeper.extendedTypesEnabled", "true");
     System.setProperty("zookeeper.forceSync", "no");
     System.setProperty("zookeeper.preAllocSize", "256");
@@ -20,12 +30,22 @@ final class RealZooKeeper implements AutoCloseable {
   private final ServerCnxnFactory listener;
 
   RealZooKeeper(Path data, Path logs) throws IOException, InterruptedException {
-    server =
-        new ZooKeeperServer(
-            Files.createDirectories(data).toFile(), Files.createDirectories(logs).toFile(), 2_000);
+    var files =
+        new FileTxnSnapLog(
+            Files.createDirectories(logs).toFile(), Files.createDirectories(data).toFile());
+    server = new ZooKeeperServer(files, 2_000, "");
     listener =
         ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", FreePorts.next()), 100);
     listener.startup(server);
+  }
+
+  /// The provider reads its property when it is loaded, so tests reach it only through this class.
+  static String digestOf(String secret) {
+    try {
+      return DigestAuthenticationProvider.generateDigest(secret);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
   }
 
   int port() {

@@ -41,7 +41,7 @@ final class TreeContestant implements AutoCloseable {
   }
 
   /// @param number counts all requests
-  String call(int session, int number, DrawnRequests.Drawn request) throws IOException {
+  String call(int session, int number, DrawnTreeRequests.Drawn request) throws IOException {
     var reply = sessions.get(session).call(request.opCode(), request.body().toArray(Record[]::new));
     if (reply.header().getErr() != 0) {
       return "error " + reply.header().getErr();
@@ -69,7 +69,7 @@ final class TreeContestant implements AutoCloseable {
 
   /// Closes a session, and opens another in its place.
   void replace(int session, int number) throws IOException {
-    call(session, number, new DrawnRequests.Drawn(OpCode.closeSession));
+    call(session, number, new DrawnTreeRequests.Drawn(OpCode.closeSession));
     RawSession.awaitClosed(sessions.get(session).socket());
     sessions.set(session, open(number));
   }
@@ -91,7 +91,7 @@ final class TreeContestant implements AutoCloseable {
             paths.get(4));
     return timeout
         + " "
-        + call(session, number, new DrawnRequests.Drawn(OpCode.setWatches2, watches));
+        + call(session, number, new DrawnTreeRequests.Drawn(OpCode.setWatches2, watches));
   }
 
   /// The new events of each session.

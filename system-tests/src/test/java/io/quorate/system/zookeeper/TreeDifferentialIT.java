@@ -26,7 +26,7 @@ class TreeDifferentialIT {
 
   private final long seed = Long.getLong("differential.seed", 1);
   private final Random random = new Random(seed);
-  private final DrawnRequests requests = new DrawnRequests(random);
+  private final DrawnTreeRequests requests = new DrawnTreeRequests(random);
   private final Set<String> errors = new TreeSet<>();
   private int successes;
   private int events;

@@ -50,12 +50,16 @@ public final class ZnodePaths {
 
   /// Whether ZooKeeper looks for a parent at all: the path has a slash, and no zero byte.
   static boolean namesParent(Bytes path) {
+    return !hasZeroByte(path) && lastSlash(path) >= 0;
+  }
+
+  static boolean hasZeroByte(Bytes path) {
     for (int i = 0; i < path.length(); i++) {
       if (path.at(i) == 0) {
-        return false;
+        return true;
       }
     }
-    return lastSlash(path) >= 0;
+    return false;
   }
 
   /// The root is its own parent, and that of a path without a slash.

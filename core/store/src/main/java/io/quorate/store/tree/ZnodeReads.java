@@ -98,8 +98,9 @@ final class ZnodeReads {
     var path = single.path();
     var znode = view.find(path);
     if (znode == null) {
-      if (single instanceof Operation.Exists exists && exists.watches()) {
-        watch(path, WatchKind.DATA);
+      if (single instanceof Operation.Exists exists) {
+        TreeException.check(!ZnodePaths.hasZeroByte(path), ErrorCode.BAD_ARGUMENTS);
+        watchIf(exists.watches(), path, WatchKind.DATA);
       }
       throw new TreeException(ErrorCode.NO_NODE);
     }

@@ -2,7 +2,6 @@ package io.quorate.system.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,10 +28,9 @@ import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SyncRequest;
-import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /// Random requests on a small tree, many of them wrong.
-final class DrawnRequests {
+final class DrawnTreeRequests {
   record Drawn(int opCode, List<Record> body) {
     Drawn(int opCode, Record... body) {
       this(opCode, List.of(body));
@@ -74,7 +72,7 @@ final class DrawnRequests {
   /// The last znodes that were created, so that sequential names are used too.
   private final List<String> created = new ArrayList<>();
 
-  DrawnRequests(Random random) {
+  DrawnTreeRequests(Random random) {
     this.random = random;
   }
 
@@ -136,46 +134,41 @@ final class DrawnRequests {
   }
 
   private Id id() {
-    try {
-      return switch (random.nextInt(10)) {
-        case 0, 1 -> Ids.ANYONE_ID_UNSAFE;
-        case 2, 3, 4 ->
-            new Id("digest", DigestAuthenticationProvider.generateDigest(pick(SECRETS)));
-        case 5 -> Ids.AUTH_IDS;
-        case 6, 7 ->
-            new Id(
-                "ip",
-                pick(
-                    List.of(
-                        "127.0.0.1",
-                        "127.0.0.0/8",
-                        "127.128.0.0/9",
-                        "10.0.0.1",
-                        "0.0.0.0/0",
-                        "::1")));
-        case 8 ->
-            new Id(
-                "ip", pick(List.of("host", "1.2.3", "1.2.3.256", "127.0.0.1/33", "127.0.0.1/x")));
-        default ->
-            pick(
-                List.of(
-                    new Id("world", "all"),
-                    new Id("digest", "ann"),
-                    new Id("digest", "a:b:c"),
-                    new Id("sasl", "ann"),
-                    new Id("super", "")));
-      };
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+    return switch (random.nextInt(10)) {
+      case 0, 1 -> Ids.ANYONE_ID_UNSAFE;
+      case 2, 3, 4 -> new Id("digest", RealZooKeeper.digestOf(pick(SECRETS)));
+      case 5 -> Ids.AUTH_IDS;
+      case 6, 7 ->
+          new Id(
+              "ip",
+              pick(
+                  List.of(
+                      "127.0.0.1",
+                      "127.0.0.0/8",
+                      "127.128.0.0/9",
+                      "10.0.0.1",
+                      "0.0.0.0/0",
+                      "::1")));
+      case 8 ->
+          new Id("ip", pick(List.of("host", "1.2.3", "1.2.3.256", "127.0.0.1/33", "127.0.0.1/x")));
+      default ->
+          pick(
+              List.of(
+                  new Id("world", "all"),
+                  new Id("digest", "ann"),
+                  new Id("digest", "a:b:c"),
+                  new Id("sasl", "ann"),
+                  new Id("super", "")));
+    };
   }
 
-  private Drawn create() {
+  /// @param modes their number. The mode 7 does not exist
+  private Drawn create(int modes) {
     var path = percent(30) ? validPath() + "/" + pick(NAMES) : path();
-    int mode = percent(55) ? 0 : random.nextInt(8);
+    int mode = percent(55) ? 0 : random.nextInt(modes);
     if (mode == 4) {
       return new Drawn(OpCode.createContainer, new CreateRequest(path, data(), acl(), mode));
-    } else if (mode > 4 && percent(90)) {
+    } else if (mode > 4 && (modes < 8 || percent(90))) {
       long ttl = percent(80) ? 86_400_000 : pick(List.of(0L, -1L, 1L << 40, (1L << 40) - 1));
       return new Drawn(OpCode.createTTL, new CreateTTLRequest(path, data(), acl(), mode, ttl));
     }
@@ -185,7 +178,8 @@ final class DrawnRequests {
 
   private Drawn partOfMulti() {
     return switch (random.nextInt(7)) {
-      case 0, 1 -> create();
+      // ZooKeeper cannot even decode a multi with a mode that does not fit its opcode.
+      case 0, 1 -> create(7);
       case 2, 3 -> new Drawn(OpCode.delete, new DeleteRequest(path(), version()));
       case 4, 5 -> new Drawn(OpCode.setData, new SetDataRequest(path(), data(), version()));
       default -> new Drawn(OpCode.check, new CheckVersionRequest(path(), version()));
@@ -221,7 +215,7 @@ final class DrawnRequests {
   Drawn next() {
     int choice = random.nextInt(100);
     if (choice < 18) {
-      return create();
+      return create(8);
     } else if (choice < 36) {
       return new Drawn(OpCode.delete, new DeleteRequest(path(), version()));
     } else if (choice < 46) {

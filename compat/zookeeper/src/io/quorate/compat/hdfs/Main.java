@@ -1,0 +1,36 @@
+package io.quorate.compat.hdfs;
+
+import io.quorate.compat.Program;
+import io.quorate.examples.hdfs.Hdfs;
+import java.io.IOException;
+
+/// The HDFS of the example.
+public record Main(Hdfs hdfs) implements Program {
+  public static void main(String[] arguments) {
+    Program.serve(arguments, (zooKeeper, directory) -> new Main(new Hdfs(zooKeeper, directory)));
+  }
+
+  @Override
+  public String leader() {
+    return hdfs.active().orElseThrow() + " since " + hdfs.activeSince();
+  }
+
+  @Override
+  public void write(String record) throws IOException {
+    hdfs.write("/" + record, record);
+  }
+
+  @Override
+  public long count() throws IOException {
+    long intact = 0;
+    for (var path : hdfs.list("/")) {
+      intact += path.equals("/" + hdfs.read(path)) ? 1 : 0;
+    }
+    return intact;
+  }
+
+  @Override
+  public void stopLeader() {
+    hdfs.stop(hdfs.active().orElseThrow());
+  }
+}

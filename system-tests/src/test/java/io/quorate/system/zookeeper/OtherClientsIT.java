@@ -1,0 +1,97 @@
+package io.quorate.system.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.Cluster;
+import io.quorate.system.Programs;
+import io.quorate.system.Suite;
+import io.quorate.system.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Curator, kazoo, and the clients in C and Go use a tree.
+@Tag(Suite.FULL)
+@Tag(Suite.ZOOKEEPER)
+class OtherClientsIT {
+  private static final Path C_CLIENT = Path.of("/usr/lib/zookeeper/bin/cli_mt");
+
+  private static TreeCluster cluster;
+
+  /// Curator's tests give their own ZooKeeper the same interval.
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = TreeCluster.withGroup(3, "clients", "--zookeeper-sweep-interval=1s");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static String run(String folder, String... command) throws Exception {
+    var builder =
+        new ProcessBuilder(command).directory(OutsideProgram.HOME.resolve(folder).toFile());
+    builder.environment().put("ZOOKEEPER", cluster.addresses());
+    var ran = Cluster.run(builder, Duration.ofMinutes(30));
+    return ran.success() + ran.err();
+  }
+
+  /// `-Dcurator.classes=REGEX` runs only some classes.
+  @Test
+  void curatorPassesItsOwnTestsOfRecipes() throws Exception {
+    var command =
+        OutsideProgram.command(
+            "curator", "-Dtree.port=" + cluster.port(cluster.awaitLeader() % 3 + 1));
+    command.addAll(List.of("curator-left-out.txt", System.getProperty("curator.classes", ".*")));
+    var summary =
+        Pattern.compile("([1-9]\\d*) tests passed, 0 failed")
+            .matcher(run("", command.toArray(String[]::new)));
+    assertThat(summary.find()).isTrue();
+    System.out.println("Curator: " + summary.group());
+  }
+
+  @Test
+  void kazooRunsItsRecipes() throws Exception {
+    var programs = Programs.fromPyPi("kazoo==2.10.0", "ruff==0.14.0");
+    run("kazoo", programs.resolve("ruff").toString(), "check", "--no-cache");
+    assertThat(run("kazoo", programs.resolve("python").toString(), "-B", "test_kazoo.py"))
+        .contains("Ran 7 tests", "OK");
+  }
+
+  @Test
+  void goClientLocksAndWatches() throws Exception {
+    var go = Tools.onPath("go").orElseThrow(() -> Tools.missing("go", "install Go")).toString();
+    run("go", go, "vet");
+    assertThat(run("go", go, "test", "-count=1", "-v")).contains("PASS: TestLockExcludes");
+  }
+
+  @Test
+  void clientInCWritesReadsAndWatches() throws Exception {
+    if (!Files.isExecutable(C_CLIENT)) {
+      throw Tools.missing("cli_mt", "install zookeeper-bin");
+    }
+    // It takes what one read returns as one command.
+    var script =
+        """
+        (for line in 'create /c' 'create +e +s /c/n' 'wget /c' 'set /c hello' 'get /c' 'ls /c' 'delete /c' quit; do
+          sleep 0.5; echo "$line"
+        done) | %s "$ZOOKEEPER"
+        """;
+    assertThat(run("", "sh", "-c", script.formatted(C_CLIENT)))
+        .contains(
+            "CONNECTED_STATE",
+            "/c/n0000000000",
+            "CHANGED_EVENT",
+            "value_len = 5",
+            "hello",
+            "rc = -111");
+  }
+}

@@ -1,0 +1,245 @@
+package io.quorate.system.zookeeper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.quorate.server.net.FreePorts;
+import io.quorate.server.tls.CertificateDirectory;
+import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import javax.net.SocketFactory;
+import org.apache.jute.Record;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.proto.AddWatchRequest;
+import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.SetDataRequest;
+import org.apache.zookeeper.proto.SyncRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The port refuses bad input and strangers, and its other clients notice nothing.
+class TreeGuardsIT {
+  private static final int NO_AUTH = KeeperException.Code.NOAUTH.intValue();
+
+  private static CreateRequest creation(String path, int bytes) {
+    return new CreateRequest(path, new byte[bytes], Ids.OPEN_ACL_UNSAFE, 0);
+  }
+
+  private static void sendAndAwaitClose(int port, byte[] bytes) throws IOException {
+    var socket = new Socket("127.0.0.1", port);
+    socket.getOutputStream().write(bytes);
+    RawSession.awaitClosed(socket);
+  }
+
+  @Test
+  void badInputHarmsNoOtherClient() throws Exception {
+    try (var cluster = TreeCluster.withGroup(1, "input", Suite.CLIENT_LOOPS);
+        var bystander = TreeCluster.connect(cluster.addresses())) {
+      int port = cluster.port(1);
+      var silent = new Socket("127.0.0.1", port);
+      var owned = bystander.create("/kept", new byte[1], Ids.READ_ACL_UNSAFE, CreateMode.EPHEMERAL);
+
+      sendAndAwaitClose(port, "GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+      sendAndAwaitClose(port, new byte[] {-1, -1, -1, -1});
+      sendAndAwaitClose(port, new byte[] {0, 0, 0, 1, 7});
+      assertThat(cluster.ask(1, "dump")).contains("not in the whitelist");
+      refuseWrongRequests(port);
+      sendDamagedRequests(port);
+      cutOffAClientThatReadsNothing(port, bystander);
+      RawSession.awaitClosed(silent);
+
+      assertThat(bystander.exists(owned, false).getEphemeralOwner())
+          .isEqualTo(bystander.getSessionId());
+      assertThat(cluster.nodes.log(1))
+          .contains(
+              "it does not speak ZooKeeper's protocol",
+              "--max-request-bytes is",
+              "not SASL",
+              "does not read its events")
+          .doesNotContain("Exception", "ERROR");
+    }
+  }
+
+  private static void refuseWrongRequests(int port) throws IOException {
+    var session = new RawSession(port);
+    assertThat(session.call(OpCode.create, new SyncRequest("/cut")).header().getErr())
+        .isEqualTo(-5);
+    assertThat(session.call(OpCode.reconfig).header().getErr()).isEqualTo(-123);
+    assertThat(session.call(OpCode.sasl).header().getErr()).isEqualTo(-115);
+    RawSession.awaitClosed(session.socket());
+
+    assertThat(session.connect(port)).isPositive();
+    assertThat(session.call(4711).header().getErr()).isEqualTo(-6);
+    RawSession.awaitClosed(session.socket());
+
+    session.connect(port);
+    assertThat(session.call(OpCode.create, creation("/large", 1 << 20)).header().getErr()).isZero();
+    session.socket().getOutputStream().write(new byte[] {1, 0, 0, 0});
+    RawSession.awaitClosed(session.socket());
+
+    session.forgePassword();
+    assertThat(session.connect(port)).isZero();
+    RawSession.awaitClosed(session.socket());
+  }
+
+  /// Each request gets a reply, whatever its body is.
+  private static void sendDamagedRequests(int port) throws IOException {
+    var random = new Random(1);
+    var requests = new DrawnTreeRequests(random);
+    try (var session = new RawSession(port)) {
+      for (int i = 0; i < (Suite.isFull() ? 50_000 : 1_500); i++) {
+        var request = requests.next();
+        var body = RawSession.encode(request.body().toArray(Record[]::new));
+        if (body.length > 0 && request.opCode() != OpCode.auth) {
+          body[random.nextInt(body.length)] = (byte) random.nextInt();
+          session.send(
+              request.opCode(),
+              random.nextInt(5) > 0 ? body : Arrays.copyOf(body, random.nextInt(body.length)));
+          assertThat(session.reply().header().getErr()).as("%s", request).isNotIn(-1, -3);
+        }
+      }
+    }
+  }
+
+  private static void cutOffAClientThatReadsNothing(int port, ZooKeeper writer) throws Exception {
+    var path =
+        writer.create(
+            "/kept-" + "n".repeat(100_000), null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    var session = new RawSession(port);
+    session.call(OpCode.addWatch, new AddWatchRequest(path, 0));
+    for (int i = 0; i < 300; i++) {
+      writer.setData(path, null, -1);
+    }
+    RawSession.awaitClosed(session.socket());
+  }
+
+  @Test
+  void portOpensNoWayAroundAuthentication() throws Exception {
+    var ports =
+        List.of(
+            FreePorts.next(),
+            FreePorts.next(),
+            FreePorts.next(),
+            FreePorts.next(),
+            FreePorts.next());
+    var urls =
+        "--listen-zookeeper-urls=tcp://127.0.0.1:%s/tree,tcp://127.0.0.1:%s/tree?user=app,tcp://127.0.0.1:%s/tree?user=reader,tcp://127.0.0.1:%s/keys?user=root,tcp://127.0.0.1:%s/missing?user=root"
+            .formatted(ports.toArray());
+    var superDigest = "--zookeeper-super-digest=" + RealZooKeeper.digestOf("super:secret");
+    try (var cluster = Cluster.of(1, "zookeeper-users", urls, superDigest).startAll()) {
+      try (var client = cluster.connect()) {
+        client.groups().create("tree");
+        client.groups().create("keys");
+      }
+      cluster.command("put", "a", "b", "--group=keys").success();
+      var anonymous = new RawSession(ports.get(0));
+      for (var line :
+          List.of(
+              "user add root:secret",
+              "user grant-role root root",
+              "user add app:secret",
+              "user add reader:secret",
+              "role add app",
+              "role add reader",
+              "user grant-role app app",
+              "user grant-role reader reader",
+              "role grant-permission app readwrite --prefix  --group=tree",
+              "role grant-permission reader read --prefix  --group=tree",
+              "auth enable")) {
+        cluster.command(line.split(" ", -1)).success();
+      }
+
+      RawSession.awaitClosed(anonymous.socket());
+      for (int refused : List.of(0, 2, 3, 4)) {
+        assertThatThrownBy(() -> new RawSession(ports.get(refused)))
+            .isInstanceOf(IOException.class);
+      }
+      assertThat(cluster.log(1))
+          .contains(
+              "the URL needs ?user=NAME",
+              "permission denied",
+              "can become a tree",
+              "there is no group \"missing\"");
+
+      var app = new RawSession(ports.get(1));
+      assertThat(
+              app.call(OpCode.create, new CreateRequest("/a", null, Ids.READ_ACL_UNSAFE, 0))
+                  .header()
+                  .getErr())
+          .isZero();
+      assertThat(app.call(OpCode.setData, new SetDataRequest("/a", null, -1)).header().getErr())
+          .isEqualTo(NO_AUTH);
+      app.call(OpCode.auth, new AuthPacket(0, "digest", "super:secret".getBytes(UTF_8)));
+      cluster.command("role", "add", "other", "--user=root:secret").success();
+      assertThat(app.call(OpCode.setData, new SetDataRequest("/a", null, -1)).header().getErr())
+          .isZero();
+      cluster.command("user", "revoke-role", "app", "app", "--user=root:secret").success();
+      RawSession.awaitClosed(app.socket());
+    }
+  }
+
+  @Test
+  void certificateNamesTheUser(@TempDir Path directory) throws Exception {
+    var certificates = CertificateDirectory.open(directory);
+    var end = Instant.now().plus(Duration.ofDays(365));
+    certificates.addNode("n1", List.of("127.0.0.1"), end);
+    certificates.addClient("root", end);
+    certificates.addClient("stranger", end);
+    int port = FreePorts.next();
+    try (var cluster =
+        Cluster.of(
+                1,
+                "zookeeper-tls",
+                "--listen-zookeeper-urls=tls://127.0.0.1:%s/tree?user=root".formatted(port),
+                "--cert-file=" + certificates.certificate("n1"),
+                "--key-file=" + certificates.key("n1"),
+                "--trusted-ca-file=" + certificates.certificate(CertificateDirectory.CA),
+                "--client-cert-auth")
+            .startAll()) {
+      for (var line :
+          List.of(
+              "group create tree",
+              "user add root:secret",
+              "user grant-role root root",
+              "auth enable")) {
+        cluster.command(line.split(" ", -1)).success();
+      }
+
+      try (var session = new RawSession(port, socketsOf(certificates, "root"))) {
+        assertThat(session.call(OpCode.create, creation("/a", 100_000)).header().getErr()).isZero();
+      }
+      var stranger = socketsOf(certificates, "stranger");
+      assertThatThrownBy(() -> new RawSession(port, stranger)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> new RawSession(port)).isInstanceOf(IOException.class);
+      assertThat(cluster.log(1)).contains("permission denied", "connect with tls://");
+    }
+  }
+
+  private static SocketFactory socketsOf(CertificateDirectory certificates, String user)
+      throws IOException {
+    var context =
+        SslContextBuilder.forClient()
+            .sslProvider(SslProvider.JDK)
+            .trustManager(certificates.certificate(CertificateDirectory.CA).toFile())
+            .keyManager(certificates.certificate(user).toFile(), certificates.key(user).toFile())
+            .build();
+    return ((JdkSslContext) context).context().getSocketFactory();
+  }
+}

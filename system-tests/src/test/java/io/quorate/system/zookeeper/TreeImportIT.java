@@ -1,0 +1,247 @@
+package io.quorate.system.zookeeper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.base.Bytes;
+import io.quorate.server.config.UsageException;
+import io.quorate.server.restore.Progress;
+import io.quorate.server.restore.zookeeper.ZooKeeperData;
+import io.quorate.store.snapshot.PartWriter;
+import io.quorate.system.Cluster;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.jute.Record;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Imports the files of a real ZooKeeper, whose snapshots were taken under load.
+@Tag(Suite.VARIANTS)
+class TreeImportIT {
+  private static final int SNAPSHOTS = Suite.isFull() ? 25 : 3;
+
+  @TempDir static Path directory;
+  private static Path data;
+  private static Path logs;
+
+  /// The persistent znodes at the end, as a client sees them.
+  private static Map<String, String> expected;
+
+  @BeforeAll
+  static void runZooKeeper() throws Exception {
+    data = directory.resolve("data");
+    logs = directory.resolve("logs");
+    try (var real = new RealZooKeeper(data, logs)) {
+      var isOver = new AtomicBoolean();
+      var load = new FutureTask<>(() -> writeUntil(isOver, real.port()));
+      try (var client = TreeCluster.connect(real.address())) {
+        // A larger tree takes longer to save, so more writes meet the snapshot.
+        for (int i = 0; i < 500; i++) {
+          client.create(
+              "/" + (char) ('a' + i % 3) + "-" + i,
+              new byte[200],
+              Ids.OPEN_ACL_UNSAFE,
+              CreateMode.PERSISTENT);
+        }
+      }
+      new Thread(load).start();
+      for (int i = 0; i < SNAPSHOTS; i++) {
+        Thread.sleep(300);
+        real.server.getZKDatabase().rollLog();
+        real.server.takeSnapshot();
+      }
+      isOver.set(true);
+      assertThat(load.get()).isGreaterThan(100);
+      expected = walk(real.address());
+    }
+  }
+
+  /// Closes its sessions, so that no ephemeral remains.
+  private static int writeUntil(AtomicBoolean isOver, int port) throws IOException {
+    var random = new Random(1);
+    var requests = new DrawnTreeRequests(random);
+    int count = 0;
+    while (!isOver.get()) {
+      try (var session = new RawSession(port)) {
+        for (int i = 0; i < 200; i++, count++) {
+          var request = requests.next();
+          session.send(request.opCode(), RawSession.encode(request.body().toArray(Record[]::new)));
+        }
+        session.send(OpCode.closeSession, new byte[0]);
+        RawSession.awaitClosed(session.socket());
+      }
+    }
+    return count;
+  }
+
+  private static Map<String, String> walk(String address) throws Exception {
+    try (var client = TreeCluster.connect(address)) {
+      client.addAuthInfo("digest", RealZooKeeper.SUPER_SECRET.getBytes(UTF_8));
+      var found = new TreeMap<String, String>();
+      for (var paths = new ArrayDeque<>(List.of("/")); !paths.isEmpty(); ) {
+        var path = paths.remove();
+        var stat = new Stat();
+        found.put(
+            path,
+            Arrays.toString(client.getData(path, false, stat)) + stat + client.getACL(path, null));
+        client
+            .getChildren(path, false)
+            .forEach(name -> paths.add(path.equals("/") ? "/" + name : path + "/" + name));
+      }
+      return found;
+    }
+  }
+
+  private static Path copy(Path from, Path to) throws Exception {
+    Cluster.run(List.of("cp", "-r", from.toString(), to.toString())).success();
+    return to.resolve("version-2");
+  }
+
+  /// In the order of their zxids.
+  private static List<Path> files(Path folder) throws IOException {
+    try (var all = Files.list(folder)) {
+      return all.sorted(
+              Comparator.comparing(
+                  file -> Long.parseLong(file.toString().replaceFirst(".*\\.", ""), 16)))
+          .toList();
+    }
+  }
+
+  @Test
+  void eachSnapshotAndTheLogsGiveTheSameTree(@TempDir Path copies) throws Exception {
+    var folder = copy(data, copies.resolve("data"));
+    var superDigest =
+        "--zookeeper-super-digest=" + RealZooKeeper.digestOf(RealZooKeeper.SUPER_SECRET);
+    try (var cluster =
+        new TreeCluster(1, "import", superDigest, "--zookeeper-sweep-interval=24h")) {
+      for (var snapshot : files(folder).reversed()) {
+        cluster
+            .nodes
+            .command(
+                "group",
+                "restore",
+                TreeCluster.GROUP,
+                folder.getParent().toString(),
+                "--zookeeper-log-dir=" + logs,
+                "--replace")
+            .success();
+        assertThat(walk(cluster.addresses())).as("from %s", snapshot).isEqualTo(expected);
+        Files.delete(snapshot);
+      }
+      try (var client = TreeCluster.connect(cluster.addresses())) {
+        var stat = new Stat();
+        client.addAuthInfo("digest", RealZooKeeper.SUPER_SECRET.getBytes(UTF_8));
+        long newest = client.exists("/", false).getPzxid();
+        client.create("/n", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL, stat);
+        assertThat(stat.getCzxid()).isGreaterThan(newest);
+      }
+    }
+  }
+
+  private static ZooKeeperData read(Path snapshots, Path transactions) {
+    return new ZooKeeperData(snapshots, transactions, Progress.NONE);
+  }
+
+  private static int contentOf(ZooKeeperData imported) {
+    var parts = new ArrayList<Bytes>();
+    var writer = new PartWriter(PartWriter.Size.DEFAULT, parts::add);
+    imported.readInto(writer);
+    writer.finish(imported.head(), 0, false);
+    return parts.hashCode();
+  }
+
+  @Test
+  void sessionsAndEphemeralsAreDropped(@TempDir Path own) throws Exception {
+    try (var real = new RealZooKeeper(own, own);
+        var session = new RawSession(real.port())) {
+      session.call(OpCode.create, new CreateRequest("/saved", null, Ids.OPEN_ACL_UNSAFE, 1));
+      real.server.takeSnapshot();
+      session.call(OpCode.create, new CreateRequest("/logged", null, Ids.OPEN_ACL_UNSAFE, 1));
+    }
+    var imported = read(own, own);
+    assertThat(imported.ephemerals()).isEqualTo(2);
+    assertThat(imported.znodes()).isEqualTo(4);
+  }
+
+  @Test
+  void missingOrCompressedFilesFailTheImport(@TempDir Path copies) throws Exception {
+    var snapshots = copy(data, copies.resolve("data"));
+    var transactions = copy(logs, copies.resolve("logs"));
+    assertThatThrownBy(() -> read(snapshots, snapshots))
+        .hasMessageContaining("--zookeeper-log-dir");
+    assertThatThrownBy(() -> read(transactions, transactions))
+        .hasMessageContaining("has no snapshot");
+    for (var later : files(snapshots).stream().skip(1).toList()) {
+      Files.delete(later);
+    }
+    Files.delete(files(transactions).get(1));
+    assertThatThrownBy(() -> read(snapshots, transactions)).hasMessageContaining("are missing");
+    Files.createFile(snapshots.resolve("snapshot.ffffff.gz"));
+    assertThatThrownBy(() -> read(snapshots, transactions)).hasMessageContaining("is compressed");
+  }
+
+  /// A damaged file fails the import, changes nothing, or loses at most the last record with a
+  /// warning.
+  @Test
+  void damageNeverGoesUnnoticed(@TempDir Path copies) throws Exception {
+    var snapshots = copy(data, copies.resolve("data"));
+    var transactions = copy(logs, copies.resolve("logs"));
+    var intact = read(snapshots, transactions);
+    int content = contentOf(intact);
+    var random = new Random(1);
+    int refused = 0;
+    for (int round = 0; round < (Suite.isFull() ? 3_000 : 200); round++) {
+      var file = files(round % 2 == 0 ? snapshots : transactions).getLast();
+      var bytes = Files.readAllBytes(file);
+      Files.write(file, damaged(bytes, random));
+      try {
+        var imported = read(snapshots, transactions);
+        if (contentOf(imported) != content) {
+          assertThat(imported.warnings())
+              .as("round %s", round)
+              .anyMatch(line -> line.contains("incomplete record"));
+          assertThat(imported.lastZxid())
+              .as("round %s", round)
+              .isGreaterThanOrEqualTo(intact.lastZxid() - 1);
+        }
+      } catch (UsageException e) {
+        refused++;
+      }
+      Files.write(file, bytes);
+    }
+    assertThat(refused).isPositive();
+  }
+
+  private static byte[] damaged(byte[] intact, Random random) {
+    var bytes = intact.clone();
+    int used = bytes.length;
+    while (bytes[used - 1] == 0) {
+      used--;
+    }
+    int at = random.nextInt(random.nextInt(10) == 0 ? 40 : used);
+    for (int i = at; i < Math.min(used, at + 1 + random.nextInt(4)); i++) {
+      bytes[i] = (byte) (random.nextBoolean() ? -1 : random.nextInt());
+    }
+    return bytes;
+  }
+}
