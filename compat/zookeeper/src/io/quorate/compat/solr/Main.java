@@ -24,6 +24,7 @@ public final class Main implements Program {
       <solr><solrcloud>
         <str name="host">127.0.0.1</str>
         <int name="hostPort">${hostPort:0}</int>
+        <str name="hostContext">solr</str>
         <str name="zkHost">%s</str>
         <int name="zkClientTimeout">10000</int>
       </solrcloud></solr>

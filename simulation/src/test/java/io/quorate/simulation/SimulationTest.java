@@ -214,7 +214,9 @@ class SimulationTest {
 
   @Test
   void usersAndTransactionsMeetChanges() {
-    assertThat(runWith(3, Part.CHANGES, Part.TRANSACTIONS, Part.USERS, Part.MACHINES).coverage)
+    assertThat(
+            runWith(3, Part.CHANGES, Part.TRANSACTIONS, Part.USERS, Part.MACHINES, Part.TREES)
+                .coverage)
         .containsKeys("right lost", "transaction committed", "group switched");
   }
 
@@ -232,6 +234,16 @@ class SimulationTest {
     assertThat(runWith(PER_PART, Part.MACHINES).coverage)
         .containsKeys(
             "snapshot of a machine loaded", "command of a machine fails with effect UNKNOWN");
+  }
+
+  @Tag("slow")
+  @Test
+  void clientsOfZooKeeperGetTheirGuarantees() {
+    assertThat(runWith(PER_PART, Part.TREES).coverage)
+        .containsKeys(
+            "session of a tree continued on a new connection",
+            "missed event of a tree fired at a reconnect",
+            "session of a tree expired");
   }
 
   @Tag("slow")

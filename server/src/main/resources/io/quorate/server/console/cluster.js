@@ -83,7 +83,7 @@ function groupTable(overview, filter, changes) {
         key: group.name,
         cells: [
           [h('a', { href: href({ view: 'keys', group: group.name }) }, group.name), group.alarms && [' ', badge('bad', 'alarm')],
-            group.tree && h('div', { class: 'hint' }, `tree: ${counted(group.tree.sessions, 'session')}, ${counted(group.tree.znodes, 'znode')}`),
+            group.tree && h('div', { class: 'hint time' }, `tree: ${counted(group.tree.sessions, 'session')}, ${counted(group.tree.znodes, 'znode')}`),
             group.settings?.owner && h('div', { class: 'hint' }, `owner: ${visibleName(group.settings.owner)}`)],
           [PROTOCOLS[group.protocol] ?? group.protocol, group.options && h('span', { class: 'hint' }, ` ${group.options}`)],
           group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),

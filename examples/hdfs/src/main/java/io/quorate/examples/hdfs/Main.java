@@ -50,7 +50,9 @@ public final class Main {
     long stopped = System.currentTimeMillis();
     hdfs.stop(first);
     var second = await("the standby", hdfs::active);
-    say("The name node %s has taken over after %s ms.", second, hdfs.activeSince() - stopped);
+    say(
+        "The name node %s has taken over after %s ms.",
+        second, System.currentTimeMillis() - stopped);
     for (var path : hdfs.list("/")) {
       say("  %s: %s", path, hdfs.read(path));
     }
