@@ -75,9 +75,10 @@ class KazooTest(unittest.TestCase):
         cache.listen(events.put)
         cache.start()
         self.addCleanup(cache.close)
-        self.assertEqual(events.get(timeout=PATIENCE).event_type, TreeEvent.INITIALIZED)
+        first = [events.get(timeout=PATIENCE).event_type for _ in range(2)]
+        self.assertEqual(first, [TreeEvent.NODE_ADDED, TreeEvent.INITIALIZED])
         self.connect().create("/kazoo-cache/a/b", "é".encode(), makepath=True)
-        added = [events.get(timeout=PATIENCE).event_data for _ in range(3)]
+        added = [events.get(timeout=PATIENCE).event_data for _ in range(2)]
         self.assertEqual((added[-1].path, added[-1].data.decode()), ("/kazoo-cache/a/b", "é"))
 
 

@@ -202,7 +202,7 @@ final class Options {
     var systems = new ArrayList<>(List.of(Product.QUORATE));
     systems.add(baseline == null ? Product.ETCD : Product.BASELINE);
     if (baseline == null
-        && (Stream.of(Scene.CLIENTS, Scene.TREES, Scene.LOCKS).anyMatch(scenes::contains))) {
+        && Stream.of(Scene.CLIENTS, Scene.TREES, Scene.LOCKS).anyMatch(scenes::contains)) {
       systems.add(Product.ZOOKEEPER);
     }
     return systems.stream().filter(each -> only.isEmpty() || only.equals(each.label)).toList();

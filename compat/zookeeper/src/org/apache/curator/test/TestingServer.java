@@ -1,6 +1,7 @@
 package org.apache.curator.test;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +20,7 @@ public final class TestingServer implements Closeable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int TREE_PORT = Integer.getInteger("tree.port");
 
-  private final String chroot = "/" + UUID.randomUUID();
+  private final String chroot;
   private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
   private final int port;
 
@@ -35,13 +36,23 @@ public final class TestingServer implements Closeable {
     this(port, true);
   }
 
-  /// @param port -1 for any
+  /// Continues with the data of an earlier instance.
+  public TestingServer(int port, File directory) throws Exception {
+    this(port, directory.getPath(), true);
+  }
+
   public TestingServer(int port, boolean starts) throws Exception {
+    this(port, "/" + UUID.randomUUID(), starts);
+  }
+
+  /// @param port -1 for any
+  private TestingServer(int port, String chroot, boolean starts) throws Exception {
+    this.chroot = chroot;
     this.port = port > 0 ? port : InstanceSpec.getRandomPort();
     try (var client =
         CuratorFrameworkFactory.newClient("127.0.0.1:" + TREE_PORT, new RetryNTimes(5, 200))) {
       client.start();
-      client.create().forPath(chroot);
+      client.create().orSetData().forPath(chroot);
     }
     if (starts) {
       start();
@@ -50,6 +61,11 @@ public final class TestingServer implements Closeable {
 
   public int getPort() {
     return port;
+  }
+
+  /// Stands for the data, and is no real directory.
+  public File getTempDirectory() {
+    return new File(chroot);
   }
 
   public String getConnectString() {

@@ -170,11 +170,13 @@ final class Life {
     }
     var unverified = new PeerWarning(config, started.groups());
     unverified.logOn(parts.loops.next());
+    var words = new Words(config.zooKeeper(), started.groups());
     Supplier<List<String>> warnings =
         () ->
             Stream.of(
                     parts.tls.warnings().stream(),
                     unverified.text().stream(),
+                    words.warnings().stream(),
                     parts.network.timeouts().stream())
                 .flatMap(lines -> lines)
                 .toList();
@@ -183,7 +185,7 @@ final class Life {
         new NodeHealth(parts.node, started),
         metrics()::text,
         new GroupMetrics(started.groups())::text,
-        new Words(config.zooKeeper(), started.groups()),
+        words,
         parts.unread,
         () -> !isServing);
     if (started.isInService()) {

@@ -5,6 +5,7 @@ import static io.quorate.simulation.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
@@ -20,6 +21,7 @@ import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.GroupEntry;
+import io.quorate.store.tree.wire.ConnectRequest;
 import io.quorate.store.tree.wire.ErrorCode;
 import io.quorate.store.tree.wire.OpCode;
 import io.quorate.store.tree.wire.Operation;
@@ -38,8 +40,8 @@ class TreeTest {
   private final World world = scenario.world;
   private final TreeHistory history = new TreeHistory(world.coverage(), true);
   private final Draw draw = new Draw(1);
-  private Site leader;
-  private Site follower;
+  private final Site leader = scenario.site(1);
+  private final Site follower = scenario.site(2);
 
   private void start() {
     var groups = new LinkedHashMap<String, String>();
@@ -47,8 +49,6 @@ class TreeTest {
     groups.put(TreeWorkload.GROUP, "raft");
     scenario.cluster.found(groups);
     TreeWorkload.follow(scenario.cluster, history);
-    leader = scenario.site(1);
-    follower = scenario.site(2);
     scenario.lead(leader, TREE);
     scenario.lead(leader, Node.DEFAULT_GROUP);
   }
@@ -205,6 +205,21 @@ class TreeTest {
   }
 
   @Test
+  void clientThatOnlyPingsLosesItsConnection() {
+    start();
+    history.end();
+    var connection = new RawConnection(leader.host);
+    connection.call.stopReading();
+
+    for (int second = 0; second < 45 && connection.whyClosed.isEmpty(); second++) {
+      connection.send(new TreeRequest.Empty(OpCode.PING).frame(-2));
+      world.run(SECOND);
+    }
+
+    assertThat(connection.whyClosed).contains("does not read");
+  }
+
+  @Test
   void treeKeepsLittleHistory() {
     start();
     call(clientAt(leader), create("/a"));
@@ -272,15 +287,18 @@ class TreeTest {
               Rpc.Metadata.NONE.in(TreeWorkload.GROUP),
               replies::add,
               status -> whyClosed = status.toString());
-      var connect = new byte[32];
-      connect[3] = 28;
-      connect[17] = 1; // a timeout of 65 seconds
-      exchange(Bytes.of(connect));
+      var out = new WireWriter();
+      new ConnectRequest(0, 40_000, 0, Bytes.EMPTY, false).write(out);
+      exchange(out.toBytes());
+    }
+
+    void send(Bytes frame) {
+      host.onLoop(() -> call.onRequest(scenario.cluster.machines.services(host), frame));
     }
 
     private void exchange(Bytes frame) {
       replies.clear();
-      host.onLoop(() -> call.onRequest(scenario.cluster.machines.services(host), frame));
+      send(frame);
       scenario.until("it is answered", () -> !replies.isEmpty() || !whyClosed.isEmpty());
     }
 

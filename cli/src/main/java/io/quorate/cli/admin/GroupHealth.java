@@ -70,15 +70,22 @@ final class GroupHealth {
   /// Describes each alarm and its remedy.
   ///
   /// @param nodes the names of nodes by their ids
-  List<String> describeAlarms(LongFunction<String> nodes) {
-    return alarms().stream().map(each -> describe(each, nodes)).toList();
+  /// @param trees the names of the groups that are trees
+  List<String> describeAlarms(LongFunction<String> nodes, List<String> trees) {
+    return alarms().stream()
+        .map(each -> describe(each, nodes, trees.contains(each.group())))
+        .toList();
   }
 
-  private static String describe(GroupAlarm raised, LongFunction<String> nodes) {
+  private static String describe(GroupAlarm raised, LongFunction<String> nodes, boolean isTree) {
     var option = GroupEntry.option(raised.group());
     long node = raised.alarm().nodeId();
     var what =
         switch (raised.alarm().type()) {
+          case String type when type.equals("NOSPACE") && isTree ->
+              "the tree has reached its quota, and cannot grow. Delete znodes, or raise the quota"
+                  + " with quorate group set. The alarm ends by itself below three quarters of the"
+                  + " quota";
           case "NOSPACE" ->
               ("storage has reached its quota, and writes are refused. Delete keys, then run"
                       + " quorate compact REVISION%s and quorate alarm disarm%s. Or raise the quota"

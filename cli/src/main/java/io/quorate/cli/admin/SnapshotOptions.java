@@ -37,13 +37,18 @@ final class SnapshotOptions {
           "\"%s\" is a directory: name the file of one group, or the dataDir of a ZooKeeper"
               .formatted(file));
     }
+    if (ZooKeeperData.isSnapshot(file)) {
+      throw new UsageException(
+          "a snapshot of ZooKeeper needs its logs: name its dataDir instead of %s".formatted(file));
+    }
     return new SnapshotFile(file, skipHashCheck, new ProgressLines(output));
   }
 
   /// @param logs ZooKeeper's `dataLogDir`; null if it is the same directory
   ZooKeeperData zooKeeperData(@Nullable Path logs, Output output) {
     try {
-      return new ZooKeeperData(file, logs == null ? file : logs, new ProgressLines(output));
+      return new ZooKeeperData(
+          file, logs == null || logs.toString().isBlank() ? null : logs, new ProgressLines(output));
     } catch (OutOfMemoryError e) {
       throw new UsageException(
           "the znodes do not fit into memory: set QUORATE_JAVA_OPTS=-Xmx… to at least ZooKeeper's"

@@ -152,7 +152,9 @@ public final class StatusCommand extends ClusterCommand {
       view.problems.addAll(answer.problems);
     }
     view.problems.addAll(missing.problems(client));
-    view.problems.addAll(view.groups.describeAlarms(id -> nameOf(id, view.rows)));
+    view.problems.addAll(
+        view.groups.describeAlarms(
+            id -> nameOf(id, view.rows), trees.stream().map(TreeStatus::name).toList()));
     view.warnings.addAll(map(view).warnings());
     view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;

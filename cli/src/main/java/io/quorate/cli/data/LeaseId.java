@@ -11,7 +11,8 @@ public final class LeaseId implements CommandLine.ITypeConverter<Long> {
 
   public static long parse(String text) {
     try {
-      return Long.parseUnsignedLong(text, 16);
+      return Long.parseUnsignedLong(
+          text.replaceFirst("^0[xX]", ""), 16); // as ZooKeeper's clients log it
     } catch (NumberFormatException e) {
       throw new CommandLine.TypeConversionException(
           "\"%s\" is not a lease ID (expected hexadecimal, as printed by \"quorate lease list\")"

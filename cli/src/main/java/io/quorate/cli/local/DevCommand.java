@@ -1,5 +1,7 @@
 package io.quorate.cli.local;
 
+import io.quorate.base.Bytes;
+import io.quorate.base.WireWriter;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.options.ProtocolNames;
 import io.quorate.cli.output.Terminal;
@@ -14,10 +16,14 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
+import io.quorate.store.tree.wire.ConnectRequest;
+import io.quorate.store.tree.wire.Frames;
+import io.quorate.store.tree.wire.OpCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -283,13 +289,29 @@ public final class DevCommand extends BaseCommand {
     try (var client = QuorateClient.connect(endpoints())) {
       if (client.groups().list().stream().noneMatch(group -> group.name().equals(TREE))) {
         client.groups().create(TREE);
+        openFirstSession();
       }
-    } catch (QuorateException e) {
+    } catch (QuorateException | IOException e) {
       LOG.warn(
           "if the group {} does not exist, run quorate group create {}: {}",
           TREE,
           TREE,
           e.getMessage());
+    }
+  }
+
+  /// Makes the group a tree, before a put can make that impossible.
+  private void openFirstSession() throws IOException {
+    var frames = new WireWriter();
+    new ConnectRequest(0, 0, 0, Bytes.EMPTY, false).write(frames);
+    int close = Frames.begin(frames);
+    frames.u32(1);
+    frames.u32(OpCode.CLOSE_SESSION);
+    Frames.end(frames, close);
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), zooKeeperPorts().getFirst())) {
+      socket.setSoTimeout(10_000);
+      socket.getOutputStream().write(frames.toBytes().toArray());
+      socket.getInputStream().readAllBytes();
     }
   }
 

@@ -18,7 +18,7 @@ class GroupHealthTest {
   }
 
   private List<String> alarms() {
-    return health.describeAlarms(id -> "n" + id);
+    return health.describeAlarms(id -> "n" + id, List.of("tree"));
   }
 
   @Test

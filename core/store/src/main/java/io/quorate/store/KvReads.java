@@ -24,6 +24,7 @@ import io.quorate.store.request.SeenRange;
 import io.quorate.store.txn.Transaction;
 import io.quorate.store.watch.History;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,8 +64,7 @@ final class KvReads {
   ///
   /// @param refused the answer if too many reads are pending
   /// @param read receives the callback for the answer
-  private <T extends @Nullable Object> void begin(
-      Consumer<T> then, T refused, Consumer<Consumer<T>> read) {
+  private <T> void begin(Consumer<T> then, T refused, Consumer<Consumer<T>> read) {
     if (pendingReads >= MAX_PENDING_READS) {
       then.accept(refused);
       return;
@@ -151,40 +151,40 @@ final class KvReads {
     return answer(range, state.keys(), revision, state.revisions().newest());
   }
 
-  /// @param then gets null if the query is refused or abandoned
-  <T> void query(Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> then) {
+  /// @param then gets nothing if the query is refused or abandoned
+  <T> void query(Query<T> query, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
     var keys = query.keys();
     if (keys == null) {
-      begin(then, null, last -> submitQuery(query, isAbandoned, last));
-      return;
-    }
-    var missing = ReadSet.values(layers.keys(), keys);
-    if (missing.isEmpty()) {
-      keys.forEach(key -> layers.cache().onRead(key, layers.memtables().newest(key)));
-      then.accept(query.answer(layers.keys(), revisions.get().newest()));
+      begin(then, Optional.empty(), last -> reads.submit(query, isAbandoned, last));
+    } else if (areInMemory(keys)) {
+      then.accept(fromMemory(query, keys));
     } else {
-      begin(
-          then,
-          null,
-          last ->
-              layers
-                  .fetcher()
-                  .fetch(
-                      missing,
-                      () -> {
-                        if (ReadSet.values(layers.keys(), keys).isEmpty()) {
-                          last.accept(query.answer(layers.keys(), revisions.get().newest()));
-                        } else {
-                          submitQuery(query, isAbandoned, last);
-                        }
-                      }));
+      begin(then, Optional.empty(), last -> fetchFor(query, keys, isAbandoned, last));
     }
   }
 
-  private <T> void submitQuery(
-      Query<T> query, BooleanSupplier isAbandoned, Consumer<@Nullable T> then) {
-    reads.<@Nullable T>submit(
-        state -> query.answer(state.keys(), state.revisions().newest()), isAbandoned, null, then);
+  private boolean areInMemory(List<Bytes> keys) {
+    return keys.stream().allMatch(key -> layers.keys().isInMemory(key, true));
+  }
+
+  private <T> Optional<T> fromMemory(Query<T> query, List<Bytes> keys) {
+    keys.forEach(key -> layers.cache().onRead(key, layers.memtables().newest(key)));
+    return Optional.of(query.answer(layers.keys(), revisions.get().newest()));
+  }
+
+  private <T> void fetchFor(
+      Query<T> query, List<Bytes> keys, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
+    layers
+        .fetcher()
+        .fetch(
+            ReadSet.values(layers.keys(), keys),
+            () -> {
+              if (areInMemory(keys)) {
+                then.accept(fromMemory(query, keys));
+              } else {
+                reads.submit(query, isAbandoned, then);
+              }
+            });
   }
 
   void rangePart(

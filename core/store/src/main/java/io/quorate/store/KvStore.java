@@ -411,7 +411,7 @@ public final class KvStore implements StateMachine<Outcome> {
     if (isDeleted) {
       then.accept(null);
     } else {
-      state.reads().query(query, isAbandoned, then);
+      state.reads().query(query, isAbandoned, result -> then.accept(result.orElse(null)));
     }
   }
 

@@ -8,13 +8,16 @@ import io.quorate.store.apply.Layers;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.LimitedView;
 import io.quorate.store.mvcc.StoreView;
+import io.quorate.store.query.Query;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Runs reads outside the loop. Each sees a snapshot of the engine that includes everything applied
@@ -35,12 +38,29 @@ final class SnapshotReads {
   private static final int PAGE_FACTOR = 4;
 
   /// @param giveUp answers an abandoned read
-  private record Read<T extends @Nullable Object>(
-      Function<StoreView, T> work, Consumer<T> then, BooleanSupplier isAbandoned, Runnable giveUp) {
+  /// @param bytesOf gives the size of a result
+  private record Read<T>(
+      Function<StoreView, T> work,
+      ToLongFunction<T> bytesOf,
+      Consumer<T> then,
+      BooleanSupplier isAbandoned,
+      Runnable giveUp) {
+    Read(
+        Function<StoreView, T> work,
+        Consumer<T> then,
+        BooleanSupplier isAbandoned,
+        Runnable giveUp) {
+      this(
+          work,
+          result -> result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0,
+          then,
+          isAbandoned,
+          giveUp);
+    }
+
     Answer answer(StoreView state) {
       var result = work.apply(state);
-      long bytes = result instanceof Outcome.Done(_, Bytes body) ? body.length() : 0;
-      return new Answer(bytes, () -> then.accept(result));
+      return new Answer(bytesOf.applyAsLong(result), () -> then.accept(result));
     }
   }
 
@@ -70,9 +90,21 @@ final class SnapshotReads {
   /// @param work has no side effects, because it may be aborted and run again
   /// @param isAbandoned is asked by the worker
   /// @param otherwise the result of an abandoned read
-  <T extends @Nullable Object> void submit(
+  <T> void submit(
       Function<StoreView, T> work, BooleanSupplier isAbandoned, T otherwise, Consumer<T> then) {
     var read = new Read<>(work, then, isAbandoned, () -> then.accept(otherwise));
+    layers.flusher().whenFlushed(() -> lookups.add(read));
+  }
+
+  /// The same for a query, which gives nothing if it is abandoned.
+  <T> void submit(Query<T> query, BooleanSupplier isAbandoned, Consumer<Optional<T>> then) {
+    var read =
+        new Read<T>(
+            state -> query.answer(state.keys(), state.revisions().newest()),
+            query::bytesOf,
+            result -> then.accept(Optional.of(result)),
+            isAbandoned,
+            () -> then.accept(Optional.empty()));
     layers.flusher().whenFlushed(() -> lookups.add(read));
   }
 

@@ -59,7 +59,13 @@ public record ZooKeeperConfig(
 
   private static Url url(String flag, String text) {
     var parts = URL.matcher(text);
-    if (!parts.matches()) {
+    if (text.matches("[^?]*@.*")) {
+      throw new UsageException(
+          "--%s: a URL has no password. Name its user after the group, as in %s?user=NAME"
+              .formatted(flag, EXAMPLE));
+    } else if (text.indexOf("://") != text.lastIndexOf("://")) {
+      throw new UsageException("--%s: separate the URLs in \"%s\" by commas".formatted(flag, text));
+    } else if (!parts.matches()) {
       throw invalid(flag, text, "must begin with tcp:// or tls://");
     }
     var group = Objects.requireNonNullElse(parts.group(3), "").replaceFirst("/$", "");
@@ -103,6 +109,10 @@ public record ZooKeeperConfig(
   }
 
   static Duration sessionTimeout(String flag, String text) {
+    if (text.strip().matches("[0-9]+")) {
+      throw UsageException.mustBe(
+          flag, "a duration with its unit, such as %sms".formatted(text.strip()), text);
+    }
     var time = FlagType.DURATION.parse(flag, text);
     if (time.toMillis() < TreeService.Settings.MIN_TIMEOUT_MILLIS
         || time.compareTo(LONGEST_TIMEOUT) > 0) {

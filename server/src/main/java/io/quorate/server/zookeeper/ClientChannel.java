@@ -28,6 +28,7 @@ import io.quorate.server.tls.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,8 +43,14 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
   /// The time that a client gets to read the last replies.
   private static final int CLOSE_SECONDS = 2;
 
-  private static final String NO_USER =
-      "authentication is on, so the client needs a certificate, or the URL needs ?user=NAME";
+  /// Take the place of texts that are meant for etcd's clients.
+  private static final Map<String, String> ADVICE =
+      Map.of(
+          Failure.USER_EMPTY.text(),
+          "authentication is on, so the client needs a certificate, or the URL needs ?user=NAME",
+          Failure.PERMISSION_DENIED.text(),
+          "permission denied: its user must exist, and have a role with readwrite on all keys of"
+              + " the group");
 
   private final Channel channel;
   private final ZooKeeperConfig.Url url;
@@ -257,7 +264,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
       if (!status.isOk()
           && status.getCode() != Status.Code.CANCELLED
           && !text.equals(Failure.STOPPED.text())) {
-        warn(text.equals(Failure.USER_EMPTY.text()) ? NO_USER : text);
+        warn(ADVICE.getOrDefault(text, text));
       }
       end();
       if (channel.isWritable()) {

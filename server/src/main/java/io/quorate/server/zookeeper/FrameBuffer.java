@@ -56,12 +56,12 @@ final class FrameBuffer {
     var bytes = ByteBuffer.wrap(array);
     while (length - whole >= Integer.BYTES) {
       int stated = bytes.getInt(whole);
-      if (!hasHadFrame && (stated < 0 || stated > MAX_FIRST_FRAME_BYTES)) {
+      if (stated < 0 || (!hasHadFrame && stated > MAX_FIRST_FRAME_BYTES)) {
         throw new MalformedException("it does not speak ZooKeeper's protocol");
-      } else if (stated < 0 || stated > maxFrameBytes) {
+      } else if (stated > maxFrameBytes) {
         throw new MalformedException(
             "a request has %s bytes, and --max-request-bytes is %s"
-                .formatted(Integer.toUnsignedLong(stated), maxFrameBytes));
+                .formatted(stated, maxFrameBytes));
       } else if (stated > length - whole - Integer.BYTES) {
         break;
       }

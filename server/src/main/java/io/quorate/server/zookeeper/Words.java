@@ -42,6 +42,32 @@ public final class Words {
     };
   }
 
+  /// A line for each port that refuses all clients. Every user may read them, so they name no
+  /// group.
+  public List<String> warnings() {
+    var lines = new ArrayList<String>();
+    for (var url : config.listen()) {
+      groups
+          .map(ServedGroups::keeper)
+          .flatMap(keeper -> refusal(keeper, url.group()))
+          .ifPresent(why ->
+              lines.add(
+                  "the port %s refuses ZooKeeper's clients: %s"
+                      .formatted(url.endpoint().port(), why)));
+    }
+    return lines;
+  }
+
+  private static Optional<String> refusal(GroupKeeper keeper, String group) {
+    var here = keeper.named(group);
+    if (keeper.numberOf(group).isEmpty()) {
+      return Optional.of("create the group that its URL names");
+    }
+    return here == null || here.mayBeTree()
+        ? Optional.empty()
+        : Optional.of("its group has other keys: delete the group, and create it again");
+  }
+
   /// A node without the replica forwards its connections.
   private static boolean serves(GroupKeeper keeper, String group) {
     var number = keeper.numberOf(group);

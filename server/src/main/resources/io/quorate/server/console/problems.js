@@ -37,10 +37,17 @@ function ofNode(node, isInDev) {
 }
 
 /** @param {Overview} overview @param {import('./overview.js').Group} group @returns {Problem[]} */
-function ofAlarms(overview, { name, alarms = [], revision = '0' }) {
+function ofAlarms(overview, { name, alarms = [], revision = '0', tree }) {
   const disarm = commandAt(['alarm', 'disarm'], name);
   return alarms.map(({ alarm, memberID }) => {
     const node = nameOf(overview, memberID);
+    if (alarm === 'NOSPACE' && tree) {
+      return {
+        level: 'bad',
+        what: `The tree ${name} has reached its storage quota on ${node}, and cannot grow.`,
+        remedy: 'Delete znodes, or raise the quota. The alarm ends by itself below three quarters of the quota.',
+      };
+    }
     if (alarm === 'NOSPACE') {
       return {
         level: 'bad',

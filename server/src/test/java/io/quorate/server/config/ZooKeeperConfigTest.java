@@ -50,6 +50,9 @@ class ZooKeeperConfigTest {
           listen-zookeeper-urls=tcp://0.0.0.0:1/a?user=%            | ?user=NAME
           listen-zookeeper-urls=tcp://0.0.0.0:1/a,tcp://0.0.0.0:1/b | a port of its own
           listen-zookeeper-urls=tls://0.0.0.0:2181/a                | has a tls URL, which needs --cert-file
+          listen-zookeeper-urls=tcp://0.0.0.0:1/a;tcp://0.0.0.0:2/b | by commas
+          listen-zookeeper-urls=tcp://bob:secret@0.0.0.0:1/a        | has no password
+          zookeeper-max-session-timeout=60000                       | such as 60000ms
           zookeeper-max-session-timeout=1s                          | from 4s to 24h
           zookeeper-super-digest=super:secret                       | must be USER:HASH
           """)

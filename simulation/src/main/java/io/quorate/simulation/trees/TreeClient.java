@@ -12,6 +12,7 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
+import io.quorate.store.tree.wire.ConnectRequest;
 import io.quorate.store.tree.wire.EventType;
 import io.quorate.store.tree.wire.Frames;
 import io.quorate.store.tree.wire.Jute;
@@ -19,6 +20,7 @@ import io.quorate.store.tree.wire.OpCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A client of ZooKeeper. It pings, gives up a silent connection, and reconnects with its session
@@ -153,13 +155,8 @@ public final class TreeClient {
 
   private void connect() {
     var out = new WireWriter();
-    int frame = Frames.begin(out);
-    out.u32(0);
-    out.u64(lastZxid);
-    out.u32((int) (TIMEOUT / MILLISECOND));
-    out.u64(session);
-    Jute.write(password, out);
-    Frames.end(out, frame);
+    new ConnectRequest(lastZxid, (int) (TIMEOUT / MILLISECOND), session, password, false)
+        .write(out);
     link = new Link(hosts.get());
     link.socket.send(out.toBytes());
   }
@@ -327,7 +324,12 @@ public final class TreeClient {
   }
 
   private void onEvent(long zxid, WireReader in) throws MalformedException {
-    var type = EventType.values()[in.u32() - 1];
+    int number = in.u32();
+    var type =
+        Stream.of(EventType.values())
+            .filter(each -> each.number() == number)
+            .findAny()
+            .orElseThrow();
     in.u32();
     var path = Jute.string(in).toUtf8();
     notified++;

@@ -22,6 +22,7 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
   private StreamRpc.@Nullable Requests requests;
   private Runnable whenCancelled = () -> {};
   private boolean isOver;
+  private boolean isReady = true;
   private boolean isCancelled;
 
   public ServedCall(
@@ -88,7 +89,12 @@ public final class ServedCall implements Rpc.Reply, StreamRpc.Responses {
 
   @Override
   public boolean isReady() {
-    return true;
+    return isReady;
+  }
+
+  /// The client reads no further responses.
+  public void stopReading() {
+    isReady = false;
   }
 
   @Override

@@ -25,10 +25,10 @@ class OtherClientsIT {
 
   private static TreeCluster cluster;
 
-  /// Curator's tests give their own ZooKeeper the same interval.
+  /// Some of Curator's tests expect a container to be gone within a quarter of a second.
   @BeforeAll
   static void start() throws IOException {
-    cluster = TreeCluster.withGroup(3, "clients", "--zookeeper-sweep-interval=1s");
+    cluster = TreeCluster.withGroup(3, "clients", "--zookeeper-sweep-interval=100ms");
   }
 
   @AfterAll
@@ -81,11 +81,12 @@ class OtherClientsIT {
     // It takes what one read returns as one command.
     var script =
         """
-        (for line in 'create /c' 'create +e +s /c/n' 'wget /c' 'set /c hello' 'get /c' 'ls /c' 'delete /c' quit; do
+        (for line in 'create /c' 'create +es /c/n' 'get /c' 'set /c hello' 'get /c' 'ls /c' 'delete /c' quit; do
           sleep 0.5; echo "$line"
         done) | %s "$ZOOKEEPER"
-        """;
-    assertThat(run("", "sh", "-c", script.formatted(C_CLIENT)))
+        """
+            .formatted(C_CLIENT);
+    assertThat(run("", "sh", "-c", script))
         .contains(
             "CONNECTED_STATE",
             "/c/n0000000000",

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.server.net.FreePorts;
 import io.quorate.store.tree.wire.Identity;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,8 @@ final class RealZooKeeper implements AutoCloseable {
             Files.createDirectories(logs).toFile(), Files.createDirectories(data).toFile());
     server = new ZooKeeperServer(files, 2_000, "");
     listener =
-        ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", FreePorts.next()), 100);
+        ServerCnxnFactory.createFactory(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()), 100);
     listener.startup(server);
   }
 

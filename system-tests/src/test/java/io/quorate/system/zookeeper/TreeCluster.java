@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class TreeCluster implements AutoCloseable {
 
   /// Sends a command of four letters.
   String ask(int node, String word) throws IOException {
-    try (var socket = new Socket("127.0.0.1", port(node))) {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
       socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
       socket.getOutputStream().write(word.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);

@@ -12,10 +12,12 @@ import io.quorate.server.tls.CertificateDirectory;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -29,12 +31,15 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The port refuses bad input and strangers, and its other clients notice nothing.
+@SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class TreeGuardsIT {
   private static final int NO_AUTH = KeeperException.Code.NOAUTH.intValue();
 
@@ -43,7 +48,7 @@ class TreeGuardsIT {
   }
 
   private static void sendAndAwaitClose(int port, byte[] bytes) throws IOException {
-    var socket = new Socket("127.0.0.1", port);
+    var socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.getOutputStream().write(bytes);
     RawSession.awaitClosed(socket);
   }
@@ -53,7 +58,7 @@ class TreeGuardsIT {
     try (var cluster = TreeCluster.withGroup(1, "input", Suite.CLIENT_LOOPS);
         var bystander = TreeCluster.connect(cluster.addresses())) {
       int port = cluster.port(1);
-      var silent = new Socket("127.0.0.1", port);
+      var silent = new Socket(InetAddress.getLoopbackAddress(), port);
       var owned = bystander.create("/kept", new byte[1], Ids.READ_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
       sendAndAwaitClose(port, "GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
@@ -128,6 +133,41 @@ class TreeGuardsIT {
       writer.setData(path, null, -1);
     }
     RawSession.awaitClosed(session.socket());
+  }
+
+  @Test
+  void unreadRepliesStopNeitherTheNodeNorABystander() throws Exception {
+    int port = FreePorts.next();
+    try (var cluster =
+        Cluster.of(
+            1,
+            "zookeeper-unread",
+            "--listen-zookeeper-urls=tcp://127.0.0.1:%s/tree".formatted(port))) {
+      var program = Cluster.quorate("server");
+      program.add(1, "QUORATE_JAVA_OPTS=-Xmx256m -XX:TieredStopAtLevel=1");
+      cluster.useProgram(1, program);
+      cluster.startAll().command("group", "create", "tree").success();
+      var bystander = new RawSession(port);
+      bystander.call(OpCode.create, creation("/large", 1_000_000));
+      var get = new GetDataRequest("/large", false);
+      var hogs = new ArrayList<RawSession>();
+      for (int i = 0; i < 80; i++) {
+        hogs.add(new RawSession(port));
+        var parts = new ArrayList<Record>();
+        for (int part = 0; part < (i % 2 == 0 ? 7 : 30); part++) {
+          parts.addAll(List.of(new MultiHeader(OpCode.getData, false, -1), get));
+        }
+        parts.add(new MultiHeader(-1, true, -1));
+        hogs.getLast().send(OpCode.multiRead, RawSession.encode(parts.toArray(Record[]::new)));
+      }
+      cluster.awaitLog(1, "too many large replies are unread");
+
+      assertThat(bystander.call(OpCode.exists, get).header().getErr()).isZero();
+      for (var hog : hogs) {
+        hog.close();
+      }
+      assertThat(cluster.isUp(1)).isTrue();
+    }
   }
 
   @Test

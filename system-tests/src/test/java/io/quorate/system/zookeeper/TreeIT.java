@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// ZooKeeper's own client and shell, as an operator would try them.
+@SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class TreeIT {
   private static final Duration PATIENCE = Cluster.PATIENCE;
 
@@ -57,6 +58,12 @@ class TreeIT {
       var address = "127.0.0.1:" + (port + 2);
       assertThat(dev.output())
           .contains("zkCli.sh -server %s create /greeting hello".formatted(address));
+      assertThat(
+              Cluster.run(
+                      Cluster.quorate(
+                          "put", "a", "b", "--group=zookeeper", "--endpoints=127.0.0.1:" + port))
+                  .err())
+          .contains("is a tree");
       assertThat(zkCli(address, "create", "/greeting", "hello")).contains("Created /greeting");
       assertThat(zkCli(address, "get", "-s", "/greeting")).contains("hello", "dataLength = 5");
     }
@@ -66,6 +73,8 @@ class TreeIT {
   @Test
   void sessionAndWatchesSurviveMovesKillsAndSwitches() throws Exception {
     try (var cluster = new TreeCluster(3, "faults")) {
+      assertThat(cluster.nodes.command("status").err())
+          .contains("refuses ZooKeeper's clients: create the group");
       cluster.nodes.command("group", "create", TreeCluster.GROUP, "--replicas=1").success();
       IntStream.rangeClosed(1, 3).forEach(cluster::awaitServing);
       int forwarding = cluster.ask(1, "srvr").contains("Mode: observer") ? 1 : 2;
@@ -97,7 +106,7 @@ class TreeIT {
             .command(
                 "lease",
                 "revoke",
-                Long.toHexString(owner.getSessionId()),
+                "0x" + Long.toHexString(owner.getSessionId()),
                 "--group=" + TreeCluster.GROUP)
             .success();
         Awaitility.await()
@@ -155,6 +164,7 @@ class TreeIT {
       Awaitility.await().atMost(PATIENCE).until(() -> !client.getState().isAlive());
       try (var next = TreeCluster.connect(cluster.addresses())) {
         assertThat(next.exists("/app", false)).isEqualTo(before);
+        assertThat(cluster.nodes.log(1)).doesNotContain("can become a tree");
         Awaitility.await("its ephemeral ends, and then the container")
             .atMost(PATIENCE)
             .until(() -> next.exists("/box", false) == null);

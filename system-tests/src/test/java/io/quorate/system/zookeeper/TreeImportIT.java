@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Imports the files of a real ZooKeeper, whose snapshots were taken under load.
 @Tag(Suite.VARIANTS)
+@SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class TreeImportIT {
   private static final int SNAPSHOTS = Suite.isFull() ? 25 : 3;
 
@@ -121,7 +122,7 @@ class TreeImportIT {
   private static List<Path> files(Path folder) throws IOException {
     try (var all = Files.list(folder)) {
       return all.sorted(
-              Comparator.comparing(
+              Comparator.comparingLong(
                   file -> Long.parseLong(file.toString().replaceFirst(".*\\.", ""), 16)))
           .toList();
     }
@@ -191,6 +192,14 @@ class TreeImportIT {
         .hasMessageContaining("--zookeeper-log-dir");
     assertThatThrownBy(() -> read(transactions, transactions))
         .hasMessageContaining("has no snapshot");
+    var old = Files.copy(files(transactions).getFirst(), snapshots.resolve("log.1"));
+    assertThatThrownBy(() -> new ZooKeeperData(snapshots, null, Progress.NONE))
+        .hasMessageContaining("end before the snapshot");
+    Files.delete(old);
+    var link = Files.createSymbolicLink(transactions.resolve("log.ffffff"), Path.of("missing"));
+    assertThatThrownBy(() -> read(snapshots, transactions))
+        .hasMessageContaining("not a regular file");
+    Files.delete(link);
     for (var later : files(snapshots).stream().skip(1).toList()) {
       Files.delete(later);
     }

@@ -13,9 +13,13 @@ public final class GroupLoad {
   private long previous;
 
   public void onCall(long now) {
+    onCalls(now, 1);
+  }
+
+  public void onCalls(long now, int count) {
     advance(now);
-    calls++;
-    current++;
+    calls += count;
+    current += count;
   }
 
   private void advance(long now) {

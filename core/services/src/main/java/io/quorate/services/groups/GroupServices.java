@@ -1,5 +1,6 @@
 package io.quorate.services.groups;
 
+import io.quorate.base.FeatureLevel;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.services.contention.Notices;
@@ -54,9 +55,13 @@ public final class GroupServices {
     return load;
   }
 
-  /// Whether the group is a tree, or becomes one with the first session.
+  /// Whether the group is a tree, or may become one with the first session. A restored tree shows
+  /// only once its feature level has risen.
   public boolean mayBeTree() {
-    return number() != Node.DEFAULT_GROUP && (store().isTree() || store().revision() == 1);
+    return number() != Node.DEFAULT_GROUP
+        && (store().isTree()
+            || store().revision() == 1
+            || !FeatureLevel.TREES.isReachedAt(store().featureLevel()));
   }
 
   public TreeCounts treeCounts() {

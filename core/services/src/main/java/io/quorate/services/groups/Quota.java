@@ -181,11 +181,14 @@ public final class Quota {
 
   private void raiseAlarm() {
     var option = GroupEntry.option(served.groupName());
+    var remedy =
+        served.store().isTree()
+            ? "delete znodes, or raise the quota with quorate group set"
+            : "delete keys, then run quorate compact REVISION%s and quorate alarm disarm%s"
+                .formatted(option, option);
     served.log(
-        ("storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is"
-             + " raised, and writes are refused; delete keys, then run quorate compact REVISION%s"
-             + " and quorate alarm disarm%s")
-            .formatted(served.store().bytesInUse(), limitBytes, option, option));
+        "storage takes up %s bytes, and a write would reach the quota of %s: the alarm NOSPACE is raised, and writes are refused; %s"
+            .formatted(served.store().bytesInUse(), limitBytes, remedy));
     var raise =
         new Request.ChangeAlarm(
             Request.ChangeAlarm.Action.ACTIVATE, served.node().id(), Alarm.NO_SPACE);

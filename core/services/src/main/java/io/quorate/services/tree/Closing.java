@@ -26,7 +26,12 @@ final class Closing {
           "the client's watches take up too much memory: use fewer, or give the node a larger"
               + " heap");
   static final RpcError UNREAD_EVENTS =
-      of(Code.RESOURCE_EXHAUSTED, "the client does not read its events");
+      of(Code.RESOURCE_EXHAUSTED, "the client does not read its events or replies");
+  static final RpcError TOO_MUCH_UNREAD =
+      of(
+          Code.RESOURCE_EXHAUSTED,
+          "too many large replies are unread: find the clients that do not read, or give the node a"
+              + " larger heap");
   static final RpcError NOT_AUTHENTICATED =
       of(
           Code.UNAUTHENTICATED,

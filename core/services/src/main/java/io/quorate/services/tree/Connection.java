@@ -37,6 +37,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   /// What a write counts for the quota, without its bytes.
   private static final int WRITE_COST = 256;
 
+  /// A reply may have this part of the size of a response, because it is copied while it grows.
+  private static final int REPLY_PART = 4;
+
   private final TreeService tree;
   private final ServedGroup served;
   private final Caller caller;
@@ -58,6 +61,9 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   private long newestNumber;
 
+  /// That of the session.
+  private long timeoutNanos;
+
   /// That of the last read or write. Other replies repeat it: a client that has seen a higher one
   /// would miss events when it sets its watches again.
   private long lastZxid;
@@ -78,7 +84,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     this.commands = new Commands(served, caller, this::close);
     this.identities =
         new Identities(metadata.credentials().address(), tree.settings().superDigest());
-    this.outbox = new Outbox(responses, tree.unread(), caller.home());
+    this.outbox = new Outbox(responses, tree.unread(), caller.home(), served.node()::now);
     this.watches = new Watches(tree.watches(), this);
     askForMore();
   }
@@ -147,6 +153,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
     isStepping = true;
     try {
       var packets = inbox.takeStep();
+      tree.services().load().onCalls(served.node().now(), packets.size());
       switch (packets.getFirst().operation()) {
         case Operation.Write _ -> write(packets);
         case Operation.Read _ -> read(packets);
@@ -203,6 +210,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   private void onConnected(Handshake handshake, TreeSession granted, long began) {
     number = granted.connection();
+    timeoutNanos = granted.timeoutMillis() * 1_000_000L;
     if (newestNumber > number) {
       close(Closing.SUPERSEDED);
       return;
@@ -279,13 +287,22 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   private void read(List<Packet> packets) {
     var store = served.store();
+    int room = outbox.roomBytes();
     watches.pause();
     store.query(
-        new TreeRead(session, identities.access(), lastZxid, packets, store.responseBytes()),
+        new TreeRead(
+            session,
+            identities.access(),
+            lastZxid,
+            packets,
+            room,
+            store.responseBytes() / REPLY_PART),
         () -> isClosed,
         result -> {
           if (result == null || isClosed) {
             close(Closing.READ_REFUSED);
+          } else if (!outbox.admits(result.frames(), room)) {
+            close(Closing.TOO_MUCH_UNREAD);
           } else {
             inbox.putBack(packets.subList(result.answered(), packets.size()));
             onRead(result);
@@ -363,7 +380,8 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
   }
 
   private void sendAtOnce(Consumer<WireWriter> frame) {
-    if (!outbox.addAtOnce(frame)) {
+    // A client that only sends pings would keep its unread replies forever.
+    if (!outbox.addAtOnce(frame) || outbox.isStalledFor(timeoutNanos)) {
       close(Closing.UNREAD_EVENTS);
     }
   }

@@ -4,23 +4,31 @@ import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.services.rpc.Unread;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The frames that a connection has not sent yet. They count as unread responses.
+///
+/// A full account would stop all connections, and their sessions would expire. So from half of its
+/// limit on, steps are small, and large replies are refused.
 final class Outbox {
   /// Above this size, the connection begins no further step.
   private static final int ROOM_BYTES = 256 << 10;
+
+  private static final int TIGHT_ROOM_BYTES = 16 << 10;
 
   /// The most events and pings that wait for one client.
   private static final long MAX_EVENT_BYTES = 16 << 20;
 
   /// A client with less is not to blame for a full account.
-  private static final long FEW_EVENT_BYTES = 64 << 10;
+  private static final long FEW_BYTES = 64 << 10;
 
   private final StreamRpc.Responses responses;
   private final Unread unread;
   private final int home;
+  private final LongSupplier clock;
 
   private Bytes first = Bytes.EMPTY;
 
@@ -30,8 +38,10 @@ final class Outbox {
 
   private long countedBytes;
   private long eventBytes;
+  private OptionalLong stalledSince = OptionalLong.empty();
 
-  Outbox(StreamRpc.Responses responses, Unread unread, int home) {
+  Outbox(StreamRpc.Responses responses, Unread unread, int home, LongSupplier clock) {
+    this.clock = clock;
     this.responses = responses;
     this.unread = unread;
     this.home = home;
@@ -42,7 +52,27 @@ final class Outbox {
   }
 
   boolean hasRoom() {
-    return length() < ROOM_BYTES;
+    return length() < roomBytes();
+  }
+
+  int roomBytes() {
+    return fitsAccount(0) ? ROOM_BYTES : TIGHT_ROOM_BYTES;
+  }
+
+  private boolean fitsAccount(int bytes) {
+    return unread.bytes() + bytes <= unread.limit() / 2;
+  }
+
+  /// Whether the replies of a step may wait for the client.
+  ///
+  /// @param roomBytes as at the start of the step
+  boolean admits(Bytes replies, int roomBytes) {
+    return replies.length() <= roomBytes + FEW_BYTES || fitsAccount(replies.length());
+  }
+
+  /// Whether the client has read nothing for this time, although frames wait.
+  boolean isStalledFor(long nanos) {
+    return stalledSince.isPresent() && clock.getAsLong() - stalledSince.getAsLong() > nanos;
   }
 
   /// Takes further frames.
@@ -69,7 +99,7 @@ final class Outbox {
     frame.accept(writer());
     eventBytes += length() - before;
     count();
-    return eventBytes <= FEW_EVENT_BYTES || (eventBytes <= MAX_EVENT_BYTES && !unread.isFull(home));
+    return eventBytes <= FEW_BYTES || (eventBytes <= MAX_EVENT_BYTES && !unread.isFull(home));
   }
 
   /// Sends all frames if the client keeps up, and if the node may send.
@@ -79,6 +109,8 @@ final class Outbox {
       uncount();
       if (responses.isReady()) {
         send();
+      } else if (stalledSince.isEmpty()) {
+        stalledSince = OptionalLong.of(clock.getAsLong());
       }
     }
     count();
@@ -96,6 +128,7 @@ final class Outbox {
     first = Bytes.EMPTY;
     rest = null;
     eventBytes = 0;
+    stalledSince = OptionalLong.empty();
     uncount();
   }
 

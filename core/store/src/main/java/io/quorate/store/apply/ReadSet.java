@@ -72,7 +72,7 @@ public final class ReadSet implements Action.Reads {
     return readSet;
   }
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return keys.isEmpty() && ranges.isEmpty() && leases.isEmpty();
   }
 

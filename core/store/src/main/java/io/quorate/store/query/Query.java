@@ -17,4 +17,9 @@ public interface Query<T> {
   ///
   /// @param revision that of the state
   T answer(Keys state, long revision);
+
+  /// The size of a result, if it may be large. A worker holds only few large ones at a time.
+  default long bytesOf(T result) {
+    return 0;
+  }
 }

@@ -12,6 +12,7 @@ import io.quorate.store.request.Request;
 import io.quorate.store.tree.wire.Operation;
 import io.quorate.store.txn.KvWrites;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class Tree {
   public void lookForMark(long featureLevel) {
     exists =
         FeatureLevel.TREES.isReachedAt(featureLevel)
-            && TreeKeys.MARK_VALUE.equals(view.value(TreeKeys.MARK));
+            && Objects.equals(view.value(TreeKeys.MARK), TreeKeys.MARK_VALUE);
   }
 
   /// Whether the store is a tree. It then stays one.

@@ -14,12 +14,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lastZxid that of the connection's last reply
 /// @param packets each has an [Operation.Read]
+/// @param stepBytes once the replies have this size, the remaining requests wait for the next state
 /// @param maxReplyBytes a larger reply is replaced by an error
 public record TreeRead(
-    long session, Access access, long lastZxid, List<Packet> packets, long maxReplyBytes)
+    long session,
+    Access access,
+    long lastZxid,
+    List<Packet> packets,
+    int stepBytes,
+    long maxReplyBytes)
     implements Query<TreeRead.Result> {
-  /// Once the replies have this size, the remaining requests wait for the next state.
-  static final int STEP_BYTES = 256 << 10;
 
   public record Watch(Bytes path, WatchKind kind) {}
 
@@ -66,5 +70,10 @@ public record TreeRead(
   @Override
   public Result answer(Keys state, long revision) {
     return new ZnodeReads(this, state, revision).answer();
+  }
+
+  @Override
+  public long bytesOf(Result result) {
+    return result.frames.length();
   }
 }

@@ -41,7 +41,7 @@ final class ZnodeReads {
   TreeRead.Result answer() {
     long zxid = read.lastZxid();
     int answered = 0;
-    while (answered < read.packets().size() && out.length() < TreeRead.STEP_BYTES) {
+    while (answered < read.packets().size() && out.length() < read.stepBytes()) {
       var packet = read.packets().get(answered++);
       if (packet.operation() instanceof Operation.SetWatches earlier) {
         restore(earlier);

@@ -273,7 +273,7 @@ class TreeStoreTest {
       } else if (packet.operation() instanceof Operation.Read) {
         var results = new ArrayList<TreeRead.Result>();
         harness.store.query(
-            new TreeRead(SESSION, new Access(List.of()), 0, List.of(packet), 1 << 20),
+            new TreeRead(SESSION, new Access(List.of()), 0, List.of(packet), 1 << 10, 1 << 20),
             () -> false,
             results::add);
         harness.settle();

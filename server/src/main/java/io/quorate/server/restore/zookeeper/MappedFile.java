@@ -25,6 +25,7 @@ final class MappedFile implements AutoCloseable {
   private final Arena arena;
   private final MemorySegment content;
 
+  @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
   MappedFile(Path path) throws IOException {
     try (var file = FileChannel.open(path)) {
       arena = Arena.ofConfined();

@@ -22,6 +22,7 @@ final class Replay {
 
   private final ImportedTree tree;
   private long zxid;
+  private long lastLogged;
   private long session;
   private long time;
 
@@ -36,12 +37,18 @@ final class Replay {
     return zxid;
   }
 
+  /// The highest zxid in the logs, also of skipped transactions.
+  long lastLogged() {
+    return lastLogged;
+  }
+
   /// Skips a transaction that is not after the last one.
   void apply(Bytes transaction) throws MalformedException {
     var in = new WireReader(transaction);
     session = in.u64();
     in.u32(); // the client's number for the request
     long next = in.u64();
+    lastLogged = Math.max(lastLogged, next);
     if (next <= zxid) {
       return;
     }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a snapshot of ZooKeeper: the sessions, the ACLs by number, the znodes, and a checksum.
 final class SnapshotLoader {
+  static final String LETTERS = "ZKSN";
+
   private static final int SESSION_BYTES = Long.BYTES + Integer.BYTES;
 
   /// The number of its ACL, and its stored `Stat`.
@@ -38,7 +40,7 @@ final class SnapshotLoader {
 
   static ImportedTree load(Path path, Progress progress) throws IOException, MalformedException {
     try (var file = new MappedFile(path)) {
-      file.requireHeader("ZKSN");
+      file.requireHeader(LETTERS);
       return new SnapshotLoader(file).read(progress);
     }
   }

@@ -16,12 +16,13 @@ final class TransactionLog {
 
   private TransactionLog() {}
 
-  /// @return whether the file ends with an incomplete record, as after a crash
+  /// @return whether the file is empty or ends with an incomplete record, as after a crash
   /// @throws MalformedException if a record before the last one is damaged
   static boolean read(Path path, Receiver receiver) throws IOException, MalformedException {
     try (var file = new MappedFile(path)) {
       if (file.size() < MappedFile.HEADER_BYTES || file.longAt(0) == 0) {
-        return requireNoRecordFrom(file, 0); // ZooKeeper has stopped before its first flush
+        requireNoRecordFrom(file, 0);
+        return true; // ZooKeeper has stopped before its first flush
       }
       file.requireHeader("ZKLG");
       long position = MappedFile.HEADER_BYTES;

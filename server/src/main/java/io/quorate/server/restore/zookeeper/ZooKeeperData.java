@@ -2,6 +2,7 @@ package io.quorate.server.restore.zookeeper;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.server.config.UsageException;
 import io.quorate.server.disk.FileDisk;
@@ -19,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The data of a stopped ZooKeeper: its newest intact snapshot, and the transactions after it.
 public final class ZooKeeperData {
@@ -28,7 +30,7 @@ public final class ZooKeeperData {
   private static final Pattern SNAPSHOT =
       Pattern.compile("snapshot\\.([0-9a-f]{1,15})(\\.gz|\\.snappy)?");
 
-  private static final Pattern LOG = Pattern.compile("log\\.([0-9a-f]{1,15})");
+  private static final Pattern LOG = Pattern.compile("log\\.([0-9a-f]{1,15})(\\.gz)?");
 
   private final Progress progress;
   private final List<String> warnings = new ArrayList<>();
@@ -42,12 +44,25 @@ public final class ZooKeeperData {
             && !(list(directory, SNAPSHOT).isEmpty() && list(directory, LOG).isEmpty()));
   }
 
+  /// Whether a file begins like a snapshot of ZooKeeper.
+  public static boolean isSnapshot(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (var in = Files.newInputStream(file)) {
+      return Bytes.of(in.readNBytes(Integer.BYTES)).equals(Bytes.utf8(SnapshotLoader.LETTERS));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /// Reads and verifies all data.
   ///
   /// @param data ZooKeeper's `dataDir`
-  /// @param logs its `dataLogDir`
+  /// @param logDirectory its `dataLogDir`; null if none was named
   /// @throws UsageException if files are missing, unreadable or damaged
-  public ZooKeeperData(Path data, Path logs, Progress progress) {
+  public ZooKeeperData(Path data, @Nullable Path logDirectory, Progress progress) {
+    var logs = logDirectory == null ? data : logDirectory;
     this.progress = progress;
     var snapshots = list(data, SNAPSHOT);
     var logFiles = list(logs, LOG);
@@ -65,6 +80,14 @@ public final class ZooKeeperData {
     replay = new Replay(tree, intact.getKey());
     replay(
         logFiles.tailMap(Objects.requireNonNullElse(logFiles.floorKey(intact.getKey()), 0L), true));
+    if (replay.lastLogged() < intact.getKey() && intact.getKey().intValue() != 0) {
+      var text =
+          "The logs in %s end before the snapshot, so newer ones may be missing.".formatted(logs);
+      if (logDirectory == null) {
+        throw new UsageException(text + " Name ZooKeeper's dataLogDir with --zookeeper-log-dir.");
+      }
+      warnings.add(text);
+    }
     try {
       requireReached(snapshots.lastKey());
       tree.finish();
@@ -81,7 +104,7 @@ public final class ZooKeeperData {
     try (var all = Files.newDirectoryStream(Files.isDirectory(inner) ? inner : directory)) {
       for (var file : all) {
         var name = names.matcher(file.getFileName().toString());
-        if (name.matches() && Files.isRegularFile(file)) {
+        if (name.matches()) {
           // An unpacked copy has the shorter name.
           files.merge(
               Long.parseLong(name.group(1), 16),
@@ -99,12 +122,7 @@ public final class ZooKeeperData {
   private Map.Entry<Long, ImportedTree> newestIntact(NavigableMap<Long, Path> snapshots) {
     UsageException firstDamage = null;
     for (var each : snapshots.reversed().entrySet()) {
-      var file = each.getValue();
-      if (file.toString().endsWith(".gz") || file.toString().endsWith(".snappy")) {
-        throw new UsageException(
-            "%s is compressed: unpack it, or restart ZooKeeper without snapshot.compression.method"
-                .formatted(file));
-      }
+      var file = requirePlain(each.getValue());
       try {
         return Map.entry(each.getKey(), SnapshotLoader.load(file, progress));
       } catch (MalformedException e) {
@@ -119,14 +137,26 @@ public final class ZooKeeperData {
     throw requireNonNull(firstDamage);
   }
 
+  private static Path requirePlain(Path file) {
+    if (file.toString().endsWith(".gz") || file.toString().endsWith(".snappy")) {
+      throw new UsageException(
+          "%s is compressed: unpack it, or restart ZooKeeper without snapshot.compression.method"
+              .formatted(file));
+    } else if (!Files.isRegularFile(file)) {
+      throw new UsageException(
+          "%s is not a regular file, or links to none: copy ZooKeeper's files again"
+              .formatted(file));
+    }
+    return file;
+  }
+
   private void replay(NavigableMap<Long, Path> logs) {
     for (var each : logs.entrySet()) {
-      var file = each.getValue();
+      var file = requirePlain(each.getValue());
       try {
         if (TransactionLog.read(file, replay::apply)) {
           warnings.add(
-              "%s ends with an incomplete record, as after a crash. It is left out."
-                  .formatted(file));
+              "%s is empty or ends with an incomplete record, as after a crash.".formatted(file));
         }
         progress.onProgress(
             Progress.Step.CHECKING, logs.headMap(each.getKey(), true).size(), logs.size());

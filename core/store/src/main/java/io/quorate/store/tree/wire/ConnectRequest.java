@@ -20,6 +20,20 @@ public record ConnectRequest(
     return new ConnectRequest(in.u64(), in.u32(), in.u64(), Jute.string(in), in.remaining() > 0);
   }
 
+  /// Writes the request, as a client does.
+  public void write(WireWriter out) {
+    int frame = Frames.begin(out);
+    out.u32(0);
+    out.u64(lastZxid);
+    out.u32(timeoutMillis);
+    out.u64(session);
+    Jute.write(password, out);
+    if (knowsReadOnly) {
+      out.bool(false);
+    }
+    Frames.end(out, frame);
+  }
+
   public void accept(int grantedMillis, long id, Bytes itsPassword, WireWriter out) {
     int frame = Frames.begin(out);
     out.u32(0);
