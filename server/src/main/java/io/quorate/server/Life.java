@@ -6,6 +6,7 @@ import io.quorate.journal.Identity;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
+import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
 import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
@@ -180,8 +181,9 @@ final class Life {
                     parts.network.timeouts().stream())
                 .flatMap(lines -> lines)
                 .toList();
+    started.groups().ifPresent(groups -> groups.warnOf(warnings));
     parts.listeners.open(
-        StatusWarnings.addTo(started.rpcs(), warnings),
+        started.rpcs(),
         new NodeHealth(parts.node, started),
         metrics()::text,
         new GroupMetrics(started.groups())::text,
@@ -307,14 +309,14 @@ final class Life {
     try {
       return parts.loop.ask(this::summaryNow, 5);
     } catch (TimeoutException | RejectedExecutionException e) {
-      return new Server.Summary(config.name(), "busy", "", 0, 0, 0);
+      return new Server.Summary(config.name(), "busy", "", "", 0, 0);
     }
   }
 
   private Server.Summary summaryNow() {
     int clients = parts.listeners.clients();
     if (!started.isInService()) {
-      return new Server.Summary(config.name(), "out of service", "", 0, 0, clients);
+      return new Server.Summary(config.name(), "out of service", "", "", 0, clients);
     }
     var group = parts.node.group();
     var leader = group.leadership().leader();
@@ -323,7 +325,7 @@ final class Life {
         config.name(),
         group.replica().status().role(),
         known == null ? "" : known.name(),
-        group.leadership().term(),
+        Protocols.termOf(group.replica().era().protocol(), group.leadership().term()),
         group.replica().decided(),
         clients);
   }

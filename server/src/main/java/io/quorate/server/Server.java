@@ -90,7 +90,7 @@ public final class Server {
   /// @param leader the leader's name, or empty if there is none
   /// @param clients number of gRPC connections
   public record Summary(
-      String name, String role, String leader, long term, long decided, int clients) {}
+      String name, String role, String leader, String term, long decided, int clients) {}
 
   public Summary summary() throws InterruptedException {
     return life.summary();

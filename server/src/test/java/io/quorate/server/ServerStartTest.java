@@ -173,15 +173,15 @@ class ServerStartTest {
     try {
       server.ready().get(30, TimeUnit.SECONDS);
       var ports = server.clientPorts();
-      long term = server.summary().term();
+      long term = Long.parseLong(server.summary().term());
       server.restart();
       assertThat(server.isSafe()).isFalse();
       assertThat(server.clientPorts()).isEqualTo(ports);
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      while (server.summary().term() <= term && System.nanoTime() < end) {
+      while (Long.parseLong(server.summary().term()) <= term && System.nanoTime() < end) {
         Thread.sleep(10);
       }
-      assertThat(server.summary().term()).isGreaterThan(term);
+      assertThat(Long.parseLong(server.summary().term())).isGreaterThan(term);
     } finally {
       server.stop();
     }

@@ -14,6 +14,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.services.ClientApi;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Credentials;
+import io.quorate.services.tree.TreeService;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.World;
@@ -97,7 +98,11 @@ class DenialTest extends AuthFixture {
 
   @Test
   void eachMethodIsDeclaredAndServed() {
-    var described = methods().map(Named::getName).toList();
+    // The stream of a tree is no gRPC method. TreeTest and TreeGuardsIT test its rights.
+    var described =
+        Stream.concat(
+                methods().map(Named::getName), Stream.of(TreeService.CONNECT.getFullMethodName()))
+            .toList();
     var served = scenario.services(world.host(0));
     assertThat(Stream.concat(served.unary().keySet().stream(), served.streams().keySet().stream()))
         .containsExactlyInAnyOrderElementsOf(described)

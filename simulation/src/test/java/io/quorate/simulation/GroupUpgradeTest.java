@@ -64,7 +64,7 @@ class GroupUpgradeTest extends GroupFixture {
     for (var group : List.of("orders", "new")) {
       var task = client.core().begin(View.DEFAULT.inGroup(group).within(2 * SECOND));
       var thread = new SimulatedThread(client, new Draw(1));
-      Copy.begin(task, Digest.TYPE, thread, Copy.Settings.of("", why -> {}))
+      Copy.begin(task, Digest.TYPE, thread, Copy.Settings.of("", "", why -> {}))
           .ready()
           .handle(done -> {}, failures::add);
     }

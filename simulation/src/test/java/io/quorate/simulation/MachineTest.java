@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static io.quorate.simulation.Scenario.MILLISECOND;
 import static io.quorate.simulation.Scenario.SECOND;
 import static io.quorate.simulation.workloads.ClientProgram.bytes;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -18,6 +19,7 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.View;
 import io.quorate.client.core.machine.Copy;
+import io.quorate.client.core.machine.MachineStatus;
 import io.quorate.client.core.machine.Reply;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.node.GroupTasks;
@@ -30,6 +32,9 @@ import io.quorate.simulation.world.Draw;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.Retention;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +52,7 @@ class MachineTest extends ClientScenario {
 
     Program(int version) {
       IntStream.range(0, ++programs).forEach(_ -> own.random(2)); // so that the ids differ
-      var settings = new Copy.Settings("zab", 1_000, 64, 1_100, why -> {});
+      var settings = new Copy.Settings("zab", "host " + programs, 1_000, 64, 1_100, why -> {});
       copy = Copy.begin(own.core().begin(VIEW), Digest.TYPE.version(version), thread, settings);
     }
 
@@ -128,6 +133,82 @@ class MachineTest extends ClientScenario {
 
   private static String text(CallError why) {
     return String.valueOf(why.status().getDescription());
+  }
+
+  private MachineStatus status() {
+    var all = new Keys(bytes("quorate/machine/"), bytes("quorate/machine0")).range().build();
+    var values = new TreeMap<String, String>();
+    long bundles = 0;
+    for (var each : result(other.call(VIEW, task -> KeyValueCalls.range(task, all))).getKvsList()) {
+      values.put(each.getKey().toStringUtf8(), each.getValue().toStringUtf8());
+      bundles = each.getKey().toStringUtf8().equals(LOG) ? each.getVersion() : bundles;
+    }
+    return MachineStatus.decode(
+            requireNonNull(values.get(MachineStatus.HEAD_KEY)),
+            bundles,
+            values.getOrDefault(MachineStatus.POSITION_KEY, ""),
+            values.subMap(MachineStatus.COPIES_PREFIX, "quorate/machine/copies0"))
+        .orElseThrow();
+  }
+
+  private Map<String, Long> lagsByHost() {
+    var status = status();
+    return status.copies().stream()
+        .collect(
+            Collectors.toMap(
+                MachineStatus.RunningCopy::host, copy -> status.lagOf(copy).orElseThrow()));
+  }
+
+  @Test
+  void positionOfTheLogIsKnownAlsoAfterItsWriterHasClosed() {
+    var writer = start(1);
+    assertThat(status().log()).isEqualTo(new MachineStatus.Position(0, true));
+    writer.apply(3);
+    assertThat(status().log()).isEqualTo(new MachineStatus.Position(0, false));
+    run(3 * SECOND);
+    assertThat(status().log()).isEqualTo(new MachineStatus.Position(3, true));
+
+    writer.apply(2);
+    result(writer.copy.close());
+    assertThat(status().log()).isEqualTo(new MachineStatus.Position(5, true));
+  }
+
+  @Test
+  void lateReportDoesNotLowerThePosition() {
+    var late = start(1);
+    var writer = start(1);
+    late.apply(1);
+    late.own.network().cutOff(4 * SECOND);
+    writer.apply(2);
+    run(8 * SECOND);
+    assertThat(status().log()).isEqualTo(new MachineStatus.Position(3, true));
+  }
+
+  @Test
+  void slowCopyShowsItsLagUntilItHasCaughtUp() {
+    var writer = start(1);
+    var slow = start(1);
+    writer.apply(1);
+    run(SECOND);
+    slow.thread.block(8 * SECOND);
+    writer.apply(3);
+    run(6 * SECOND);
+    assertThat(lagsByHost()).isEqualTo(Map.of("host 1", 0L, "host 2", 3L));
+    run(6 * SECOND);
+    assertThat(lagsByHost()).isEqualTo(Map.of("host 1", 0L, "host 2", 0L));
+  }
+
+  @Test
+  void reportsDoNotGrowWithTheCopies() {
+    var writer = start(1);
+    IntStream.range(0, 4).forEach(_ -> start(1));
+    run(3 * SECOND);
+    long before = store().revision();
+    for (int i = 0; i < 3; i++) {
+      writer.apply(1);
+      run(10 * SECOND);
+    }
+    assertThat(store().revision() - before).as("three bundles and their reports").isEqualTo(6);
   }
 
   @Test

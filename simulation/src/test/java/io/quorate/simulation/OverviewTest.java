@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static io.quorate.simulation.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.quorate.GroupActivity;
 import io.quorate.api.quorate.LeaderEvent;
 import io.quorate.api.quorate.MoveGroupLeaderRequest;
 import io.quorate.api.quorate.MoveGroupLeaderResponse;
@@ -108,6 +109,21 @@ class OverviewTest extends GroupFixture {
         .filteredOn(event -> event.getGroup().equals(GROUP) && !event.getLeader().isEmpty())
         .isNotEmpty()
         .allMatch(event -> event.getProtocol().equals(protocol) && event.getTerm().matches(term));
+  }
+
+  @Test
+  void callsOfAllNodesAreAdded() {
+    create(0, GROUP, "raft");
+    create(0, "idle", "raft");
+    world.run(20 * SECOND);
+    for (int i = 0; i < 60; i++) {
+      put(1 + i % 2, GROUP, "value");
+    }
+    assertThat(overview().getGroupsList())
+        .extracting(GroupActivity::getGroup)
+        .startsWith(GROUP)
+        .doesNotContain("idle");
+    assertThat(overview().getGroups(0).getCallsPerSecond()).isEqualTo(6);
   }
 
   /// The paused node answers before it has applied the entries that waited for it.

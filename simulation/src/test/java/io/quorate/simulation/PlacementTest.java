@@ -7,6 +7,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.quorate.GroupChange;
+import io.quorate.api.quorate.NodeState;
+import io.quorate.api.quorate.OverviewRequest;
+import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.node.Node;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.simulation.world.AdminCall;
@@ -111,6 +114,52 @@ class PlacementTest {
     assertThat(plan(scenario).isMember(node)).isTrue();
     dead.host.switchOn();
     scenario.verify();
+  }
+
+  @Test
+  void anyNodeTellsWhenADeadNodeIsReplacedAndWhatHasMoved() {
+    var scenario = placed(5, 3);
+    var dead = voterOfA(scenario);
+    long node = dead.host.nodeId();
+    var asked =
+        scenario.cluster.sites(Site.Use.MEMBER).stream()
+            .filter(site -> !site.equals(dead) && !site.equals(placer(scenario)))
+            .findFirst()
+            .orElseThrow();
+    var name = Scenario.nodeOf(asked.host).members().label(node);
+    dead.host.switchOff();
+    scenario.world.run(DEAD_AFTER / 2);
+
+    var changes = scenario.calls.await(scenario.calls.changes(asked));
+    assertThat(changes.getGroupsLackingReplicaList()).contains("default", "a");
+    assertThat(changes.getGroupsWithoutQuorumList()).isEmpty();
+    assertThat(changes.getNodesList())
+        .filteredOn(NodeState::hasDeadInMillis)
+        .singleElement()
+        .satisfies(state -> {
+          assertThat(state.getId()).isEqualTo(node);
+          assertThat(state.getDownMillis()).isBetween(2_000L, 4_000L);
+          assertThat(state.getDeadInMillis()).isBetween(2_000L, 4_000L);
+        });
+
+    scenario.world.run(DEAD_AFTER);
+    assertThat(scenario.calls.await(scenario.calls.changes(asked)).getGroupsLackingReplicaList())
+        .doesNotContain("a");
+    var overview =
+        scenario.calls.call(
+            asked,
+            "default",
+            "quorate.v1.Groups/Overview",
+            OverviewRequest.newBuilder(),
+            OverviewResponse.parser());
+    assertThat(scenario.calls.await(overview).getMovesList())
+        .filteredOn(move -> move.getGroup().equals("a"))
+        .first()
+        .satisfies(move -> {
+          assertThat(move.getFromNodesList()).containsExactly(name);
+          assertThat(move.getToNodesList()).hasSize(1);
+          assertThat(move.getCause()).isEqualTo(name + " is dead");
+        });
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyRange;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -18,6 +19,7 @@ import io.quorate.store.directory.GroupEntry;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -31,7 +33,9 @@ public final class MachineCommand extends CommandGroup {
   @Command(
       name = "status",
       description = {
-        "Shows the type, version, latest snapshot and running copies of machines.",
+        "Shows the type, version, position and latest snapshot of machines, and each running copy"
+            + " with its host and lag.",
+        "A position counts commands. A copy shows a lag once it is two seconds behind.",
         "Keep the code of an old version until the latest snapshot has a newer one."
       },
       exitCodeList = {"0:shown", "1:failed, or GROUP has no machine", "2:wrong usage"})
@@ -95,7 +99,10 @@ public final class MachineCommand extends CommandGroup {
           .get(Query.of(KeyRange.prefix(MachineStatus.COPIES_PREFIX)))
           .keyValues()
           .forEach(copy -> copies.put(copy.key().toString(), copy.value().toString()));
-      var machine = MachineStatus.decode(head.get().value().toString(), copies);
+      var report = client.get(MachineStatus.POSITION_KEY).map(found -> found.value().toString());
+      long bundles = client.get(MachineStatus.LOG_KEY).map(KeyValue::version).orElse(0L);
+      var machine =
+          MachineStatus.decode(head.get().value().toString(), bundles, report.orElse(""), copies);
       if (machine.isEmpty()) {
         throw new IOException(
             "%s in the group %s has an unknown format: use a newer version of this command"
@@ -111,6 +118,7 @@ public final class MachineCommand extends CommandGroup {
               "GROUP",
               "TYPE",
               "VERSION",
+              "POSITION",
               "SNAPSHOT VERSION",
               "SNAPSHOT POSITION",
               "SNAPSHOT SIZE",
@@ -124,6 +132,7 @@ public final class MachineCommand extends CommandGroup {
             machine.version().isPresent()
                 ? String.valueOf(machine.version().getAsInt())
                 : snapshot.version() + " or higher",
+            machine.log().commands() + (machine.log().isExact() ? "" : " or more"),
             snapshot.version(),
             snapshot.position(),
             Table.bytes(snapshot.bytes()),
@@ -135,7 +144,31 @@ public final class MachineCommand extends CommandGroup {
         output.line("no group has a machine");
       } else {
         output.table(table);
+        printCopies(machines);
       }
+    }
+
+    private void printCopies(Map<String, MachineStatus> machines) {
+      var table = new Table("GROUP", "COPY", "HOST AND PROCESS", "VERSION", "POSITION", "LAG");
+      machines.forEach((name, machine) -> {
+        for (var copy : machine.copies()) {
+          table.row(
+              name,
+              Text.cell(ByteSequence.of(copy.id())),
+              copy.host().isEmpty() ? "unknown" : Text.cell(ByteSequence.of(copy.host())),
+              copy.version(),
+              orUnknown(copy.position()),
+              orUnknown(machine.lagOf(copy)));
+        }
+      });
+      if (machines.values().stream().anyMatch(machine -> !machine.copies().isEmpty())) {
+        output.line("");
+        output.table(table);
+      }
+    }
+
+    private static String orUnknown(OptionalLong number) {
+      return number.isPresent() ? Long.toString(number.getAsLong()) : "unknown";
     }
 
     /// Such as `1 of version 1, 2 of version 2`.
@@ -153,16 +186,22 @@ public final class MachineCommand extends CommandGroup {
       var snapshot = machine.snapshot();
       var object = Json.object("group", group, "type", machine.type());
       machine.version().ifPresent(version -> object.addProperty("version", version));
+      object.addProperty("position", machine.log().commands());
+      object.addProperty("positionIsExact", machine.log().isExact());
       object.add(
           "snapshot",
           Json.object(
               "version", snapshot.version(),
               "position", snapshot.position(),
               "bytes", snapshot.bytes()));
-      object.add(
-          "copies",
-          Json.array(
-              machine.copies(), copy -> Json.object("id", copy.id(), "version", copy.version())));
+      object.add("copies", Json.array(machine.copies(), copy -> json(machine, copy)));
+      return object;
+    }
+
+    private static JsonObject json(MachineStatus machine, MachineStatus.RunningCopy copy) {
+      var object = Json.object("id", copy.id(), "version", copy.version(), "host", copy.host());
+      copy.position().ifPresent(position -> object.addProperty("position", position));
+      machine.lagOf(copy).ifPresent(lag -> object.addProperty("lag", lag));
       return object;
     }
   }

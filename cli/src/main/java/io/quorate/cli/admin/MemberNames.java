@@ -3,10 +3,21 @@ package io.quorate.cli.admin;
 import io.quorate.cli.output.Text;
 import io.quorate.client.Member;
 import io.quorate.server.config.UsageException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Members as users name them: by name, or by hexadecimal ID.
 final class MemberNames {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,19}");
+
+  /// Orders names so that n2 comes before n10.
+  static final Comparator<String> ORDER =
+      Comparator.comparing((String name) ->
+          NUMBER
+              .matcher(name)
+              .replaceAll(digits -> "0".repeat(19 - digits.group().length()) + digits.group()));
+
   private MemberNames() {}
 
   /// @throws UsageException unless exactly one member is meant

@@ -64,6 +64,12 @@ final class PlacementMap {
     return lines;
   }
 
+  /// Whether no node is down or drained, and no replica moves.
+  boolean isAtRest() {
+    return placement.changes().isSettled()
+        && placement.changes().nodes().stream().allMatch(node -> state(node).isEmpty());
+  }
+
   /// If not all groups fit, those that move come first.
   private List<Placement.Group> shown() {
     return groups.size() <= MAX_ROWS
@@ -77,7 +83,9 @@ final class PlacementMap {
   private String[] row(String head, Function<Changes.Node, String> cell) {
     var cells =
         placement.changes().nodes().stream()
-            .sorted(Comparator.comparing(this::zone).thenComparing(PlacementMap::name))
+            .sorted(
+                Comparator.comparing(this::zone)
+                    .thenComparing(PlacementMap::name, MemberNames.ORDER))
             .map(cell);
     return Stream.concat(Stream.of(head), cells).toArray(String[]::new);
   }

@@ -15,9 +15,13 @@ import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.TreeStatus;
+import io.quorate.node.Protocols;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -29,7 +33,10 @@ import picocli.CommandLine.Option;
     description = {
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
-      "If the cluster uses placement or zones, it also shows which groups are on which nodes.",
+      "For root, it also shows which groups lack a replica or a quorum, which are busy, how full"
+          + " each node is, and the moves of the last hour.",
+      "If the cluster uses placement or zones, a map shows which groups are on which nodes. It"
+          + " appears while a node is down or drained, or a change is under way.",
       "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
       "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
@@ -56,21 +63,34 @@ public final class StatusCommand extends ClusterCommand {
   @Option(names = "--watch", description = "Refresh every second until interrupted.")
   boolean watch;
 
+  @Option(names = "--map", description = "Show the map also if all is well. --group does that too.")
+  boolean showsMap;
+
   /// What one node said.
   private record Answer(
       String endpoint,
       List<Row> rows,
       List<GroupStatus> groups,
       List<String> problems,
-      List<String> warnings) {}
+      List<String> warnings) {
+    /// Empty if the node did not say it.
+    String name() {
+      return rows.isEmpty() ? "" : rows.getFirst().node.name();
+    }
+  }
 
   /// What all nodes said at one time.
+  ///
+  /// @param nodeWarnings the endpoints that give each warning
+  /// @param summary only root gets it
   private record View(
       List<Row> rows,
       GroupHealth groups,
       List<String> problems,
+      Map<String, List<String>> nodeWarnings,
       List<String> warnings,
       Placement placement,
+      Optional<SummaryReport> summary,
       List<TreeStatus> trees) {}
 
   @Override
@@ -84,7 +104,7 @@ public final class StatusCommand extends ClusterCommand {
         output.json(json(view));
       } else {
         if (!view.rows.isEmpty()) {
-          output.table(table(view.rows));
+          output.table(table(view));
         }
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::note);
@@ -104,7 +124,7 @@ public final class StatusCommand extends ClusterCommand {
       } else if (Terminal.isInteractive()) {
         screen.show(colored(view));
       } else {
-        output.table(table(view.rows));
+        output.table(table(view));
         planLines(view).forEach(output::line);
         warningLines(view).forEach(output::line);
         view.problems.forEach(output::line);
@@ -120,7 +140,7 @@ public final class StatusCommand extends ClusterCommand {
   private List<String> colored(View view) {
     boolean hasColor = System.getenv("NO_COLOR") == null;
     var lines = new ArrayList<String>();
-    var table = table(view.rows).lines();
+    var table = table(view).lines();
     for (int i = 0; i < table.size(); i++) {
       boolean leads = i > 0 && view.rows.get(i - 1).leads();
       lines.add(leads && hasColor ? GREEN + table.get(i) + PLAIN : table.get(i));
@@ -137,6 +157,7 @@ public final class StatusCommand extends ClusterCommand {
     for (int i = 0; i < client.addresses().size(); i++) {
       answers.add(ask(client.only(i), missing));
     }
+    answers.sort(Comparator.comparing(Answer::name, MemberNames.ORDER));
     var rows = answers.stream().flatMap(answer -> answer.rows.stream()).toList();
     var placement = askFurthest(client, rows, node -> node.membership().placement(), UNKNOWN);
     var trees =
@@ -144,10 +165,19 @@ public final class StatusCommand extends ClusterCommand {
             .filter(tree -> cluster.covers(tree.name()))
             .toList();
     var view =
-        new View(rows, new GroupHealth(), new ArrayList<>(), new ArrayList<>(), placement, trees);
+        new View(
+            rows,
+            new GroupHealth(),
+            new ArrayList<>(),
+            new LinkedHashMap<>(),
+            new ArrayList<>(),
+            placement,
+            summary(client, rows, placement),
+            trees);
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
-      view.warnings.addAll(answer.warnings);
+      answer.warnings.forEach(warning ->
+          view.nodeWarnings.computeIfAbsent(warning, _ -> new ArrayList<>()).add(answer.endpoint));
       view.problems.addAll(view.groups.add(answer.endpoint, firstHand(answer, asked, placement)));
       view.problems.addAll(answer.problems);
     }
@@ -158,6 +188,20 @@ public final class StatusCommand extends ClusterCommand {
     view.warnings.addAll(map(view).warnings());
     view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;
+  }
+
+  private Optional<SummaryReport> summary(
+      QuorateClient client, List<Row> rows, Placement placement) {
+    return placement.equals(UNKNOWN)
+        ? Optional.empty()
+        : askFurthest(
+            client,
+            rows,
+            node ->
+                Optional.of(
+                    new SummaryReport(
+                        node.membership().summary(), placement.changes(), cluster::covers)),
+            Optional.empty());
   }
 
   /// Leaves out what a node says about groups that it lacks, if a node that has them has answered.
@@ -210,27 +254,37 @@ public final class StatusCommand extends ClusterCommand {
     return new PlacementMap(view.placement, cluster::covers);
   }
 
-  /// The map of groups and nodes, if there is one, the trees, and the changes under way.
+  /// The summary, the trees, the changes under way, and the map of groups and nodes.
   private List<String> planLines(View view) {
-    var lines = new ArrayList<>(map(view).lines(view.groups::leaderOf));
+    var lines = new ArrayList<String>();
+    view.summary.ifPresent(summary -> lines.addAll(summary.lines()));
     view.trees.forEach(tree ->
         lines.add(
             "tree %s: %s, %s"
                 .formatted(
                     tree.name(),
-                    counted(tree.sessions(), "session"),
-                    counted(tree.znodes(), "znode"))));
+                    Text.counted(tree.sessions(), "session"),
+                    Text.counted(tree.znodes(), "znode"))));
     ChangeReport.lines(view.placement, cluster::covers)
         .forEach(line -> lines.add("under way: " + line));
+    var map = map(view);
+    if (showsMap || !cluster.coversAll() || !map.isAtRest()) {
+      lines.addAll(map.lines(view.groups::leaderOf));
+    }
     return lines;
   }
 
-  private static String counted(long count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
-  }
-
+  /// A warning of several nodes is shown once.
   private static List<String> warningLines(View view) {
-    return view.warnings.stream().map(line -> "warning: " + line).toList();
+    var lines = new ArrayList<String>();
+    view.nodeWarnings.forEach((warning, endpoints) -> {
+      boolean isOfAll = endpoints.size() > 1 && endpoints.size() == view.rows.size();
+      lines.add(
+          "warning: %s: %s"
+              .formatted(isOfAll ? "all these nodes" : GroupHealth.names(endpoints), warning));
+    });
+    view.warnings.forEach(warning -> lines.add("warning: " + warning));
+    return lines;
   }
 
   private Answer ask(QuorateClient client, MissingReplicas missing) {
@@ -241,7 +295,7 @@ public final class StatusCommand extends ClusterCommand {
     try {
       var node = client.status();
       node.replicas().forEach(replica -> answer.rows.add(new Row(endpoint, node, replica)));
-      client.warnings().forEach(warning -> answer.warnings.add(endpoint + ": " + warning));
+      answer.warnings.addAll(client.warnings());
       client.problems().forEach(problem -> answer.problems.add(endpoint + ": " + problem));
       answer.groups.addAll(groups(client, node));
       node.refusals().stream()
@@ -291,8 +345,8 @@ public final class StatusCommand extends ClusterCommand {
         .orElseGet(() -> Text.id(id));
   }
 
-  private static Table table(List<Row> rows) {
-    long furthest = rows.stream().mapToLong(row -> row.replica.decided()).max().orElse(0);
+  private static Table table(View view) {
+    long furthest = view.rows.stream().mapToLong(row -> row.replica.decided()).max().orElse(0);
     var table =
         new Table(
             "ENDPOINT",
@@ -305,21 +359,26 @@ public final class StatusCommand extends ClusterCommand {
             "REVISION",
             "SIZE",
             "LAG",
-            "VERSION");
-    for (var row : rows) {
+            "VERSION",
+            "ALL DATA",
+            "DISK USED");
+    for (var row : view.rows) {
+      long id = row.node.nodeId();
       var replica = row.replica;
       table.row(
           row.endpoint,
           row.node.name(),
-          Text.id(row.node.nodeId()),
+          Text.id(id),
           replica.protocol(),
           replica.phase().isEmpty() ? replica.role() : replica.role() + ", " + replica.phase(),
-          replica.term(),
+          Protocols.termOf(replica.protocol().split(" ", 2)[0], replica.term()),
           replica.applied(),
           replica.revision(),
           Table.bytes(replica.sizeOnDisk()),
           furthest - replica.applied(),
-          row.node.version());
+          row.node.version(),
+          view.summary.flatMap(summary -> summary.data(id)).orElse("-"),
+          view.summary.flatMap(summary -> summary.diskUsed(id)).orElse("-"));
     }
     return table;
   }
@@ -346,7 +405,12 @@ public final class StatusCommand extends ClusterCommand {
                       "group", tree.name(), "sessions", tree.sessions(), "znodes", tree.znodes())));
     }
     object.add("problems", Json.array(view.problems, JsonPrimitive::new));
-    object.add("warnings", Json.array(view.warnings, JsonPrimitive::new));
+    var warnings = new ArrayList<String>();
+    view.nodeWarnings.forEach((warning, endpoints) ->
+        endpoints.forEach(endpoint -> warnings.add(endpoint + ": " + warning)));
+    warnings.addAll(view.warnings);
+    object.add("warnings", Json.array(warnings, JsonPrimitive::new));
+    view.summary.ifPresent(summary -> object.add("summary", summary.json()));
     return object;
   }
 

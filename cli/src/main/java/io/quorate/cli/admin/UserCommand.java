@@ -5,8 +5,10 @@ import io.quorate.cli.options.CommandGroup;
 import io.quorate.cli.output.Json;
 import io.quorate.client.Auth;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.server.config.UsageException;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -71,7 +73,7 @@ public final class UserCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "get", description = "Shows the roles of a user.")
+  @Command(name = "get", description = "Shows the roles of a user, or the group that it owns.")
   static final class Get extends AuthCall {
     @Parameters(index = "0", paramLabel = "NAME")
     String name = "";
@@ -84,12 +86,31 @@ public final class UserCommand extends CommandGroup {
       return cluster.connect();
     }
 
+    /// An owner has no roles.
+    private Optional<String> home() {
+      try (var client = cluster.connectToDefaultGroup()) {
+        return client.groups().listUsage().stream()
+            .filter(group -> group.owner().equals(name))
+            .map(group -> group.status().name())
+            .findFirst();
+      } catch (QuorateException e) {
+        if (!GroupAlarm.hasNoGroups(e)) {
+          throw e;
+        }
+        return Optional.empty();
+      }
+    }
+
     @Override
     void run(Auth auth) {
       var roles = auth.rolesOf(name);
       var object = Json.object("user", name);
       object.add("roles", Json.array(roles, JsonPrimitive::new));
-      if (isDetailed) {
+      var home = roles.isEmpty() ? home() : Optional.<String>empty();
+      home.ifPresent(group -> object.addProperty("home", group));
+      if (home.isPresent() && !(isDetailed && output.isJson())) {
+        print("%s is the owner of %s".formatted(name, home.get()), object);
+      } else if (isDetailed) {
         var permissions = new PermissionList(cluster.groupName());
         for (var role : roles) {
           permissions.add(

@@ -74,7 +74,7 @@ final class DevCluster implements NodeControl {
     var slot = all().get(node);
     return slot.state == State.RUNNING
         ? slot.server.summary()
-        : new Server.Summary(slot.config.name(), describe(slot.state), "", 0, 0, 0);
+        : new Server.Summary(slot.config.name(), describe(slot.state), "", "", 0, 0);
   }
 
   private static String describe(State state) {

@@ -5,6 +5,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.cli.options.BaseCommand;
 import io.quorate.cli.options.ProtocolNames;
 import io.quorate.cli.output.Terminal;
+import io.quorate.cli.output.Text;
 import io.quorate.cli.process.FirstFailure;
 import io.quorate.cli.process.ShutdownHook;
 import io.quorate.client.QuorateClient;
@@ -326,7 +327,7 @@ public final class DevCommand extends BaseCommand {
   private void greet(PrintWriter out) {
     var endpoints = endpoints();
     var options = clientPort == 2379 ? "" : " --endpoints " + endpoints;
-    out.printf("%s node%s ready, data in %s%n", nodes, nodes == 1 ? "" : "s", dataDir);
+    out.printf("%s ready, data in %s%n", Text.counted(nodes, "node"), dataDir);
     out.printf(
         "  %s put greeting hello%s%n", System.getProperty("quorate.command", "quorate"), options);
     out.printf("  ETCDCTL_API=3 etcdctl --endpoints=%s put greeting hello%n", endpoints);

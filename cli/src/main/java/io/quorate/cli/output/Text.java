@@ -4,6 +4,7 @@ import io.quorate.client.ByteSequence;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -66,6 +67,21 @@ public final class Text {
         }
       }
     }
+  }
+
+  /// Such as `1 node` or `3 nodes`.
+  public static String counted(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  /// Rounds down to one unit, as the console does.
+  public static String duration(Duration time) {
+    if (time.toMinutes() < 2) {
+      return time.toSeconds() + " s";
+    } else if (time.toHours() < 2) {
+      return time.toMinutes() + " min";
+    }
+    return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
   }
 
   /// Formats the ID of a node or lease as etcd's tools do.

@@ -18,7 +18,7 @@ class LiveTableTest {
     LiveTable.Source node =
         () -> {
           asked.incrementAndGet();
-          return new Server.Summary("n1", "leader", "n1", 7, 8, 9);
+          return new Server.Summary("n1", "leader", "n1", "7", 8, 9);
         };
     var table = new LiveTable(List.of(node), new PrintWriter(out));
     table.show();

@@ -1,6 +1,7 @@
 package io.quorate.consensus;
 
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A change of leadership, a hand-over or a refused vote, with its reason, for the operator's log.
@@ -8,17 +9,23 @@ public sealed interface ElectionEvent {
   /// Describes the event in one line.
   ///
   /// @param names returns the name of a member
-  String describe(Function<ReplicaId, String> names);
+  /// @param terms as [Protocol#describeTerm]
+  String describe(Function<ReplicaId, String> names, LongFunction<String> terms);
+
+  /// The same with terms as plain numbers.
+  default String describe(Function<ReplicaId, String> names) {
+    return describe(names, term -> "term " + term);
+  }
 
   /// A leader was found or lost, or the term has changed.
   record LeaderChanged(Leadership now, Cause cause) implements ElectionEvent {
     @Override
-    public String describe(Function<ReplicaId, String> names) {
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
       var leader = now.leader();
-      return "%s in term %s: %s"
+      return "%s in %s: %s"
           .formatted(
               leader == null ? "no leader" : names.apply(leader) + " is the leader",
-              now.term(),
+              terms.apply(now.term()),
               cause.describe(names));
     }
   }
@@ -28,9 +35,9 @@ public sealed interface ElectionEvent {
   /// @param term the term that the candidate wants to lead
   record VoteRefused(ReplicaId candidate, long term, Cause cause) implements ElectionEvent {
     @Override
-    public String describe(Function<ReplicaId, String> names) {
-      return "refused to vote for %s in term %s: %s"
-          .formatted(names.apply(candidate), term, cause.describe(names));
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
+      return "refused to vote for %s in %s: %s"
+          .formatted(names.apply(candidate), terms.apply(term), cause.describe(names));
     }
   }
 
@@ -40,7 +47,7 @@ public sealed interface ElectionEvent {
   /// @param ledHere the number of groups that this node leads
   record HandedOver(ReplicaId to, long ledThere, long ledHere) implements ElectionEvent {
     @Override
-    public String describe(Function<ReplicaId, String> names) {
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
       return "handing leadership over to %s, which leads fewer groups (%s) than this node (%s)"
           .formatted(names.apply(to), ledThere, ledHere);
     }
@@ -51,7 +58,7 @@ public sealed interface ElectionEvent {
   /// @param loadThere the requests per second that the other node handles as a leader
   record Relieved(ReplicaId to, long loadThere, long loadHere) implements ElectionEvent {
     @Override
-    public String describe(Function<ReplicaId, String> names) {
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
       return "handing leadership over to %s, whose groups are less busy (load %s) than those of this node (%s)"
           .formatted(names.apply(to), loadThere, loadHere);
     }

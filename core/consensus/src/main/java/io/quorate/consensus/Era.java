@@ -210,6 +210,11 @@ public record Era(
     return ((number - 1) << Integer.SIZE) + term;
   }
 
+  /// The inverse of [#visibleTerm], for any era.
+  public static long termWithin(long visibleTerm) {
+    return Integer.toUnsignedLong((int) visibleTerm);
+  }
+
   /// Describes the protocol, the options that differ from the default, and the snapshot that the
   /// group was restored from.
   public String agreement() {

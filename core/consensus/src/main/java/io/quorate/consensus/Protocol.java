@@ -10,7 +10,12 @@ public interface Protocol {
 
   /// A term as the protocol calls it, such as `term 7`.
   default String describeTerm(long term) {
-    return "term " + term;
+    return "term " + writeTerm(term);
+  }
+
+  /// The same without the noun.
+  default String writeTerm(long term) {
+    return Long.toString(term);
   }
 
   /// Rejects an era whose options the protocol does not support.

@@ -7,6 +7,7 @@ import io.quorate.consensus.ElectionEvent.HandedOver;
 import io.quorate.consensus.ElectionEvent.LeaderChanged;
 import io.quorate.consensus.ElectionEvent.Reason;
 import io.quorate.consensus.ElectionEvent.VoteRefused;
+import io.quorate.consensus.paxos.MultiPaxos;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,6 +44,10 @@ class ElectionEventTest {
         .isEqualTo("no leader in term 6: no message from leader n1 for 1.2 s");
     assertThat(new VoteRefused(N1, 7, Reason.LOG_BEHIND.cause()).describe(ElectionEventTest::name))
         .isEqualTo("refused to vote for n1 in term 7: its log is not up to date");
+    assertThat(
+            new VoteRefused(N1, 1026, Reason.LEASE.cause())
+                .describe(ElectionEventTest::name, MultiPaxos.PROTOCOL::describeTerm))
+        .startsWith("refused to vote for n1 in ballot 1.2: ");
     assertThat(new HandedOver(N1, 3, 12).describe(ElectionEventTest::name))
         .isEqualTo(
             "handing leadership over to n1, which leads fewer groups (3) than this node (12)");

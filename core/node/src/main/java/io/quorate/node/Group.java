@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -123,7 +122,7 @@ public final class Group<R> {
   private final LessorRequests lessorRequests;
   private final Questions<StateHash> hashes;
   private final Questions<NodeReport> reports;
-  private final Questions<SortedMap<Long, Long>> positions;
+  private final Questions<NodeProgress> positions;
   private final Questions<Bytes> activity;
   private final Replica<R> replica;
   private final FitnessJudge judge;
@@ -324,7 +323,7 @@ public final class Group<R> {
   }
 
   /// Questions for the applied indexes of a node by group, in the group `default`.
-  public Questions<SortedMap<Long, Long>> positions() {
+  public Questions<NodeProgress> positions() {
     return positions;
   }
 
@@ -560,8 +559,8 @@ public final class Group<R> {
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
       case GroupMessage.AskPositions(long number) -> positions.onQuestion(from, number);
-      case GroupMessage.Positions(long number, var applied) ->
-          positions.onAnswer(from, number, applied);
+      case GroupMessage.Positions(long number, var progress) ->
+          positions.onAnswer(from, number, progress);
       case GroupMessage.AskActivity(long number) -> activity.onQuestion(from, number);
       case GroupMessage.Activity(long number, var report) ->
           activity.onAnswer(from, number, report);

@@ -11,7 +11,6 @@ import io.quorate.consensus.Refusal;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.KnownGroups;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
@@ -74,8 +73,7 @@ sealed interface GroupMessage {
   /// @param number echoed by the answer
   record AskPositions(long number) implements GroupMessage {}
 
-  /// @param applied the applied index of each replica, by the number of its group
-  record Positions(long number, SortedMap<Long, Long> applied) implements GroupMessage {}
+  record Positions(long number, NodeProgress progress) implements GroupMessage {}
 
   /// Asks a node about its resources and recent requests. Sent in the group `default`.
   ///
@@ -196,13 +194,14 @@ sealed interface GroupMessage {
             }
             case Awaiting(long upTo) -> out.varint(upTo);
             case AskPositions(long number) -> out.varint(number);
-            case Positions(long number, var applied) -> {
+            case Positions(long number, NodeProgress(var applied, var recent)) -> {
               out.varint(number);
               out.varint(applied.size());
               applied.forEach((group, index) -> {
                 out.varint(group);
                 out.varint(index);
               });
+              out.bytes(recent);
             }
           }
         }
@@ -231,7 +230,7 @@ sealed interface GroupMessage {
                 new LessorAnswer(in.count(), in.bool() ? LeaseState.OUTDATED : LeaseState.DENIED);
             case 17 -> new AskTransfer(in.u64());
             case 18 -> new AskPositions(in.count());
-            case 19 -> new Positions(in.count(), positions(in));
+            case 19 -> new Positions(in.count(), progress(in));
             case 20 -> new AskActivity(in.count());
             case 21 -> new Activity(in.count(), in.bytes());
             case 23 -> new Leading(in.count(), in.remaining() == 0 ? -1 : in.varint());
@@ -242,12 +241,12 @@ sealed interface GroupMessage {
           };
         }
 
-        private static SortedMap<Long, Long> positions(WireReader in) throws MalformedException {
+        private static NodeProgress progress(WireReader in) throws MalformedException {
           var applied = new TreeMap<Long, Long>();
           for (long left = in.count(); left > 0; left--) {
             applied.put(in.count(), in.count());
           }
-          return applied;
+          return new NodeProgress(applied, in.remaining() == 0 ? Bytes.EMPTY : in.bytes());
         }
 
         private static int number(Refusal why) {

@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.consensus.Era;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.consensus.raft.Raft;
@@ -16,6 +17,14 @@ public final class Protocols {
   /// The names of all protocols, as in `--protocol`.
   public static List<String> names() {
     return ALL.stream().map(Protocol::name).toList();
+  }
+
+  /// A term as the log writes it, such as `7`, or `3.2` for a ballot.
+  ///
+  /// @param visibleTerm see [Era#visibleTerm]
+  public static String termOf(String protocol, long visibleTerm) {
+    long term = Era.termWithin(visibleTerm);
+    return names().contains(protocol) ? named(protocol).writeTerm(term) : Long.toString(term);
   }
 
   /// @throws IllegalArgumentException if there is no such protocol

@@ -47,7 +47,10 @@ class GroupMessageTest {
                   new GroupMessage.Existing(new KnownGroups(5, new TreeSet<>(List.of(1, 4)))),
                   new GroupMessage.DiskState(true, 2_500_000_000L),
                   new GroupMessage.Activity(8, Bytes.utf8("a report")),
-                  new GroupMessage.Positions(7, new TreeMap<>(Map.of(1L, 300L, 9L, 0L))),
+                  new GroupMessage.Positions(
+                      7,
+                      new NodeProgress(
+                          new TreeMap<>(Map.of(1L, 300L, 9L, 0L)), Bytes.utf8("recent"))),
                   new GroupMessage.Report(
                       6,
                       new NodeReport(

@@ -8,6 +8,7 @@ import io.quorate.node.Callback;
 import io.quorate.node.Group;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
+import io.quorate.node.Protocols;
 import io.quorate.services.auth.AuthPorts;
 import io.quorate.services.auth.Floors;
 import io.quorate.services.auth.Gate;
@@ -28,6 +29,7 @@ import io.quorate.services.directory.GroupService;
 import io.quorate.services.directory.LeaderHistory;
 import io.quorate.services.directory.LeaderMoveService;
 import io.quorate.services.directory.OverviewService;
+import io.quorate.services.directory.RecentWork;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.etcd.ReadLatencies;
 import io.quorate.services.forwarding.ForwardedServer;
@@ -65,6 +67,7 @@ import io.quorate.store.directory.Retention;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Starts the services and background tasks of each group of a node.
 public final class ServedGroups {
@@ -112,6 +115,8 @@ public final class ServedGroups {
   private final Parties parties;
   private final Floors floors;
   private final RpcMethods rpcs;
+
+  private Supplier<List<String>> warnings = List::of;
 
   /// Serves the groups that a started node knows, and all that are created later.
   ///
@@ -166,7 +171,8 @@ public final class ServedGroups {
     served.offer(RestoreService.METHODS, new RestoreService(served, keeper));
     var recoveries = new RecoveryService(served, keeper, parties, forwarder, this::rpcs);
     served.offer(RecoveryService.METHODS, recoveries);
-    served.offer(OverviewService.METHODS, new OverviewService(served, history));
+    var work = new RecentWork(node, keeper::all, members.placer().history());
+    served.offer(OverviewService.METHODS, new OverviewService(served, history, work));
     served.offer(LeaderMoveService.METHODS, new LeaderMoveService(served, keeper));
     served.offer(
         TransactionService.METHODS,
@@ -222,7 +228,10 @@ public final class ServedGroups {
   private Parts serve(String name, Group<Outcome> group) {
     var store = stores.take(group.number());
     group.onElectionEvent(event -> {
-      reports.info().accept(GroupEntry.logLine(name, event.describe(this::nameOf)));
+      var protocol = Protocols.named(group.replica().era().protocol());
+      reports
+          .info()
+          .accept(GroupEntry.logLine(name, event.describe(this::nameOf, protocol::describeTerm)));
       history.add(node.now(), group, name, event, this::nameOf);
     });
     var hub = new WatchHub(store);
@@ -240,6 +249,7 @@ public final class ServedGroups {
             locks,
             lessor,
             reports.reads(),
+            () -> warnings.get(),
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
     TreeService.addTo(services, unread, watchMemory, settings.trees());
@@ -272,7 +282,7 @@ public final class ServedGroups {
         .addTo(tasks);
     followLimits(services);
     if (group.number() != Node.DEFAULT_GROUP) {
-      new MachineCompactor(group, store).addTo(tasks);
+      new MachineCompactor(group, store, services::markMachine).addTo(tasks);
     }
     if (settings.corruptionCheckNanos() > 0) {
       new CorruptionCheck(node, services.name(), group, store)
@@ -299,6 +309,12 @@ public final class ServedGroups {
 
   private String nameOf(ReplicaId replica) {
     return node.members().label(replica.node());
+  }
+
+  /// Adds the warnings of the process to the node's status. The node does not know files and
+  /// certificates. Called before the first client connects.
+  public void warnOf(Supplier<List<String>> ofProcess) {
+    warnings = ofProcess;
   }
 
   /// The methods for the clients of all groups.

@@ -9,7 +9,9 @@ import io.quorate.api.MemberRemoveRequest;
 import io.quorate.api.MemberUpdateRequest;
 import io.quorate.api.quorate.ChangesRequest;
 import io.quorate.api.quorate.DrainMemberRequest;
+import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MembersGrpc;
+import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Promise;
@@ -19,7 +21,7 @@ import java.util.List;
 /// that would lose the quorum is refused, and the message says why and what to do.
 ///
 /// Nodes before version 0.3.0 refuse all changes with `UNIMPLEMENTED`. An etcd server lacks only
-/// [#replace], [#drain], [#undrain], [#changes] and [#placement].
+/// [#replace], [#drain], [#undrain], [#changes], [#placement] and [#summary].
 public final class Membership {
   private final Calls calls;
 
@@ -126,6 +128,14 @@ public final class Membership {
   public Placement placement() {
     var request = ChangesRequest.getDefaultInstance();
     return Placement.of(calls.read(MembersGrpc.getChangesMethod(), request));
+  }
+
+  /// Returns which groups lack a replica or a quorum, which are busy, how full each node is, and
+  /// what has moved. It needs no quorum.
+  public ClusterSummary summary() {
+    return ClusterSummary.of(
+        calls.read(MembersGrpc.getChangesMethod(), ChangesRequest.getDefaultInstance()),
+        calls.read(GroupsGrpc.getOverviewMethod(), OverviewRequest.getDefaultInstance()));
   }
 
   /// Returns the groups that need a move which cannot begin. The description of each gives the

@@ -3,7 +3,7 @@ package io.quorate.client;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// What `quorate locks` shows for a lock of this program: host and process.
+/// What the commands show for a lock or a copy of this program: host and process.
 final class Owner {
   /// Looked up once, because finding the name of the host can take seconds.
   static final String THIS = find();

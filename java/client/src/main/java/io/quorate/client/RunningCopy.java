@@ -39,7 +39,8 @@ final class RunningCopy<M extends Machine<C, A>, C, A extends @Nullable Object>
     shell = calls.shell();
     group = calls.view().group();
     thread = new MachineThread(group, shell::post);
-    var settings = Copy.Settings.of(protocol, why -> warn("continues after a failure", why));
+    var settings =
+        Copy.Settings.of(protocol, Owner.THIS, why -> warn("continues after a failure", why));
     core =
         calls.run(task -> {
           var copy = Copy.begin(task, type, thread, settings);

@@ -33,6 +33,7 @@ final class ConsoleFiles {
           "feed.js",
           "format.js",
           "grid.js",
+          "groups.js",
           "history.js",
           "icon.svg",
           "json.js",
@@ -53,6 +54,7 @@ final class ConsoleFiles {
           "rates.js",
           "route.js",
           "scan.js",
+          "summary.js",
           "user-actions.js",
           "users.js",
           "widgets.js");

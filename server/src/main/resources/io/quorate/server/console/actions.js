@@ -1,10 +1,10 @@
 // The actions that change the cluster.
 
 import { call, txn } from './api.js';
-import { escaped, shortened, toText } from './bytes.js';
+import { escaped, shortened, toText, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
-import { commandAt, hex } from './format.js';
-import { nameOf } from './overview.js';
+import { commandAt, hex, size } from './format.js';
+import { answeringVoters, nameOf, quotaOf } from './overview.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -24,14 +24,9 @@ const NO_OPTIONS = {
 
 const PATIENT = { millis: 60_000 };
 
-/**
- * The nodes that could lead a group instead of its leader.
- *
- * @param {Overview} overview @param {Group} group @param {import('./placement.js').Placed} [placed]
- */
-export function successors(overview, group, placed) {
-  return overview.nodes.filter((node) =>
-    node.is_connected && (placed?.voters.includes(node.id) ?? !node.isLearner) && node.id !== group.leader_node_id);
+/** The nodes that could lead a group instead of its leader. @param {Overview} overview @param {Group} group */
+export function successors(overview, group) {
+  return answeringVoters(overview, group).filter((node) => node.id !== group.leader_node_id);
 }
 
 /** @param {Overview} overview @param {Group} group @param {import('./overview.js').Node[]} candidates */
@@ -51,6 +46,40 @@ export function moveLeader(overview, group, candidates) {
   });
 }
 
+/**
+ * The optional fields for the settings of a group.
+ *
+ * @param {{ replicas: string, owner: string, quota: string }} otherwise what each empty field means
+ * @returns {Record<string, import('./dialog.js').Field>}
+ */
+function settingFields(otherwise) {
+  return {
+    replicas: {
+      label: 'Replicas (optional)',
+      attributes: { required: false, placeholder: otherwise.replicas, pattern: '[1-9]|default', title: 'A number from 1 to 9, or default' },
+    },
+    owner: { label: 'Owner (optional)', attributes: { required: false, placeholder: otherwise.owner } },
+    quota: {
+      label: 'Quota in MiB (optional)',
+      attributes: { required: false, placeholder: otherwise.quota, inputMode: 'numeric', pattern: '[1-9][0-9]{0,8}', title: 'A whole number above 0' },
+    },
+  };
+}
+
+/** @param {import('./dialog.js').Values} values */
+function settingFlags({ replicas, owner, quota }) {
+  return [replicas && `--replicas=${replicas}`, owner && `--owner=${owner}`, quota && `--quota=${quota}MiB`].filter(Boolean);
+}
+
+/** Undefined if all fields are empty. @param {import('./dialog.js').Values} values */
+function settingsOf({ replicas, owner, quota }) {
+  return replicas || owner || quota ? {
+    replicas: replicas ? Number(replicas.replace('default', '0')) : undefined,
+    owner: owner || undefined,
+    quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined,
+  } : undefined;
+}
+
 export function createGroup() {
   confirm({
     title: 'Create a group',
@@ -59,27 +88,39 @@ export function createGroup() {
     fields: {
       name: { label: 'Name' },
       protocol: { label: 'Protocol', options: CHOICES },
-      replicas: {
-        label: 'Replicas (optional)',
-        attributes: { required: false, placeholder: 'on the voters of default', inputMode: 'numeric', pattern: '[1-9]', title: 'A number from 1 to 9' },
-      },
-      owner: { label: 'Owner (optional)', attributes: { required: false, placeholder: 'a user without roles' } },
-      quota: {
-        label: 'Quota in MiB (optional)',
-        attributes: { required: false, placeholder: 'that of the nodes', inputMode: 'numeric', pattern: '[1-9][0-9]{0,8}', title: 'A whole number above 0' },
-      },
+      ...settingFields({ replicas: 'on the voters of default', owner: 'a user without roles', quota: 'that of the nodes' }),
     },
-    command: ({ name, protocol, replicas, owner, quota }) => commandAt(['group', 'create', name || 'NAME', '--protocol', protocol,
-      ...(replicas ? [`--replicas=${replicas}`] : []), ...(owner ? [`--owner=${owner}`] : []), ...(quota ? [`--quota=${quota}MiB`] : [])]),
-    run: async ({ name, protocol, replicas, owner, quota }) => {
-      const settings = replicas || owner || quota ? {
-        replicas: Number(replicas) || undefined,
-        owner: owner || undefined,
-        quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined,
-      } : undefined;
+    command: (values) => commandAt(['group', 'create', values.name || 'NAME', '--protocol', values.protocol, ...settingFlags(values)]),
+    run: async (values) => {
+      const { name, protocol } = values;
+      const settings = settingsOf(values);
       const { has_settings } = await call('/quorate/v1/Groups/Create', { name, protocol, settings }, PATIENT);
       if (settings && !has_settings) return `The group ${name} is created, but without its settings. They need version 0.4.0.`;
       return `The group ${name} is created.`;
+    },
+  });
+}
+
+/** @param {Group} group */
+export function configureGroup(group) {
+  const { name, settings: present } = group;
+  const fields = settingFields({
+    replicas: `now ${present?.replicas ?? 'default'}`,
+    owner: `now ${present?.owner ? visibleName(present.owner) : 'none'}`,
+    quota: `now ${quotaOf(group) === Infinity ? 'none' : size(quotaOf(group))}`,
+  });
+  if (name === 'default') delete fields.owner;
+  confirm({
+    title: `Change the settings of ${name}`,
+    effect: 'An empty field leaves its setting as it is. The group serves clients while its replicas move.',
+    verb: 'Change settings',
+    fields,
+    command: (values) => commandAt(['group', 'set', name, ...settingFlags(values)]),
+    run: async (values) => {
+      const settings = settingsOf(values);
+      if (!settings) throw new Error('all fields are empty: fill in the setting that should change');
+      await call('/quorate/v1/Groups/Configure', { name, settings }, PATIENT);
+      return `The settings of ${name} are changed.`;
     },
   });
 }
@@ -97,6 +138,22 @@ export function switchProtocol(group) {
     run: async ({ protocol }) => {
       await call('/quorate/v1/Groups/Switch', { name: group.name, protocol, ...request }, PATIENT);
       return `The group ${group.name} uses ${PROTOCOLS[protocol]} now.`;
+    },
+  });
+}
+
+/** @param {import('./overview.js').Node} node @param {boolean} undo */
+export function drainMember({ id, name }, undo) {
+  confirm({
+    title: undo ? `End the drain of ${name}` : `Drain the node ${name}`,
+    effect: undo
+      ? `${name} gets its share of the replicas again.`
+      : `The leaders and replicas of ${name} move to other nodes. It stays a member, and forwards the calls of its clients.`,
+    verb: undo ? 'End drain' : 'Drain node',
+    command: () => commandAt(['member', 'drain', name, ...(undo ? ['--undo'] : [])]),
+    run: async () => {
+      await call('/quorate/v1/Members/Drain', { member: hex(id), undo }, PATIENT);
+      return undo ? `${name} may have replicas again.` : `The drain has begun. The map shows when ${name} has no vote left.`;
     },
   });
 }

@@ -7,7 +7,7 @@ import { downloadFolder, timestamp } from './download.js';
 import { commandHere, counted, size } from './format.js';
 
 /** The browser holds the whole backup before it saves the file. */
-const MOST_BYTES = 250_000_000;
+const MOST_BYTES = 250 * 2 ** 20;
 
 /** A snapshot ends with its SHA-256. */
 const CHECKSUM_BYTES = 32;

@@ -5,10 +5,10 @@ import uPlot from './lib/uplot.js';
 import { WINDOW_SECONDS } from './activity.js';
 import { clock } from './format.js';
 
-/** @typedef {{ label: string, times: number[], values: (number | null)[], now: number | null | undefined }} Line */
+/** @typedef {{ label: string, times: number[], values: (number | null)[], now: number | null | undefined, isTotal?: boolean }} Line */
 
 const HEIGHT = 130;
-const COLOURS = 5;
+const COLOURS = 9;
 
 /** Makes a gap in one line also cover the times that only other lines have. */
 const WIDEN_GAPS = 2;
@@ -21,6 +21,13 @@ const SCHEME = matchMedia('(prefers-color-scheme: dark)');
 /** @param {string} name */
 function colour(name) {
   return () => getComputedStyle(document.documentElement).getPropertyValue(name);
+}
+
+/** A colour that returns gets another dash. @param {Line} line @param {number} index */
+function styleOf({ isTotal }, index) {
+  return isTotal
+    ? { paint: '--text', dash: 0 }
+    : { paint: `--series-${index % COLOURS}`, dash: (index + Math.floor(index / COLOURS)) % DASHES.length };
 }
 
 /** @param {number | null | undefined} value */
@@ -72,11 +79,11 @@ export class Chart extends Component {
         { ...axis, size: 28, space: 70, values: (_, ticks) => ticks.map((tick) => clock(tick * 1000)) },
         { ...axis, size: 48, space: 22, values: (_, ticks) => ticks.map(rounded) },
       ],
-      series: [{}, ...this.props.lines.map((_, line) => ({
-        stroke: colour(`--series-${line % COLOURS}`),
+      series: [{}, ...this.props.lines.map(styleOf).map(({ paint, dash }) => ({
+        stroke: colour(paint),
         width: 2,
-        dash: DASHES[line % DASHES.length],
-        points: { show: false, size: 4, fill: colour(`--series-${line % COLOURS}`), filter: isolatedPoints },
+        dash: DASHES[dash],
+        points: { show: false, size: 4, fill: colour(paint), filter: isolatedPoints },
       }))],
     }, this.data(), box);
     this.resizing.observe(box);
@@ -103,9 +110,11 @@ export class Chart extends Component {
     return h('figure', null,
       h('figcaption', null,
         h('h3', null, this.props.title),
-        this.props.lines.map(({ label, now }, line) =>
-          h('span', { class: `legend colour-${line % COLOURS} dash-${line % DASHES.length}` },
-            `${label} `, h('strong', null, rounded(now))))),
+        this.props.lines.map((line, index) => {
+          const { paint, dash } = styleOf(line, index);
+          return h('span', { class: `legend dash-${dash}`, style: { '--series': `var(${paint})` } },
+            `${line.label} `, h('strong', null, rounded(line.now)));
+        })),
       h('div', { ref: this.box, class: 'plot', 'aria-hidden': true }));
   }
 }

@@ -1,22 +1,20 @@
 // The view of the nodes and groups.
 
 import { h } from './lib/preact.js';
-import { PROTOCOLS, createGroup, moveLeader, successors, switchProtocol } from './actions.js';
 import { loadActivity } from './activity.js';
-import { call } from './api.js';
-import { saveBackup } from './backup.js';
-import { visibleName } from './bytes.js';
+import { Code, call, hasCode } from './api.js';
 import { loadDevNodes } from './dev.js';
-import { eventTable } from './events.js';
+import { eventTable, pastMoveTable } from './events.js';
 import { counted, number, size } from './format.js';
+import { GroupTable } from './groups.js';
 import { Live, shown } from './live.js';
 import { nodeTable } from './nodes.js';
-import { nameOf, quotaOf } from './overview.js';
-import { hasReplica, loadChanges } from './placement.js';
-import { problemsOf } from './problems.js';
+import { homeOf } from './overview.js';
+import { loadChanges } from './placement.js';
+import { problemsOf, problemsOfUser } from './problems.js';
 import { Rates } from './rates.js';
-import { href } from './route.js';
-import { PagedTable, badge, button, code, commandBlock, empty, section, valueOf } from './widgets.js';
+import { summary } from './summary.js';
+import { PagedTable, badge, code, commandBlock, empty, section } from './widgets.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -25,11 +23,11 @@ import { PagedTable, badge, button, code, commandBlock, empty, section, valueOf 
 
 const MOST_PROBLEMS = 10;
 
-/** @param {import('./problems.js').Problem[]} problems @param {boolean} isConfirmed */
-function problemList(problems, isConfirmed) {
+/** @param {import('./problems.js').Problem[]} problems @param {boolean} isConfirmed @param {string} allIsWell */
+function problemList(problems, isConfirmed, allIsWell) {
   if (problems.length === 0) {
     return isConfirmed
-      ? h('p', null, badge('good', 'No problems'), ' All nodes answer, and each group has a leader.')
+      ? h('p', null, badge('good', 'No problems'), ` ${allIsWell}`)
       : empty('The state of the cluster is not known.');
   }
   return [
@@ -40,66 +38,6 @@ function problemList(problems, isConfirmed) {
         commands && commands.map(commandBlock))),
     problems.length > MOST_PROBLEMS && h('p', null, code('quorate status'), ` lists all ${problems.length} problems.`),
   ];
-}
-
-/** @param {import('./overview.js').Group} group */
-function sizeAndQuota(group) {
-  const [bytes, quota] = [Number(group.size_in_use ?? 0), quotaOf(group)];
-  return quota === Infinity ? `${size(bytes)}, no quota` : h('span', { class: 'time' },
-    h('progress', { value: bytes, max: quota, 'aria-hidden': true }), ` ${size(bytes)} of ${size(quota)}`);
-}
-
-/**
- * Without a replica here, the number is that of another node, and the index of applied entries is missing.
- *
- * @param {Overview} overview @param {import('./overview.js').Group} group @param {import('./placement.js').Placed} [placed]
- */
-function callsHere({ self }, { applied, calls_per_second }, placed) {
-  if (placed && !hasReplica(placed, self)) return h('span', { class: 'hint' }, 'no replica');
-  return !applied && calls_per_second ? '–' : number(calls_per_second);
-}
-
-/** @param {Overview} overview @param {string} filter @param {Changes | undefined} changes only the role root gets them */
-function groupTable(overview, filter, changes) {
-  /** @type {Map<string, string[]>} */
-  const lags = new Map();
-  for (const node of overview.nodes) {
-    for (const { group, entries } of node.lags ?? []) {
-      lags.set(group, [...(lags.get(group) ?? []), `${node.name}: ${number(entries)}`]);
-    }
-  }
-  const silent = overview.nodes.filter((node) => !node.has_reported);
-  const groups = overview.groups.filter((group) => group.name.includes(filter));
-  if (groups.length === 0) return empty('No group has such a name.');
-  return h(PagedTable, {
-    key: filter,
-    size: 15,
-    headings: ['Group', 'Protocol', 'Leader', 'Lag in entries', 'Revision', 'Size and quota', 'Calls/s here', ''],
-    rows: groups.map((group) => {
-      const placed = changes?.placed.get(group.name);
-      const unknown = silent.filter((node) => !placed || hasReplica(placed, node.id)).map((node) => `${node.name}: unknown`);
-      const others = successors(overview, group, placed);
-      return {
-        key: group.name,
-        cells: [
-          [h('a', { href: href({ view: 'keys', group: group.name }) }, group.name), group.alarms && [' ', badge('bad', 'alarm')],
-            group.tree && h('div', { class: 'hint time' }, `tree: ${counted(group.tree.sessions, 'session')}, ${counted(group.tree.znodes, 'znode')}`),
-            group.settings?.owner && h('div', { class: 'hint' }, `owner: ${visibleName(group.settings.owner)}`)],
-          [PROTOCOLS[group.protocol] ?? group.protocol, group.options && h('span', { class: 'hint' }, ` ${group.options}`)],
-          group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),
-          [...(lags.get(group.name) ?? []), ...unknown].join(', ') || 'none',
-          // A group without a replica here has no revision unless a voter has answered.
-          ...(group.revision ? [group.revision, sizeAndQuota(group)] : ['unknown', 'unknown']),
-          callsHere(overview, group, placed),
-          changes && [
-            group.leader_node_id && others.length > 0
-              && button('Move leader…', () => moveLeader(overview, group, others), `of ${group.name}`),
-            button('Switch protocol…', () => switchProtocol(group), `of ${group.name}`),
-          ],
-        ],
-      };
-    }),
-  });
 }
 
 /** @param {import('./placement.js').NodeState} node @param {number} all @returns {string | undefined} */
@@ -126,8 +64,6 @@ function changeTable({ nodes, groups, groupCount }) {
 
 /** @extends {Live<{ overview: import('./live.js').Poll<Overview>, isConfirmed: boolean }>} */
 export class ClusterView extends Live {
-  filter = '';
-
   changes = this.poll(2000, loadChanges);
 
   /** @type {import('./live.js').Poll<import('./problems.js').Status>} */
@@ -138,30 +74,40 @@ export class ClusterView extends Live {
 
   devNodes = this.poll(1000, loadDevNodes);
 
-  render() {
-    const { overview, isConfirmed } = this.props;
-    const reports = this.activity.data?.reports ?? new Map();
-    const devNodes = this.devNodes.data ?? [];
-    // Only the role root gets the changes. This also holds for a client certificate, and without authentication.
+  /** Only the role root gets the changes. This also holds for a client certificate, and without authentication. */
+  get isRoot() {
+    const { data, error } = this.changes;
+    return data !== undefined || (error !== undefined && !hasCode(error, Code.PERMISSION_DENIED));
+  }
+
+  /** @param {Overview} overview @param {Map<string, import('./activity.js').Report>} reports */
+  health(overview, reports) {
+    const { isConfirmed } = this.props;
     const changes = this.changes.data;
-    const onInput = (/** @type {Event} */ event) => {
-      this.filter = valueOf(event);
-      this.forceUpdate();
-    };
+    if (this.isRoot) {
+      const problems = problemsOf(overview, this.status.data ?? {}, reports, changes, Boolean(this.devNodes.data?.length));
+      return [changes && summary(overview, changes), problemList(problems, isConfirmed, 'All nodes answer, and each group has a leader.')];
+    }
+    if (!this.changes.error) return empty('Loading…');
+    const home = homeOf(overview);
+    return problemList(problemsOfUser(overview), isConfirmed,
+      home ? `All voters of ${home} answer, and it has a leader.` : 'Each of your groups has a leader and all its voters.');
+  }
+
+  render() {
+    const { overview } = this.props;
+    const reports = this.activity.data?.reports ?? new Map();
+    const changes = this.changes.data;
+    const isOwner = !this.isRoot && overview.data && homeOf(overview.data);
+    const events = section('events', 'Recent changes of leader', shown(overview, eventTable));
     return [
-      section('problems', 'Health',
-        shown(overview, (data) => problemList(problemsOf(data, this.status.data ?? {}, reports, changes, devNodes.length > 0), isConfirmed))),
-      section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, changes, devNodes))),
-      section('rates', 'Requests', shown(this.activity, (activity) => h(Rates, { nodes: overview.data?.nodes ?? [], activity }))),
-      section('groups', 'Groups', shown(overview, (data) => [
-        (data.groups.length > 5 || this.filter)
-          && h('label', null, 'Filter by name', h('input', { type: 'search', value: this.filter, onInput })),
-        groupTable(data, this.filter, changes),
-        changes && h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
-      ])),
-      h('div', { class: 'columns' },
-        section('changes', 'Changes under way', shown(this.changes, changeTable, 'Only the role root may see them.')),
-        section('events', 'Recent changes of leader', shown(overview, eventTable))),
+      section('problems', 'Health', shown(overview, (data) => this.health(data, reports))),
+      section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, changes, this.devNodes.data ?? []))),
+      // The charts count the requests of all owners.
+      !isOwner && section('rates', 'Requests', shown(this.activity, (activity) => h(Rates, { nodes: overview.data?.nodes ?? [], activity }))),
+      section('groups', 'Groups', shown(overview, (data) => h(GroupTable, { overview: data, isRoot: changes !== undefined }))),
+      Boolean(changes?.placed.size) && section('past-moves', 'Recent moves of replicas', shown(overview, pastMoveTable)),
+      this.isRoot ? h('div', { class: 'columns' }, section('changes', 'Changes under way', shown(this.changes, changeTable)), events) : events,
     ];
   }
 }

@@ -1,4 +1,4 @@
-// The table of the recent changes of leader.
+// The tables of the recent changes of leader, and of the recent moves of replicas.
 
 import { h } from './lib/preact.js';
 import { PROTOCOLS } from './actions.js';
@@ -32,7 +32,14 @@ function describe({ group, protocol, era, leader, term, cause, reason, descripti
       'No election was needed. Each protocol has its own numbers.',
     ];
   }
-  return [`${state}: appointed without an election`, 'This is normal for a new group, and after a change of members or protocol.'];
+  return [`${state}: ${cause}`, 'A new group needs no election, and neither does a change of members or protocol.'];
+}
+
+/** @param {number} now @param {string | undefined} ageMillis */
+function timeOf(now, ageMillis) {
+  const age = Number(ageMillis ?? 0);
+  const day = age > 43_200_000 ? `${new Date(now - age).toLocaleDateString('en-CA')} ` : '';
+  return day + clock(now - age);
 }
 
 /** @param {import('./overview.js').Overview} overview */
@@ -41,17 +48,24 @@ export function eventTable({ events, at }) {
   return h(PagedTable, {
     size: 8,
     headings: ['Time', 'Group', 'What happened'],
-    rows: events.map((event, index) => {
-      const age = Number(event.age_millis ?? 0);
-      const day = age > 43_200_000 ? `${new Date(at - age).toLocaleDateString('en-CA')} ` : '';
-      return {
-        key: String(index),
-        cells: [
-          day + clock(at - age),
-          twoLines(event.group, PROTOCOLS[event.protocol]),
-          twoLines(...describe(event, events.slice(index + 1))),
-        ],
-      };
-    }),
+    rows: events.map((event, index) => ({
+      key: String(index),
+      cells: [
+        timeOf(at, event.age_millis),
+        twoLines(event.group, PROTOCOLS[event.protocol]),
+        twoLines(...describe(event, events.slice(index + 1))),
+      ],
+    })),
+  });
+}
+
+/** @param {import('./overview.js').Overview} overview */
+export function pastMoveTable({ moves, at }) {
+  if (moves.length === 0) return empty('No node that is up has planned a move since its start.');
+  return h(PagedTable, {
+    size: 8,
+    headings: ['Time', 'Group', 'From', 'To', 'Why'],
+    rows: moves.map(({ age_millis, group, from_nodes = ['–'], to_nodes = ['–'], cause }, index) =>
+      ({ key: String(index), cells: [timeOf(at, age_millis), group, from_nodes.join(', '), to_nodes.join(', '), cause] })),
   });
 }

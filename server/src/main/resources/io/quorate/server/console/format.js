@@ -26,11 +26,11 @@ export function hex(id) {
   return BigInt.asUintN(64, BigInt(id ?? 0)).toString(16);
 }
 
-/** @param {string | number | undefined} bytes */
+/** A size, as the command line writes it. @param {string | number | undefined} bytes */
 export function size(bytes) {
   const value = Number(bytes ?? 0);
-  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, value)) / 3));
-  return power ? `${Number((value / 1000 ** power).toFixed(1))} ${' kMGT'[power]}B` : `${value} B`;
+  const power = Math.min(3, Math.floor(Math.log2(Math.max(1, value)) / 10));
+  return power ? `${(value / 1024 ** power).toFixed(1)} ${' KMG'[power]}iB` : `${value} B`;
 }
 
 /** @param {number} seconds */

@@ -2,7 +2,8 @@
 
 import { h } from './lib/preact.js';
 import { number } from './format.js';
-import { hasReplica, zoneName, zonesOf } from './placement.js';
+import { hasReplica } from './overview.js';
+import { zoneName, zonesOf } from './placement.js';
 import { href } from './route.js';
 
 /**

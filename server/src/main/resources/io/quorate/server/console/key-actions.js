@@ -10,7 +10,7 @@ import { charactersOf, scan } from './scan.js';
 /** @typedef {import('./api.js').KeyValue} KeyValue */
 
 /** The browser holds the whole export before it saves the file. */
-const MOST_EXPORTED = { keys: 100_000, bytes: 50_000_000 };
+const MOST_EXPORTED = { keys: 100_000, bytes: 50 * 2 ** 20 };
 
 /** @param {string} prefix */
 function keysBelow(prefix) {

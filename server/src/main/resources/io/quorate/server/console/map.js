@@ -4,7 +4,8 @@ import { h } from './lib/preact.js';
 import { commandAt, counted, hex, some } from './format.js';
 import { grid, legend } from './grid.js';
 import { Live, shown } from './live.js';
-import { hasReplica, isMoving, loadChanges, zoneName, zonesOf } from './placement.js';
+import { hasReplica } from './overview.js';
+import { isMoving, loadChanges, zoneName, zonesOf } from './placement.js';
 import { PagedTable, badge, button, commandBlock, empty, numberedPager, pageStart, section, valueOf } from './widgets.js';
 
 /**
@@ -50,7 +51,7 @@ function zoneList(changes, choose) {
         h('p', null, some(dependents), ' ', button('Show', () => choose(`zone ${zone}`), `the groups that need ${zoneName(zone)}`)),
       ],
       exposed.length > 0 && [
-        h('p', null, badge('warn', `While nodes are down, its loss would stop ${counted(exposed.length, 'group')}`)),
+        h('p', null, badge('warn', `Other nodes are down, so ${counted(exposed.length, 'group')} would not survive its loss now`)),
         h('p', null, some(exposed)),
       ],
     ];

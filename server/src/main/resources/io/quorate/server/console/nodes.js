@@ -1,17 +1,18 @@
 // The table of the nodes.
 
 import { h } from './lib/preact.js';
-import { replaceMember } from './actions.js';
+import { drainMember, replaceMember } from './actions.js';
 import { devButton, devNotes } from './dev.js';
 import { counted, duration, hex, size } from './format.js';
-import { consoleOf } from './overview.js';
-import { zoneName } from './placement.js';
-import { PagedTable, badge, button, code, twoLines } from './widgets.js';
+import { consoleOf, hasReplica, homeOf } from './overview.js';
+import { fateOf, zoneName } from './placement.js';
+import { PagedTable, badge, button, code, meter, twoLines } from './widgets.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
  * @typedef {import('./overview.js').Node} Node
  * @typedef {import('./placement.js').Changes} Changes
+ * @typedef {import('./placement.js').NodeState} Member
  * @typedef {import('./activity.js').Report} Report
  */
 
@@ -23,42 +24,59 @@ function lagOf({ nodes }, { has_reported, lags = [] }) {
   return entries ? twoLines(counted(entries, 'entry', 'entries'), `in ${counted(lags.length, 'group')}`) : 'none';
 }
 
-/** @param {Overview} overview @param {Node} node @param {Changes | undefined} changes */
-function roleOf({ groups }, node, changes) {
-  const led = groups.filter((group) => group.leader_node_id === node.id);
-  if (led.length === 0) {
-    if (!changes?.placed.size) return node.isLearner ? 'learner' : 'voter';
-    const votes = [...changes.placed.values()].filter((group) => group.voters.includes(node.id)).length;
-    return votes ? twoLines('voter', `in ${counted(votes, 'group')}`) : 'learner';
+/** The role in the groups that the user may see. @param {Overview} overview @param {Node} node */
+function roleOf({ groups }, { id }) {
+  const led = groups.filter((group) => group.leader_node_id === id);
+  if (led.length > 0) {
+    return twoLines(h('strong', null, 'leader'), `of ${led.length === 1 ? led[0].name : counted(led.length, 'group')}`);
   }
-  return twoLines(h('strong', null, 'leader'), `of ${led.length === 1 ? led[0].name : counted(led.length, 'group')}`);
+  const votes = groups.filter((group) => group.voters.includes(id)).length;
+  if (votes > 0) return twoLines('voter', votes < groups.length && `in ${counted(votes, 'group')}`);
+  return groups.some((group) => group.learners.includes(id)) ? 'learner' : 'no replica';
 }
 
-/** @param {Node} node @param {Report | undefined} report @param {import('./dev.js').DevNode | undefined} inDev */
-function stateOf(node, report, inDev) {
-  if (inDev && inDev.state !== 'RUNNING') return badge(inDev.state === 'STOPPED' ? 'bad' : 'warn', inDev.state.toLowerCase());
-  if (!node.is_connected) return badge('bad', 'no answer');
+/**
+ * @param {Node} node @param {Report | undefined} report @param {Member | undefined} member
+ * @param {import('./dev.js').DevNode | undefined} inDev
+ */
+function stateOf(node, report, member, inDev) {
+  const absence = [member?.down_millis && `for ${duration(Number(member.down_millis) / 1000)}`, fateOf(member)].filter(Boolean).join('; ');
+  if (inDev && inDev.state !== 'RUNNING') return twoLines(badge(inDev.state === 'STOPPED' ? 'bad' : 'warn', inDev.state.toLowerCase()), absence);
+  if (!node.is_connected) return twoLines(badge('bad', 'no answer'), absence);
   return twoLines(badge('good', 'up'), report && `for ${duration(Number(report.uptime_millis ?? 0) / 1000)}`);
 }
 
-/** @param {Report | undefined} report */
-function resourcesOf(report) {
+/** @param {Report | undefined} report @param {Member | undefined} member */
+function resourcesOf(report, member) {
+  const [all, free] = [Number(report?.disk_bytes ?? 0), Number(report?.disk_free_bytes ?? 0)];
   return [
-    report?.resident_bytes
-      ? twoLines(size(report.resident_bytes), `heap ${size(report.heap_bytes)} of ${size(report.max_heap_bytes)}`)
-      : '–',
-    report?.disk_bytes ? twoLines(`${size(report.disk_free_bytes)} free`, `of ${size(report.disk_bytes)}`) : '–',
+    report?.resident_bytes ? twoLines(size(report.resident_bytes), `heap ${size(report.heap_bytes)}`) : '–',
+    member?.is_up ? size(member.stored_bytes) : '–',
+    all ? twoLines(meter(all - free, all, `${Math.round(100 - (100 * free) / all)}%`), `${size(free)} free`) : '–',
+  ];
+}
+
+/** Only a node that does not answer can be replaced. @param {Node} node @param {Member} member */
+function actionsFor(node, member) {
+  return [
+    member.is_drained
+      ? button('End drain…', () => drainMember(node, true), `of ${node.name}`)
+      : button('Drain…', () => drainMember(node, false), node.name),
+    !member.is_up && button('Replace…', () => replaceMember(node), node.name),
   ];
 }
 
 /**
+ * An owner sees only the nodes of its home, and not their resources.
+ *
  * @param {Overview} overview
  * @param {Map<string, Report>} reports
  * @param {Changes | undefined} changes only the role root gets them. They also have the versions of nodes that do not report
  * @param {import('./dev.js').DevNode[]} devNodes
  */
 export function nodeTable(overview, reports, changes, devNodes) {
-  const rows = overview.nodes.map((node) => {
+  const isOwner = !changes && homeOf(overview) !== undefined;
+  const rows = overview.nodes.filter((node) => !isOwner || hasReplica(overview.groups[0], node.id)).map((node) => {
     const isSelf = node.id === overview.self;
     const link = !isSelf && consoleOf(node);
     const report = reports.get(node.id);
@@ -69,15 +87,17 @@ export function nodeTable(overview, reports, changes, devNodes) {
       cells: [
         twoLines(name, code(hex(node.id))),
         [node.urls.map((url) => h('div', null, url)), member?.zone && h('div', { class: 'hint' }, `zone ${zoneName(member.zone)}`)],
-        stateOf(node, report, devNodes.find((each) => each.name === node.name)),
-        [roleOf(overview, node, changes), member?.is_drained && h('div', null, badge('warn', 'drained'))],
+        stateOf(node, report, member, devNodes.find((each) => each.name === node.name)),
+        [roleOf(overview, node), member?.is_drained && h('div', null, badge('warn', 'drained'))],
         lagOf(overview, node),
-        ...resourcesOf(report),
-        report?.version ?? member?.version ?? '–',
-        [devButton(overview, devNodes, node.name), changes && button('Replace…', () => replaceMember(node), node.name)],
+        ...(isOwner ? [] : [
+          ...resourcesOf(report, member),
+          report?.version ?? member?.version ?? '–',
+          [devButton(overview, devNodes, node.name), member && actionsFor(node, member)],
+        ]),
       ],
     };
   });
-  const headings = ['Node', 'Address', 'State', 'Role', 'Lag', 'Memory', 'Disk', 'Version', ''];
+  const headings = ['Node', 'Address', 'State', 'Role', 'Lag', ...(isOwner ? [] : ['Memory', 'Data', 'Disk used', 'Version', ''])];
   return [h(PagedTable, { size: 12, headings, rows }), devNotes(devNodes)];
 }

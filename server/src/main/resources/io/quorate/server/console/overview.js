@@ -6,22 +6,28 @@ import { byName, hex } from './format.js';
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
- *   applied?: string, calls_per_second?: number, settings?: { quota_bytes?: string, owner?: string },
- *   tree?: { sessions?: string, znodes?: string } }} Group
+ *   settings?: { quota_bytes?: string, owner?: string, replicas?: number },
+ *   tree?: { sessions?: string, znodes?: string } }} GroupFacts
+ * @typedef {GroupFacts & { voters?: string[], learners?: string[] }} ListedGroup
+ * @typedef {{ group: string, calls_per_second?: number, is_machine?: boolean }} GroupActivity
+ * @typedef {GroupFacts & { voters: string[], learners: string[], calls: number, isMachine: boolean }} Group
+ *   `calls` is the rate at all nodes
+ * @typedef {{ group: string, age_millis?: string, from_nodes?: string[], to_nodes?: string[], cause: string }} Move
  * @typedef {{ id: string, name: string, is_connected?: boolean, has_reported?: boolean,
  *   lags?: { group: string, entries: string }[] }} Report
  * @typedef {{ ID: string, clientURLs?: string[], isLearner?: boolean }} Member
  * @typedef {Report & { urls: string[], isLearner: boolean }} Node
  * @typedef {{ group: string, age_millis?: string, description: string, reason: string, protocol: string,
  *   era?: string, term?: string, leader?: string, cause?: string }} LeaderEvent
- * @typedef {{ self: string, nodes: Node[], groups: Group[], events: LeaderEvent[], at: number }} Overview
+ * @typedef {{ self: string, nodes: Node[], groups: Group[], events: LeaderEvent[], moves: Move[], at: number }} Overview
  */
 
 /** @param {AbortSignal} signal @returns {Promise<Overview>} */
 export async function loadOverview(signal) {
   const options = { signal, millis: 4000 };
-  /** @type {[{ header: { member_id: string }, nodes?: Report[], events?: LeaderEvent[] }, { groups: Group[] }, { members?: Member[] }]} */
-  const [overview, { groups }, { members }] = await Promise.all([
+  /** @type {[{ header: { member_id: string }, nodes?: Report[], events?: LeaderEvent[], groups?: GroupActivity[], moves?: Move[] },
+   *   { groups: ListedGroup[] }, { members?: Member[] }]} */
+  const [overview, listed, { members }] = await Promise.all([
     call('/quorate/v1/Groups/Overview', {}, options),
     call('/quorate/v1/Groups/List', { serializable: true }, options),
     call('/v3/cluster/member/list', {}, options),
@@ -31,9 +37,14 @@ export async function loadOverview(signal) {
     return { ...node, urls: member?.clientURLs ?? [], isLearner: member?.isLearner ?? false };
   });
   nodes.sort((a, b) => byName(a.name, b.name));
+  const activities = new Map(overview.groups?.map((each) => [each.group, each]));
+  const groups = listed.groups.map((group) => {
+    const { calls_per_second = 0, is_machine = false } = activities.get(group.name) ?? {};
+    return { voters: [], learners: [], ...group, calls: calls_per_second, isMachine: is_machine };
+  });
   groups.sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   session.endpoints = nodes.flatMap((node) => node.urls.slice(0, 1));
-  return { self: overview.header.member_id, nodes, groups, events: overview.events ?? [], at: Date.now() };
+  return { self: overview.header.member_id, nodes, groups, events: overview.events ?? [], moves: overview.moves ?? [], at: Date.now() };
 }
 
 /** Succeeds only if a quorum confirms that the node is up to date. @param {AbortSignal} signal */
@@ -51,6 +62,16 @@ export function nameOf(overview, id) {
 export function homeOf({ groups }) {
   const owner = groups.length === 1 && groups[0].settings?.owner;
   return owner && (!session.user || owner === session.user) ? groups[0].name : undefined;
+}
+
+/** @param {{ voters: string[], learners: string[] }} group @param {string} node */
+export function hasReplica({ voters, learners }, node) {
+  return voters.includes(node) || learners.includes(node);
+}
+
+/** The voters of a group that this node reaches. @param {Overview} overview @param {Group} group */
+export function answeringVoters({ nodes }, { voters }) {
+  return nodes.filter((node) => node.is_connected && voters.includes(node.id));
 }
 
 /** The storage quota at this node, in bytes; Infinity for none. @param {Group} group */

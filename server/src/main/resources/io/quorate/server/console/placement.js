@@ -2,11 +2,12 @@
 
 import { call } from './api.js';
 import { visibleName } from './bytes.js';
-import { byName, hex } from './format.js';
+import { byName, duration, hex } from './format.js';
 
 /**
  * @typedef {{ id: string, name?: string, version?: string, stage?: string, is_up?: boolean, zone?: string,
- *   is_drained?: boolean, planned_groups?: number, current_groups?: number, received_bytes?: string }} NodeState
+ *   is_drained?: boolean, planned_groups?: number, current_groups?: number, received_bytes?: string,
+ *   stored_bytes?: string, disk_bytes?: string, free_bytes?: string, down_millis?: string, dead_in_millis?: string }} NodeState
  * @typedef {{ group: string, replicas?: number, voters?: string[], learners?: string[], planned_voters?: string[],
  *   needed_zones?: string[] }} GroupNodes
  *
@@ -24,6 +25,8 @@ import { byName, hex } from './format.js';
  * @property {{ group: string, description: string }[]} groups those that have not reached their plan
  * @property {{ group: string, description: string }[]} waiting the groups whose move cannot begin
  * @property {number} groupCount
+ * @property {string[]} withoutQuorum the groups whose voters that are up are no quorum
+ * @property {string[]} lackingReplica the other groups with a voter that is down
  * @property {Map<string, Placed>} placed by name, `default` first. Empty unless the cluster uses placement or zones
  */
 
@@ -43,8 +46,8 @@ function placedOf({ group, replicas = 0, voters = [], learners = [], planned_vot
 /** @param {AbortSignal} signal @returns {Promise<Changes>} */
 export async function loadChanges(signal) {
   /** @type {{ nodes?: NodeState[], groups?: Changes['groups'], waiting?: Changes['waiting'], group_count: number,
-   *   placements?: GroupNodes[] }} */
-  const { nodes = [], groups = [], waiting = [], group_count, placements = [] } =
+   *   placements?: GroupNodes[], groups_without_quorum?: string[], groups_lacking_replica?: string[] }} */
+  const { nodes = [], groups = [], waiting = [], group_count, placements = [], groups_without_quorum = [], groups_lacking_replica = [] } =
     await call('/quorate/v1/Members/Changes', {}, { signal });
   const placed = placements.map(placedOf)
     .sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
@@ -55,6 +58,8 @@ export async function loadChanges(signal) {
     groups,
     waiting,
     groupCount: group_count,
+    withoutQuorum: groups_without_quorum,
+    lackingReplica: groups_lacking_replica,
     placed: new Map(placed.map((group) => [group.name, group])),
   };
 }
@@ -64,14 +69,16 @@ export function zoneName(zone) {
   return zone ? visibleName(zone) : 'no zone';
 }
 
+/** What happens to the replicas of a node that is down; undefined if they stay. @param {NodeState | undefined} node */
+export function fateOf(node) {
+  if (node?.dead_in_millis === undefined) return undefined;
+  const left = Number(node.dead_in_millis);
+  return left ? `its replicas move in ${duration(left / 1000)}` : 'it counts as dead, so its replicas move';
+}
+
 /** @param {Placed} group */
 export function isMoving({ gaining, losing }) {
   return gaining.length + losing.length > 0;
-}
-
-/** @param {Placed} group @param {string} node */
-export function hasReplica({ voters, learners }, node) {
-  return voters.includes(node) || learners.includes(node);
 }
 
 /**

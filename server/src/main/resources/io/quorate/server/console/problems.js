@@ -1,8 +1,8 @@
 // Finds what is wrong with a cluster, and says what to do about it.
 
 import { commandAt, size, some } from './format.js';
-import { nameOf, quotaOf } from './overview.js';
-import { zoneName, zonesOf } from './placement.js';
+import { answeringVoters, homeOf, nameOf, quotaOf } from './overview.js';
+import { fateOf, zoneName, zonesOf } from './placement.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -17,12 +17,14 @@ const NOTABLE_LAG = 5000;
 /** A group or a disk that is fuller gets a warning. */
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
 
-/** @param {import('./overview.js').Node} node @param {boolean} isInDev @returns {Problem[]} */
-function ofNode(node, isInDev) {
+/** @param {import('./overview.js').Node} node @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]} */
+function ofNode(node, changes, isInDev) {
   if (!node.is_connected) {
-    return [isInDev ? { level: 'bad', what: `${node.name} does not answer.`, remedy: 'Start it under Nodes.' } : {
+    const fate = fateOf(changes?.nodes.find(({ id }) => id === node.id));
+    const what = `${node.name} does not answer${fate ? `: ${fate}` : ''}.`;
+    return [isInDev ? { level: 'bad', what, remedy: 'Start it under Nodes.' } : {
       level: 'bad',
-      what: `${node.name} does not answer.`,
+      what,
       remedy: 'If it runs, check the network. Otherwise start it with its usual flags and data, and it catches up.'
         + ' Watch it return with the first command. Use the second only if its data are lost.',
       commands: [commandAt(['status', '--watch']), commandAt(['member', 'replace', node.name])],
@@ -101,18 +103,27 @@ function ofStatus({ refusals = [], problems = [], warnings = [] }) {
   ];
 }
 
+/** @param {import('./overview.js').Group} group */
+function isNearlyFull(group) {
+  return !group.alarms && Number(group.size_in_use) > NEARLY_FULL.quota * quotaOf(group);
+}
+
+/** @param {import('./overview.js').Group} group @returns {Problem} */
+function ofQuota(group) {
+  return {
+    level: 'warn',
+    what: `The group ${group.name} takes ${size(group.size_in_use)} of its quota of ${size(quotaOf(group))}.`,
+    remedy: 'At the quota, it refuses puts. The role root can raise the quota. To discard the history:',
+    commands: [commandAt(['compact', group.revision ?? '0'], group.name)],
+  };
+}
+
 /** @param {Overview} overview @param {Map<string, import('./activity.js').Report>} reports @returns {Problem[]} */
 function ofSpace(overview, reports) {
-  const groups = overview.groups.filter((group) => !group.alarms && Number(group.size_in_use) > NEARLY_FULL.quota * quotaOf(group));
   const nodes = [...reports.values()].filter((report) =>
     Number(report.disk_free_bytes ?? 0) < (1 - NEARLY_FULL.disk) * Number(report.disk_bytes ?? 0));
   return [
-    ...groups.map((group) => /** @type {Problem} */ ({
-      level: 'warn',
-      what: `The group ${group.name} takes ${size(group.size_in_use)} of its quota of ${size(quotaOf(group))}.`,
-      remedy: 'At the quota, it refuses puts. Raise the quota, or discard the history:',
-      commands: [commandAt(['compact', group.revision ?? '0'], group.name)],
-    })),
+    ...overview.groups.filter(isNearlyFull).map(ofQuota),
     ...nodes.map(({ id, disk_free_bytes }) => /** @type {Problem} */ ({
       level: 'warn',
       what: `The disk of ${nameOf(overview, id)} has only ${size(disk_free_bytes)} free.`,
@@ -127,7 +138,7 @@ function ofSpace(overview, reports) {
  * @param {Overview} overview @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]}
  */
 function ofNodes({ nodes, groups }, changes, isInDev) {
-  const ofDefault = changes?.placed.get('default');
+  const ofDefault = groups.find((group) => group.name === 'default');
   const voters = nodes.filter((node) => ofDefault?.voters.includes(node.id) ?? !node.isLearner);
   const silent = voters.filter((node) => !node.is_connected).map((node) => node.name);
   const [up, majority] = [voters.length - silent.length, Math.floor(voters.length / 2) + 1];
@@ -147,7 +158,7 @@ function ofNodes({ nodes, groups }, changes, isInDev) {
     remedy: `${up} of ${voters.length} voters answer, and a majority is ${majority}. Do not restart or upgrade another node now.`
       + (hasCustomQuorums ? ' Groups with custom quorums may need more or fewer.' : ''),
   }];
-  return [...nodes.flatMap((node) => ofNode(node, isInDev)), ...margin];
+  return [...nodes.flatMap((node) => ofNode(node, changes, isInDev)), ...margin];
 }
 
 /** @param {Overview} overview @param {Changes} changes @returns {Problem[]} */
@@ -163,7 +174,14 @@ function ofPlacement({ nodes }, changes) {
     what: `One more failure can stop ${some(fragile.map((group) => group.name))}.`,
     remedy: 'Do not restart or upgrade another node now. The view Map shows the groups with a voter that is down.',
   }];
+  /** @type {Problem[]} */
+  const lost = changes.withoutQuorum.length === 0 || changes.withoutQuorum.includes('default') ? [] : [{
+    level: 'bad',
+    what: `Too many voters are down in ${some(changes.withoutQuorum)}.`,
+    remedy: 'Start them. If their data are lost, see "A group without a quorum" in docs/operations.md.',
+  }];
   return [
+    ...lost,
     ...margin,
     ...[...new Set(changes.waiting.map(({ description }) => description))].map((why) => /** @type {Problem} */ ({
       level: 'warn',
@@ -192,4 +210,35 @@ export function problemsOf(overview, status, reports, changes, isInDev) {
     ...ofStatus(status),
     ...(changes ? ofPlacement(overview, changes) : []),
   ];
+}
+
+/** @param {Overview} overview @param {import('./overview.js').Group} group @returns {Problem[]} */
+function ofVoters(overview, group) {
+  const [up, all] = [answeringVoters(overview, group).length, group.voters.length];
+  const what = `${up} of the ${all} voters of ${group.name} answer.`;
+  if (!group.leader_node_id || 2 * up <= all) {
+    return [{
+      level: 'bad',
+      what: up < all ? what : `The group ${group.name} has no leader.`,
+      remedy: 'The group accepts no writes. If that lasts longer than a few seconds, tell the operator of the cluster.',
+    }];
+  }
+  return up < all ? [{ level: 'warn', what, remedy: 'They are a quorum, so the group works as usual.' }] : [];
+}
+
+/**
+ * The problems of the groups of a user without the role root, with the remedies that this user may apply.
+ *
+ * @param {Overview} overview @returns {Problem[]}
+ */
+export function problemsOfUser(overview) {
+  const isOwner = homeOf(overview) !== undefined;
+  return overview.groups.flatMap((group) => {
+    const isCorrupt = group.alarms?.some(({ alarm }) => alarm === 'CORRUPT');
+    const ofData = [...ofAlarms(overview, group), ...(isNearlyFull(group) ? [ofQuota(group)] : [])];
+    return [
+      ...ofVoters(overview, group),
+      ...(isOwner && !isCorrupt ? ofData : ofData.map(({ level, what }) => ({ level, what, remedy: 'Tell the operator of the cluster.' }))),
+    ];
+  });
 }

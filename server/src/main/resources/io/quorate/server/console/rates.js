@@ -6,8 +6,12 @@ import { valueOf } from './widgets.js';
 
 /**
  * @typedef {import('./activity.js').Sample} Sample
+ * @typedef {import('./chart.js').Line} Line
  * @typedef {'median_micros' | 'p99_micros'} Quantile
  */
+
+/** The time between two samples of a node. */
+const SAMPLE_SECONDS = 2;
 
 /** @param {'reads' | 'writes'} kind @returns {(sample: Sample) => number} */
 function rate(kind) {
@@ -19,6 +23,20 @@ function latency(kind, quantile) {
   return (sample) => (sample[kind]?.count ? (sample[kind][quantile] ?? 0) / 1000 : null);
 }
 
+/** The sum of some lines, at the times of the longest. The nodes take their samples at different times. @param {Line[]} lines @returns {Line} */
+function totalOf(lines) {
+  const { times } = lines.reduce((a, b) => (b.times.length > a.times.length ? b : a));
+  const valueAt = (/** @type {Line} */ line, /** @type {number} */ time) =>
+    line.values[line.times.findLastIndex((at) => Math.abs(at - time) <= SAMPLE_SECONDS)] ?? 0;
+  return {
+    label: 'all',
+    times,
+    values: times.map((time) => lines.reduce((sum, line) => sum + valueAt(line, time), 0)),
+    now: lines.reduce((sum, line) => sum + (line.now ?? 0), 0),
+    isTotal: true,
+  };
+}
+
 /**
  * @extends {Component<{ nodes: import('./overview.js').Node[], activity: import('./activity.js').Activity },
  *   { quantile: Quantile }>}
@@ -26,15 +44,15 @@ function latency(kind, quantile) {
 export class Rates extends Component {
   state = { quantile: /** @type {Quantile} */ ('median_micros') };
 
-  /** @param {string} title @param {(sample: Sample) => number | null} measure */
-  chart(title, measure) {
+  /** @param {string} title @param {(sample: Sample) => number | null} measure @param {boolean} [hasTotal] */
+  chart(title, measure, hasTotal) {
     const { nodes, activity } = this.props;
     const lines = nodes.map(({ id, name }) => {
       const points = activity.points.get(id) ?? [];
       const values = points.map(({ sample }) => (sample ? measure(sample) : null));
       return { label: name, times: points.map(({ at }) => at), values, now: activity.reports.has(id) ? values.at(-1) : null };
     });
-    return h(Chart, { key: title + nodes.length, title, lines });
+    return h(Chart, { key: title + nodes.length, title, lines: hasTotal && lines.length > 1 ? [...lines, totalOf(lines)] : lines });
   }
 
   render() {
@@ -42,8 +60,8 @@ export class Rates extends Component {
     const onChange = (/** @type {Event} */ event) => this.setState({ quantile: /** @type {Quantile} */ (valueOf(event)) });
     return [
       h('div', { class: 'charts' },
-        this.chart('Reads per second', rate('reads')),
-        this.chart('Writes and transactions per second', rate('writes')),
+        this.chart('Reads per second', rate('reads'), true),
+        this.chart('Writes and transactions per second', rate('writes'), true),
         this.chart('Read latency in ms', latency('reads', quantile)),
         this.chart('Write latency in ms', latency('writes', quantile))),
       h('div', { class: 'row' },

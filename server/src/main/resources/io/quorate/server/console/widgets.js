@@ -36,6 +36,11 @@ export function badge(level, text) {
   return h('span', { class: `badge ${level}` }, h('span', { 'aria-hidden': true }, `${sign} `), text);
 }
 
+/** A bar that shows how full something is, with a text beside it. @param {number} value @param {number} max @param {string} text */
+export function meter(value, max, text) {
+  return h('span', { class: 'time' }, h('progress', { value, max, 'aria-hidden': true }), ` ${text}`);
+}
+
 /** @param {string} text @param {() => void} onClick @param {string} [subject] what it acts on, for screen readers */
 export function button(text, onClick, subject) {
   return h('button', { type: 'button', onClick, 'aria-label': subject && `${text} ${subject}` }, text);

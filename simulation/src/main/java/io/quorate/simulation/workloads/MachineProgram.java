@@ -70,6 +70,7 @@ final class MachineProgram<M extends Machine<C, A>, C, A extends @Nullable Objec
     var settings =
         new Copy.Settings(
             "",
+            "simulated",
             (int) draw.magnitude(20, 2_000),
             history.subject().chunkBytes(),
             workload.logBytes(),

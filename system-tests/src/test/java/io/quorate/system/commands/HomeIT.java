@@ -67,6 +67,8 @@ class HomeIT {
       assertThat(etcdctl(cluster, "root", "get", "color")).isEmpty();
       assertThat(as(cluster, "bob", "get", "color").success()).contains("blue");
       assertThat(as(cluster, "bob", "status").success()).doesNotContain("ann");
+      assertThat(as(cluster, "bob", "user", "get", "bob").success())
+          .isEqualTo("bob is the owner of shop");
       assertThat(as(cluster, "bob", "group", "list").success().lines().skip(1))
           .singleElement()
           .asString()

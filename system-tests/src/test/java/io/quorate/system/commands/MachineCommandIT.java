@@ -40,8 +40,10 @@ class MachineCommandIT {
       var old = client.replicate("sums", "raft", ByteCounter.type(1));
       try (var upgraded = client.replicate("sums", "raft", ByteCounter.type(2))) {
         assertThat(status().success())
-            .hasLineCount(2)
-            .containsPattern("sums +byte-counter +1 +1 +0 +0 B +1 of version 1, 1 of version 2");
+            .hasLineCount(6)
+            .containsPattern("sums +byte-counter +1 +0 +1 +0 +0 B +1 of version 1, 1 of version 2")
+            .containsPattern(
+                "sums +\\w+ +\\S+ %s +2 +0 +0".formatted(ProcessHandle.current().pid()));
 
         old.close();
         await().atMost(Cluster.PATIENCE).until(() -> upgraded.version() == 2);
@@ -56,8 +58,8 @@ class MachineCommandIT {
           .isEqualTo(
               JsonParser.parseString(
                   """
-                  {group: sums, type: 'byte-counter', copies: [],
-                    snapshot: {version: 2, position: %s, bytes: 8}}
+                  {group: sums, type: 'byte-counter', copies: [], position: %1$s, positionIsExact: true,
+                    snapshot: {version: 2, position: %1$s, bytes: 8}}
                   """
                       .formatted(ByteCounter.COMMANDS_PER_SNAPSHOT)));
     }

@@ -89,7 +89,7 @@ class GroupRecoveryIT {
           .contains("permission denied");
       as("root", cluster, "member", "remove", "n" + lost).success();
       assertThat(replicas(cluster)).hasSize(2);
-      assertThat(as("root", cluster, "status").success()).contains(GROUP);
+      assertThat(as("root", cluster, "status", "--map").success()).contains(GROUP);
     }
   }
 }

@@ -164,7 +164,7 @@ class PlacementIT {
 
   /// No command takes a node without a replica for a problem.
   private static void checkCommands(Cluster cluster) throws Exception {
-    assertThat(run(cluster, "status").success()).contains("(zone)", "L leader");
+    assertThat(run(cluster, "status", "--map").success()).contains("(zone)", "L leader");
     assertThat(run(cluster, "group", "list").success()).contains("REPLICAS");
     assertThat(run(cluster, "group", "describe", "orders").success()).doesNotContain("stock");
     assertThat(run(cluster, "hashkv", "--group=orders").success()).endsWith("all agree");

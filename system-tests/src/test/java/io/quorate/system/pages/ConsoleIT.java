@@ -87,7 +87,7 @@ class ConsoleIT {
     page.awaitRow("#groups", "orders");
     page.awaitRow("#events", "orders");
     page.awaitRow("#nodes", "http://" + cluster.addresses().getLast(), "for ", "heap", "B free");
-    page.awaitRow("#groups", "default", "of 2.1 GB");
+    page.awaitRow("#groups", "default", "of 2.0 GiB");
     assertThat(browser.text("#nodes")).doesNotContain("Stop");
     var stop = "fetch('../quorate/v1/Dev/Stop', {method: 'POST'}).then(answer => answer.text())";
     assertThat(browser.eval(stop).getAsString()).contains("only quorate dev");

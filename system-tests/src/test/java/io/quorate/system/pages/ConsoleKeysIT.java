@@ -193,13 +193,16 @@ class ConsoleKeysIT {
     try (var older = client.replicate("sums", "raft", ByteCounter.type(1));
         var newer = client.replicate("sums", "raft", ByteCounter.type(2))) {
       page.open("keys?group=sums&prefix=quorate/machine/");
-      page.awaitRow("#machine", "byte-counter", "0 commands", "1 of version 1", "1 of version 2");
+      page.awaitRow("#machine", "byte-counter", "0 commands", "none yet");
+      page.awaitRow("#machine", " " + ProcessHandle.current().pid(), "none");
+      assertThat(browser.count("#machine [data-label=Copy]")).isEqualTo(2);
       page.looksRight("machine");
       ByteCounter.causeSnapshot(older);
       page.awaitRow("#machine", ByteCounter.COMMANDS_PER_SNAPSHOT + " commands, 8 B");
-      assertThat(browser.text("#machine [data-label=Version]")).isEqualTo("" + newer.version());
+      assertThat(browser.text("#machine [data-label=Version]")).startsWith("" + newer.version());
     }
-    page.awaitRow("#machine", "1 or higher", "none");
+    page.awaitRow("#machine", "1 or higher");
+    browser.awaitText("#machine", "No copy is running");
   }
 
   @Test
@@ -347,7 +350,7 @@ class ConsoleKeysIT {
       own.looksRight("login");
       logIn("password");
       own.awaitRow("#events", "default");
-      browser.awaitText("#changes", "Only the role root");
+      browser.awaitText("#problems", "Each of your groups has a leader");
       assertThat(browser.text("main")).doesNotContain("hidden");
       assertThat(browser.count("#nodes button, #groups button")).isZero();
 

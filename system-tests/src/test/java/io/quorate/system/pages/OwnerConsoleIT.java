@@ -57,13 +57,12 @@ class OwnerConsoleIT {
   private static void manageOwners(ConsolePage page) throws Exception {
     var browser = page.browser();
     page.awaitRow("#groups", "home-ann", "owner: ann");
-    assertThat(browser.text("#groups th")).contains("Calls/s here");
     browser.click("#groups button", "Create group");
     browser.type("dialog [name=name]", "blog");
     browser.type("dialog [name=owner]", "bob");
     browser.type("dialog [name=quota]", "512");
     page.confirm("--owner=bob --quota=512MiB", "The group blog is created.");
-    page.awaitRow("#groups", "blog", "owner: bob", "of 536.9 MB");
+    page.awaitRow("#groups", "blog", "owner: bob", "of 512.0 MiB");
 
     browser.click("header a", "Users");
     page.awaitRow("#users", "ann", "owner of home-ann");
@@ -89,7 +88,7 @@ class OwnerConsoleIT {
     }
     browser.click("header a", "Cluster");
     page.awaitRow("#groups", "home-ann");
-    browser.awaitText("#changes", "Only the role root");
+    browser.awaitText("#problems", "All voters of home-ann answer");
     assertThat(browser.count("#nodes button, #groups button")).isZero();
   }
 }

@@ -124,7 +124,7 @@ class PlacementConsoleIT {
     }
     browser.click("header a", "Cluster");
     page.awaitRow("#nodes", "n1", "zone a", "learner", "drained");
-    page.awaitRow("#groups", "orders", "no replica", "of 2.1 GB");
+    page.awaitRow("#groups", "orders", "of 2.0 GiB");
     browser.click("#groups button", "Move leader… of orders");
     browser.awaitText("dialog .command", "move-leader");
     assertThat(browser.text("dialog option").lines()).hasSize(2).doesNotContain("n1");
@@ -145,13 +145,13 @@ class PlacementConsoleIT {
     page.looksRight("placed-cluster");
     browser.click("header a", "Map");
     browser.awaitText("#zones", "1 down");
-    browser.awaitText("#zones", "While nodes are down, its loss would stop 3 groups");
+    browser.awaitText("#zones", "so 3 groups would not survive its loss now");
     page.looksRight("map");
   }
 
   private static void seeGroupWithoutVoters(ConsolePage page) {
     page.open("cluster");
-    page.awaitRow("#groups", "orders", "none", "unknown", "no replica");
+    page.awaitRow("#groups", "orders", "none", "unknown", "0 of 3");
     page.browser().awaitText("#trouble", "No quorum");
   }
 

@@ -42,7 +42,12 @@ public final class MultiPaxos implements Consensus {
 
         @Override
         public String describeTerm(long term) {
-          return "ballot " + Ballot.of(term);
+          return "ballot " + writeTerm(term);
+        }
+
+        @Override
+        public String writeTerm(long term) {
+          return Ballot.of(term).toString();
         }
 
         @Override

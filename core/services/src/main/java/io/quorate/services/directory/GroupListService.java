@@ -24,6 +24,7 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.directory.GroupLimits;
+import io.quorate.store.directory.Placement;
 import java.util.ArrayList;
 
 /// Lists the groups that a caller may use, with the state of their replicas on this node. For a
@@ -64,14 +65,15 @@ public final class GroupListService {
     var response = ListGroupsResponse.newBuilder().setHeader(served.header(store.revision()));
     if (rights.mayUse(Node.DEFAULT_GROUP)) {
       response.addGroups(
-          status(groups.ofDefault()).setSettings(settings(Node.DEFAULT_GROUP, "", false)));
+          withNodes(status(groups.ofDefault()), served.group().replica().era())
+              .setSettings(settings(Node.DEFAULT_GROUP, "", false)));
     }
     for (var entry : store.groups().groups()) {
       int number = entry.number();
       if (rights.mayUse(number)) {
         var here = groups.numbered(number);
-        var status =
-            here == null ? statusOf(entry.name(), store.plan().confirmed(entry)) : status(here);
+        var era = store.plan().confirmed(entry);
+        var status = withNodes(here == null ? statusOf(entry.name(), era) : status(here), era);
         response.addGroups(
             status.setSettings(
                 settings(number, owners.getOrDefault(number, ""), status.hasTree())));
@@ -150,6 +152,11 @@ public final class GroupListService {
               .setAlarmValue((int) alarm.type())); // clients may have used any number
     }
     return status;
+  }
+
+  private static GroupStatus.Builder withNodes(GroupStatus.Builder status, Era era) {
+    var nodes = Placement.of(era);
+    return status.addAllVoters(nodes.voters()).addAllLearners(nodes.learners());
   }
 
   private static GroupStatus.Builder statusOf(String name, Era era) {

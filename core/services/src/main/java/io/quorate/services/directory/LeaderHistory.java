@@ -31,10 +31,11 @@ public final class LeaderHistory {
       ElectionEvent event,
       Function<ReplicaId, String> names) {
     var era = group.replica().era();
+    var protocol = Protocols.named(era.protocol());
     var shown =
         LeaderEvent.newBuilder()
             .setGroup(groupName)
-            .setDescription(event.describe(names))
+            .setDescription(event.describe(names, protocol::describeTerm))
             .setProtocol(era.protocol())
             .setEra(era.number());
     if (event instanceof ElectionEvent.HandedOver || event instanceof ElectionEvent.Relieved) {
@@ -45,7 +46,7 @@ public final class LeaderHistory {
       shown
           .setReason(cause.reason().name())
           .setCause(cause.describe(names))
-          .setTerm(Protocols.named(era.protocol()).describeTerm(leadership.term()))
+          .setTerm(protocol.describeTerm(leadership.term()))
           .setLeader(leader == null ? "" : names.apply(leader));
     } else {
       return;

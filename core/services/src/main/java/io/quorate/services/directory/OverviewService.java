@@ -11,6 +11,7 @@ import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.api.quorate.ReplicaLag;
 import io.quorate.base.Bytes;
 import io.quorate.node.Node;
+import io.quorate.node.NodeProgress;
 import io.quorate.services.groups.ServedGroup;
 import io.quorate.services.peers.Survey;
 import io.quorate.services.rpc.ApiMethod;
@@ -21,10 +22,10 @@ import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.directory.GroupEntry;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/// Shows which replicas lag, why leaders have changed, and how busy the nodes are.
+/// Shows which replicas lag or have moved, why leaders have changed, and what is busy.
 public final class OverviewService {
   public static final MethodTable<OverviewService> METHODS =
       MethodTable.of(
@@ -36,28 +37,29 @@ public final class OverviewService {
   private final ServedGroup served;
   private final LeaderHistory history;
 
-  /// The applied indexes of each node, by group.
-  private final Survey<SortedMap<Long, Long>> positions;
+  private final RecentWork work;
+  private final Survey<NodeProgress> positions;
 
   /// The encoded [NodeActivity] of each node. Its process gives that answer.
   private final Survey<Bytes> activity;
 
   /// @param served that of the group `default`
-  public OverviewService(ServedGroup served, LeaderHistory history) {
+  public OverviewService(ServedGroup served, LeaderHistory history, RecentWork work) {
     this.served = served;
     this.history = history;
+    this.work = work;
     long timeout = served.node().timing().electionNanos() / 2;
     this.positions = new Survey<>(served.node(), served.group().positions(), timeout);
     this.activity = new Survey<>(served.node(), served.group().activity(), timeout);
-    served.group().positions().answerWith((_, then) -> then.accept(ownPositions()));
+    served.group().positions().answerWith((_, then) -> then.accept(ownProgress()));
   }
 
-  private SortedMap<Long, Long> ownPositions() {
+  private NodeProgress ownProgress() {
     var applied = new TreeMap<Long, Long>();
     for (var group : served.node().groups()) {
       applied.put((long) group.number(), group.replica().applied());
     }
-    return applied;
+    return new NodeProgress(applied, work.report());
   }
 
   private void activity(Rpc.Metadata metadata, ActivityRequest request, Rpc.Reply reply) {
@@ -79,27 +81,29 @@ public final class OverviewService {
     positions.share(byNode -> reply.complete(response(metadata.caller(), byNode)));
   }
 
-  private OverviewResponse.Builder response(
-      Caller caller, Map<Long, SortedMap<Long, Long>> byNode) {
+  private OverviewResponse.Builder response(Caller caller, Map<Long, NodeProgress> byNode) {
     var node = served.node();
     var groups = groupsOf(caller);
     var furthest = new TreeMap<Long, Long>();
-    for (var applied : byNode.values()) {
-      applied.forEach((group, index) -> furthest.merge(group, index, Math::max));
+    for (var progress : byNode.values()) {
+      progress.applied().forEach((group, index) -> furthest.merge(group, index, Math::max));
     }
     var response =
-        OverviewResponse.newBuilder()
+        work
+            .join(byNode, new TreeSet<>(groups.values()), caller.permit().rights().isRoot())
+            .toBuilder()
             .setHeader(served.header(served.store().revision()))
             .addAllEvents(history.latest(node.now(), group -> groups.containsKey((long) group)));
     for (var each : node.members().nodes().values()) {
-      var applied = byNode.get(each.id());
+      var progress = byNode.get(each.id());
       var overview =
           NodeOverview.newBuilder()
               .setId(each.id())
               .setName(each.label())
               .setIsConnected(node.isReachable(each.id()))
-              .setHasReported(applied != null);
-      if (applied != null) {
+              .setHasReported(progress != null);
+      if (progress != null) {
+        var applied = progress.applied();
         groups.forEach((number, name) -> {
           long lag = furthest.getOrDefault(number, 0L) - applied.getOrDefault(number, 0L);
           if (lag > 0

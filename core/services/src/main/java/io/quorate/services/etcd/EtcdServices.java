@@ -37,6 +37,7 @@ import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.request.Outcome;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Assembles the services of one group.
 public final class EtcdServices {
@@ -108,6 +109,7 @@ public final class EtcdServices {
   /// @param hub sends the store's changes to watchers
   /// @param watchMemory that of all watchers of the node
   /// @param times records the latencies of reads
+  /// @param warnings gives those of the process, for the status
   public static GroupServices of(
       Node<Outcome> node,
       String name,
@@ -118,6 +120,7 @@ public final class EtcdServices {
       LockWaits locks,
       Lessor lessor,
       ReadLatencies times,
+      Supplier<List<String>> warnings,
       Settings settings) {
     var served = new ServedGroup(node, name, group, store, locks, settings.maxRequestBytes());
     var reads = new ConsistentReads(served);
@@ -135,7 +138,7 @@ public final class EtcdServices {
     served.offer(
         RangeStreamService.METHODS,
         new RangeStreamService(served, reads, leaderless, settings.maxRequestBytes()));
-    served.offer(InspectService.METHODS, new InspectService(served, settings.version()));
+    served.offer(InspectService.METHODS, new InspectService(served, settings.version(), warnings));
     served.offer(
         WatchService.METHODS,
         new WatchService(

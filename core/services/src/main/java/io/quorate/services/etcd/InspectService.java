@@ -13,7 +13,10 @@ import io.quorate.services.rpc.Reader;
 import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
+import io.quorate.store.auth.Rights;
 import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
 
 /// Quorate's own API in addition to etcd's: the state of this node in the terms of its protocol.
 final class InspectService {
@@ -28,10 +31,13 @@ final class InspectService {
 
   private final ServedGroup served;
   private final String version;
+  private final Supplier<List<String>> warnings;
 
-  InspectService(ServedGroup served, String version) {
+  /// @param warnings gives those of the process
+  InspectService(ServedGroup served, String version, Supplier<List<String>> warnings) {
     this.served = served;
     this.version = version;
+    this.warnings = warnings;
   }
 
   private void status(Rpc.Metadata metadata, Bytes bytes, Rpc.Reply reply) {
@@ -61,16 +67,24 @@ final class InspectService {
           "its replica of the group %s is catching up, and serves no clients"
               .formatted(served.groupName()));
     }
-    var shortages = node.table().shortages();
+    var rights = metadata.caller().permit().rights();
+    if (!rights.isOwner()) { // an owner cannot act on them
+      addWarnings(rights, response);
+    }
+    reply.complete(response);
+  }
+
+  private void addWarnings(Rights rights, InspectStatusResponse.Builder response) {
+    var shortages = served.node().table().shortages();
     if (!shortages.isEmpty()) {
       response.addWarnings(
           "the disk has no room for a copy of %s MiB, so a replica cannot catch up or move here: enlarge the disk"
               .formatted(Math.ceilDiv(Collections.max(shortages.values()), 1 << 20)));
     }
-    if (metadata.caller().permit().rights().isRoot()) {
+    if (rights.isRoot()) {
       served.sessions().room().warning().ifPresent(response::addWarnings);
     }
-    reply.complete(response);
+    response.addAllWarnings(warnings.get());
   }
 
   private ReplicaStatus replica() {

@@ -15,6 +15,8 @@ public final class GroupServices {
   private final TreeCounts treeCounts = new TreeCounts();
   private final LeaderlessStreams leaderless;
 
+  private boolean isMachine;
+
   public GroupServices(ServedGroup served, Quota quota, LeaderlessStreams leaderless) {
     this.served = served;
     this.quota = quota;
@@ -62,6 +64,15 @@ public final class GroupServices {
         && (store().isTree()
             || store().revision() == 1
             || !FeatureLevel.TREES.isReachedAt(store().featureLevel()));
+  }
+
+  /// Whether the group is the log of a user's state machine. Only its leader knows.
+  public boolean isMachine() {
+    return isMachine && group().isLeader();
+  }
+
+  public void markMachine(boolean hasHead) {
+    isMachine = hasHead;
   }
 
   public TreeCounts treeCounts() {

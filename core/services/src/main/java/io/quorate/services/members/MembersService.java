@@ -14,6 +14,7 @@ import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.ReplaceMemberResponse;
 import io.quorate.base.FeatureLevel;
+import io.quorate.consensus.Era;
 import io.quorate.node.Node;
 import io.quorate.node.NodeReport;
 import io.quorate.services.groups.ServedGroup;
@@ -45,6 +46,8 @@ final class MembersService {
               .unary(MembersService::changes),
           ApiMethod.of(MembersGrpc.getDrainMethod(), Scope.CLUSTER, Right.ROOT)
               .unary(MembersService::drain));
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final ServedGroup served;
   private final Planner planner;
@@ -212,10 +215,11 @@ final class MembersService {
     }
     var reasons = placer.explain(check.up());
     addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, reasons, response);
-    check
-        .groups()
-        .groups()
-        .forEach(entry -> addChange(entry.number(), entry.name(), check, reasons, response));
+    addIfWeakened(GroupEntry.DEFAULT, served.group().replica().era(), check, response);
+    for (var entry : check.groups().groups()) {
+      addChange(entry.number(), entry.name(), check, reasons, response);
+      addIfWeakened(entry.name(), plan.confirmed(entry), check, response);
+    }
     if (!plan.topology().equals(Topology.NONE)) {
       response.addAllPlacements(PlacementMessages.of(plan, check.groups()));
     }
@@ -225,7 +229,16 @@ final class MembersService {
   private NodeState.Builder stateOf(NodeEntry entry, QuorumCheck check, Roles roles) {
     var report = check.up().getOrDefault(entry.id(), NodeReport.NONE);
     var space = report.space();
-    return NodeState.newBuilder()
+    var state = NodeState.newBuilder();
+    if (!check.isUp(entry.id())) {
+      state.setDownMillis(served.node().downNanos(entry.id()) / NANOS_PER_MILLI);
+      if (roles.votesOn(entry.id()) > 0) {
+        placer
+            .deadInNanos(entry.id())
+            .ifPresent(left -> state.setDeadInMillis(left / NANOS_PER_MILLI));
+      }
+    }
+    return state
         .setId(entry.id())
         .setName(planner.nameOf(entry))
         .setVersion(entry.version())
@@ -261,6 +274,15 @@ final class MembersService {
     return lags || !roles.hasItsRole(entry.id())
         ? NodeState.Stage.CATCHING_UP
         : NodeState.Stage.MEMBER;
+  }
+
+  private static void addIfWeakened(
+      String name, Era era, QuorumCheck check, ChangesResponse.Builder response) {
+    if (!check.hasQuorum(era)) {
+      response.addGroupsWithoutQuorum(name);
+    } else if (!era.voters().stream().allMatch(voter -> check.isUp(voter.node()))) {
+      response.addGroupsLackingReplica(name);
+    }
   }
 
   private static void addChange(

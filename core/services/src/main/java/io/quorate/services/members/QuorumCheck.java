@@ -32,13 +32,17 @@ record QuorumCheck(
     return up.containsKey(node);
   }
 
+  boolean hasQuorum(Era era) {
+    return Quorum.ofElectedTerms(era).suffices(voter -> isUp(voter.node()));
+  }
+
   /// Whether a group can decide a stop-sign.
   @Nullable Objection ofGroup(int number) {
     return ofEra(number, plan.of(number).confirmed());
   }
 
   @Nullable Objection ofEra(int number, Era era) {
-    if (Quorum.ofElectedTerms(era).suffices(voter -> isUp(voter.node()))) {
+    if (hasQuorum(era)) {
       return null;
     }
     var down = down(Placement.of(era).voters());

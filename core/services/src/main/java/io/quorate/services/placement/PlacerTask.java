@@ -1,5 +1,6 @@
 package io.quorate.services.placement;
 
+import io.quorate.api.quorate.ReplicaMove;
 import io.quorate.node.Callback;
 import io.quorate.node.GroupTasks;
 import io.quorate.node.Node;
@@ -11,9 +12,11 @@ import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.Seat;
 import io.quorate.store.request.Outcome;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,6 +63,7 @@ public final class PlacerTask {
 
   private final NodeReports survey;
   private final Map<Reason.Kind, Long> begunMoves = new EnumMap<>(Reason.Kind.class);
+  private final MoveHistory history = new MoveHistory();
 
   /// The reasons of the last decision; empty unless this node leads.
   private SortedMap<Integer, Reason> reasons = new TreeMap<>();
@@ -176,6 +180,17 @@ public final class PlacerTask {
         : new TreeMap<>();
   }
 
+  /// The time until a node that is down counts as dead; 0 if it does. Empty if it never will.
+  public OptionalLong deadInNanos(long other) {
+    return store.plan().topology().isInUse() && deadAfterNanos != Long.MAX_VALUE
+        ? OptionalLong.of(Math.max(0, deadAfterNanos - node.downNanos(other)))
+        : OptionalLong.empty();
+  }
+
+  public MoveHistory history() {
+    return history;
+  }
+
   /// How many moves this node has planned for a reason.
   public long moves(Reason.Kind kind) {
     return begunMoves.getOrDefault(kind, 0L);
@@ -200,12 +215,14 @@ public final class PlacerTask {
   }
 
   private void propose(List<PlanChange.Move> moves) {
+    var described = new ArrayList<ReplicaMove>();
     for (var move : moves) {
       var reason = reasons.get(move.group());
       if (reason == null || !reason.kind().moves()) {
         reason = Reason.of(Reason.Kind.TAKEN_BACK);
       }
       begunMoves.merge(reason.kind(), 1L, Long::sum);
+      described.add(MoveHistory.describe(nameOf(move.group()), move, reason, node.members()));
       info.accept(
           "placing group %s on %s: %s"
               .formatted(
@@ -217,7 +234,14 @@ public final class PlacerTask {
     node.group()
         .propose(
             new PlanChange.Place(moves).command(),
-            Callback.of(_ -> isBusy = false, _ -> isBusy = false));
+            Callback.of(
+                outcome -> {
+                  isBusy = false;
+                  if (outcome instanceof Outcome.Done) {
+                    described.forEach(move -> history.add(node.now(), move));
+                  }
+                },
+                _ -> isBusy = false));
   }
 
   private String nameOf(int group) {

@@ -3,6 +3,7 @@ package io.quorate.services.recovery;
 import io.quorate.base.Bytes;
 import io.quorate.node.Countdown;
 import io.quorate.node.Node;
+import io.quorate.node.NodeProgress;
 import io.quorate.services.forwarding.Forwarder;
 import io.quorate.services.peers.NodeApi;
 import io.quorate.services.peers.Survey;
@@ -11,6 +12,7 @@ import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -19,7 +21,7 @@ final class OtherNodes {
 
   private final Node<Outcome> node;
   private final Forwarder forwarder;
-  private final Survey<SortedMap<Long, Long>> positions;
+  private final Survey<NodeProgress> positions;
 
   OtherNodes(Node<Outcome> node, Forwarder forwarder) {
     this.node = node;
@@ -36,8 +38,10 @@ final class OtherNodes {
   void count(Consumer<Census> then) {
     positions.ask(
         _ -> true,
-        applied -> {
-          var up = new TreeSet<>(applied.keySet());
+        byNode -> {
+          var up = new TreeSet<>(byNode.keySet());
+          var applied = new TreeMap<Long, SortedMap<Long, Long>>();
+          byNode.forEach((id, progress) -> applied.put(id, progress.applied()));
           Countdown.forAll(
               up.stream().filter(each -> each != node.id()).toList(),
               (other, done) -> askWhoIsUp(other, up, done),
@@ -62,6 +66,6 @@ final class OtherNodes {
     NodeApi.WHO_IS_UP.offer(
         forNodes,
         (_, _, then) ->
-            positions.ask(_ -> true, applied -> then.accept(List.copyOf(applied.keySet()))));
+            positions.ask(_ -> true, byNode -> then.accept(List.copyOf(byNode.keySet()))));
   }
 }

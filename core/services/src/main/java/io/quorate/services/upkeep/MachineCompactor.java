@@ -12,6 +12,8 @@ import io.quorate.store.command.Command;
 import io.quorate.store.mvcc.MachineHead;
 import io.quorate.store.request.Outcome;
 import io.quorate.store.request.Request;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Compacts the log of a user's state machine as far as its [MachineHead] allows. The copies of the
 /// machine cannot do that, because only `root` may compact.
@@ -36,13 +38,16 @@ public final class MachineCompactor {
 
   private final Group<Outcome> group;
   private final KvStore store;
+  private final Consumer<Boolean> onChecked;
 
   /// The log needs no compaction up to this revision of the store.
   private long checked = 1;
 
-  public MachineCompactor(Group<Outcome> group, KvStore store) {
+  /// @param onChecked learns whether the group has a machine, while this node leads it
+  public MachineCompactor(Group<Outcome> group, KvStore store, Consumer<Boolean> onChecked) {
     this.group = group;
     this.store = store;
+    this.onChecked = onChecked;
   }
 
   public void addTo(GroupTasks tasks) {
@@ -61,8 +66,13 @@ public final class MachineCompactor {
         outcome -> {
           if (!(outcome instanceof Outcome.Done(long revision, Bytes response))) {
             done.after(INTERVAL_NANOS);
-          } else if (compactable(response) > Math.max(store.compacted(), 0)) {
-            compact(compactable(response), revision, done);
+            return;
+          }
+          var head = valueIn(response);
+          onChecked.accept(head.isPresent());
+          long compactable = head.map(MachineHead::compactable).orElse(0L);
+          if (compactable > Math.max(store.compacted(), 0)) {
+            compact(compactable, revision, done);
           } else {
             checked = revision;
             done.after(INTERVAL_NANOS);
@@ -70,12 +80,10 @@ public final class MachineCompactor {
         });
   }
 
-  private static long compactable(Bytes response) {
+  private static Optional<Bytes> valueIn(Bytes response) {
     try {
       var found = RangeResponse.parseFrom(response.asByteBuffer()).getKvsList();
-      return found.isEmpty()
-          ? 0
-          : MachineHead.compactable(Bytes.of(found.getFirst().getValue().toByteArray()));
+      return found.stream().findFirst().map(head -> Bytes.of(head.getValue().toByteArray()));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("the store's answer to a range is malformed", e);
     }

@@ -59,6 +59,11 @@ public final class Rights {
     return isRoot;
   }
 
+  /// Whether the user has, or had, a home.
+  public boolean isOwner() {
+    return home != User.NO_HOME;
+  }
+
   /// Whether the user may compact, save and hash a group, and clear its alarms.
   public boolean mayMaintain(int group) {
     return isRoot || group == home;

@@ -11,6 +11,7 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.ReadLevel;
 import io.quorate.client.core.Task;
 import io.quorate.client.core.recipes.RegisteredKey;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,17 +30,19 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   /// How a copy runs.
   ///
   /// @param protocol that of the group, if the copy creates it; empty for that of `default`
+  /// @param host the program's host and process, for operators
   /// @param logBytes the least size of the log between two snapshots
   /// @param warnings takes failures after which the copy continues, on any thread
   public record Settings(
       String protocol,
+      String host,
       int bundleBytes,
       int chunkBytes,
       long logBytes,
       Consumer<CallError> warnings) {
 
-    public static Settings of(String protocol, Consumer<CallError> warnings) {
-      return new Settings(protocol, MAX_BYTES, MAX_BYTES, 4 << 20, warnings);
+    public static Settings of(String protocol, String host, Consumer<CallError> warnings) {
+      return new Settings(protocol, host, MAX_BYTES, MAX_BYTES, 4 << 20, warnings);
     }
   }
 
@@ -53,6 +56,7 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   private final Follower<A> follower;
   private final Reads reads;
   private final Versions versions;
+  private final PositionReport positions;
   private final Promise<Done> ready = new Promise<>();
   private final Promise<Done> ended = new Promise<>();
   private final Promise<Done> caughtUp = new Promise<>();
@@ -73,7 +77,9 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
     this.deadlines = new Deadlines(life);
     this.runner = new Runner<>(life, type, thread);
     this.outbox = new Outbox<>(life, id, settings.bundleBytes, deadlines);
-    this.follower = new Follower<>(life, id, type, runner, outbox, settings, this::onProgress);
+    this.positions = new PositionReport(life);
+    this.follower =
+        new Follower<>(life, id, type, runner, outbox, positions, settings, this::onProgress);
     this.reads = new Reads(life, deadlines, follower::place);
     this.versions =
         new Versions(life, type.version(), () -> follower.place().version(), outbox::raiseVersion);
@@ -117,8 +123,8 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
       return Promise.failed(Stops.otherType(head.head().type(), type));
     }
     life.group().history().onEnd(life.cancellation(), life::cancel);
-    return versions
-        .register(life.restarted().persistent(), id, type.name())
+    var entry = new CopyEntry(type.name(), type.version(), settings.host, OptionalLong.of(0));
+    return Versions.register(life.restarted().persistent(), id, entry)
         .then(registered -> {
           registration = registered;
           checkWhileStarting();
@@ -128,6 +134,15 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
         .then(done -> runner.attempt("catch up", () -> Done.DONE))
         .map(done -> {
           versions.keepChecking();
+          positions.keepReporting();
+          new LagReport(
+                  life,
+                  requireNonNull(registration),
+                  entry,
+                  reads,
+                  follower::place,
+                  runner::position)
+              .begin();
           return done;
         });
   }
@@ -201,8 +216,8 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
     return call;
   }
 
-  /// Refuses further calls. Stops when the waiting calls and an upload have ended, or after the
-  /// timeout of a call.
+  /// Refuses further calls. Stops when the waiting calls, an upload and the last report have ended,
+  /// or after the timeout of a call.
   ///
   /// @return completes when the copy no longer counts as running
   public Promise<Done> close() {
@@ -214,7 +229,8 @@ public final class Copy<M extends Machine<C, A>, C, A extends @Nullable Object> 
   }
 
   private void stopWhenIdle(long deadline) {
-    if ((deadlines.isIdle() && !follower.isUploading()) || life.now() >= deadline) {
+    if ((deadlines.isIdle() && !follower.isUploading() && positions.flush())
+        || life.now() >= deadline) {
       life.cancel(Stops.CLOSED);
     } else {
       life.after(CLOSE_CHECK, () -> stopWhenIdle(deadline));

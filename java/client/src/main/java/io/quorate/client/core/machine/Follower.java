@@ -23,6 +23,7 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
   private final MachineType<?, ?, A> type;
   private final Runner<?, ?, A> runner;
   private final Outbox<A> outbox;
+  private final PositionReport positions;
   private final Copy.Settings settings;
   private final Runnable onProgress;
 
@@ -42,6 +43,7 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
       MachineType<?, ?, A> type,
       Runner<?, ?, A> runner,
       Outbox<A> outbox,
+      PositionReport positions,
       Copy.Settings settings,
       Runnable onProgress) {
     this.life = life;
@@ -49,6 +51,7 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     this.type = type;
     this.runner = runner;
     this.outbox = outbox;
+    this.positions = positions;
     this.settings = settings;
     this.onProgress = onProgress;
   }
@@ -156,6 +159,7 @@ final class Follower<A extends @Nullable Object> implements ResumingWatch.Listen
     }
     var before = place;
     place = before.after(bundle, stored);
+    positions.onBundle(place, bundle.writer() == id);
     var replies = outbox.claim(bundle);
     var applied = runner.apply(bundle, place, replies.orElse(List.of()));
     if (replies.isPresent()) {

@@ -15,6 +15,8 @@ final class MachineKeys {
 
   static final ByteString LOG = key("log");
 
+  static final ByteString POSITION = key("position");
+
   /// Has no key but [#HEAD] and [#LOG], so that a watch gets no chunks.
   static final Keys FOLLOWED = new Keys(HEAD, key("log\0"));
 

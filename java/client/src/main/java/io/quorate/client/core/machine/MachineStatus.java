@@ -7,11 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// What the keys of a group tell an operator about its machine.
-public record MachineStatus(String type, Snapshot snapshot, List<RunningCopy> copies) {
+public record MachineStatus(
+    String type, Position log, Snapshot snapshot, List<RunningCopy> copies) {
   public static final String HEAD_KEY = MachineKeys.HEAD.toStringUtf8();
+  public static final String LOG_KEY = MachineKeys.LOG.toStringUtf8();
+  public static final String POSITION_KEY = MachineKeys.POSITION.toStringUtf8();
   public static final String COPIES_PREFIX = MachineKeys.COPY_PREFIX.toStringUtf8();
+
+  /// The number of commands in the log.
+  ///
+  /// @param isExact false if the log has later commands that no copy has reported
+  public record Position(long commands, boolean isExact) {}
 
   /// The latest snapshot. A new machine has an empty one.
   ///
@@ -19,27 +28,54 @@ public record MachineStatus(String type, Snapshot snapshot, List<RunningCopy> co
   public record Snapshot(int version, long position, long bytes) {}
 
   /// @param version the highest one that its code supports; 0 if its key is unreadable
-  public record RunningCopy(String id, int version) {}
+  /// @param host its host and process; empty if its client is older than 0.5.0
+  /// @param position that of the log while the copy keeps up; empty for such an old client
+  public record RunningCopy(String id, int version, String host, OptionalLong position) {}
 
   /// @param head the value of [#HEAD_KEY]
+  /// @param bundles the version of [#LOG_KEY]
+  /// @param report the value of [#POSITION_KEY]; empty if it is missing
   /// @param copies the values below [#COPIES_PREFIX], by key
   /// @return empty if the head has an unknown format
-  public static Optional<MachineStatus> decode(String head, Map<String, String> copies) {
-    var running = new ArrayList<RunningCopy>();
-    copies.forEach((key, value) ->
-        running.add(
-            new RunningCopy(key.substring(COPIES_PREFIX.length()), Versions.of(stored(value)))));
-    return Head.decode(stored(head))
+  public static Optional<MachineStatus> decode(
+      String head, long bundles, String report, Map<String, String> copies) {
+    return Head.decode(KeyValue.newBuilder().setValue(ByteString.copyFromUtf8(head)).build())
         .map(Head.Stored::head)
-        .map(found -> new MachineStatus(found.type(), snapshotOf(found), running));
+        .map(found -> {
+          var log = positionOf(found.place(), bundles, Fields.of(ByteString.copyFromUtf8(report)));
+          var running = new ArrayList<RunningCopy>();
+          copies.forEach((key, value) -> running.add(copyOf(key, value, log)));
+          var snapshot =
+              new Snapshot(
+                  found.place().version(), found.place().position(), found.content().bytes());
+          return new MachineStatus(found.type(), log, snapshot, running);
+        });
   }
 
-  private static KeyValue stored(String value) {
-    return KeyValue.newBuilder().setValue(ByteString.copyFromUtf8(value)).build();
+  private static Position positionOf(Place ofSnapshot, long bundles, Fields report) {
+    try {
+      if (report.number("bundles") > ofSnapshot.bundles()) {
+        return new Position(report.number("position"), report.number("bundles") >= bundles);
+      }
+    } catch (NumberFormatException e) {
+      // Without a report, only the snapshot has a position.
+    }
+    return new Position(ofSnapshot.position(), ofSnapshot.bundles() >= bundles);
   }
 
-  private static Snapshot snapshotOf(Head head) {
-    return new Snapshot(head.place().version(), head.place().position(), head.content().bytes());
+  private static RunningCopy copyOf(String key, String value, Position log) {
+    var entry = CopyEntry.decode(ByteString.copyFromUtf8(value));
+    var position =
+        entry.host().isEmpty()
+            ? OptionalLong.empty()
+            : OptionalLong.of(entry.behindAt().orElse(log.commands));
+    return new RunningCopy(
+        key.substring(COPIES_PREFIX.length()), entry.version(), entry.host(), position);
+  }
+
+  /// The commands that a copy has not applied; empty if its position is not known.
+  public OptionalLong lagOf(RunningCopy copy) {
+    return copy.position.stream().map(position -> Math.max(0, log.commands - position)).findFirst();
   }
 
   /// The version that the running copies have agreed on, or will within a second.

@@ -34,12 +34,11 @@ final class Versions {
     this.raise = raise;
   }
 
-  Promise<RegisteredKey> register(Task task, long copy, String type) {
-    var value = new Fields().with("type", type).with("version", highest).encode();
+  static Promise<RegisteredKey> register(Task task, long copy, CopyEntry entry) {
     return RegisteredKey.begin(
         task,
         MachineKeys.ofCopy(copy),
-        new Acquirable.Claim(value, LEASE_SECONDS),
+        new Acquirable.Claim(entry.encode(), LEASE_SECONDS),
         RegisteredKey.AtExit.KEEP);
   }
 
@@ -59,11 +58,7 @@ final class Versions {
   }
 
   /// An unreadable key holds the version back.
-  static int of(KeyValue copy) {
-    try {
-      return Fields.of(copy.getValue()).count("version");
-    } catch (NumberFormatException e) {
-      return 0;
-    }
+  private static int of(KeyValue copy) {
+    return CopyEntry.decode(copy.getValue()).version();
   }
 }

@@ -133,6 +133,26 @@ final class OwnedKey implements TrustedLease.User {
     return result;
   }
 
+  /// Changes the value. A request that arrives late does not create the key again.
+  Promise<Done> update(Task task, ByteString value) {
+    var request =
+        TxnRequest.newBuilder()
+            .addCompare(isOnLease())
+            .addSuccess(RequestOp.newBuilder().setRequestPut(put(value)))
+            .build();
+    return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request)
+        .start()
+        .map(response -> Done.DONE);
+  }
+
+  private Compare isOnLease() {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.LEASE)
+        .setLease(lease.id())
+        .build();
+  }
+
   /// The lease or its whole group does not exist.
   private void loseIfGone(CallError why) {
     if (why.is(Status.Code.NOT_FOUND)) {
@@ -188,14 +208,7 @@ final class OwnedKey implements TrustedLease.User {
 
   /// A deletion that arrives late must not delete a later key of the same name.
   private Promise<Done> delete(Task task) {
-    var isOurs =
-        created > 0 && !mayReappear
-            ? Keys.isCreatedAt(key, created)
-            : Compare.newBuilder()
-                .setKey(key)
-                .setTarget(Compare.CompareTarget.LEASE)
-                .setLease(lease.id())
-                .build();
+    var isOurs = created > 0 && !mayReappear ? Keys.isCreatedAt(key, created) : isOnLease();
     var deletion = DeleteRangeRequest.newBuilder().setKey(key);
     var request =
         TxnRequest.newBuilder()

@@ -17,12 +17,13 @@ public final class RegisteredKey implements TrustedLease.User {
 
   private final View view;
   private final ByteString key;
-  private final Acquirable.Claim claim;
+  private final long leaseSeconds;
   private final AtExit atExit;
 
   /// Is cancelled when the registration ends.
   private final Task life;
 
+  private ByteString value;
   private @Nullable Stored stored;
 
   /// What happens to the key when the JVM begins to shut down.
@@ -39,7 +40,8 @@ public final class RegisteredKey implements TrustedLease.User {
     this.atExit = atExit;
     this.view = task.view();
     this.key = key;
-    this.claim = claim;
+    this.leaseSeconds = claim.leaseSeconds();
+    this.value = claim.value();
     this.life = task.core().begin(view.inBackground()).endless();
   }
 
@@ -58,7 +60,7 @@ public final class RegisteredKey implements TrustedLease.User {
 
   private Promise<Done> store(Task task) {
     return task.group()
-        .lease(task, claim.leaseSeconds())
+        .lease(task, leaseSeconds)
         .then(lease -> {
           if (lease.keys().contains(key)) {
             lease.retire(); // only the lease shows which registration has stored a key
@@ -67,9 +69,7 @@ public final class RegisteredKey implements TrustedLease.User {
           var own = OwnedKey.named(view, lease, key);
           var storing = task.child();
           own.passTo(storing::cancel);
-          var put =
-              storing.call(
-                  Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getPutMethod(), own.put(claim.value()));
+          var put = storing.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getPutMethod(), own.put(value));
           return own.create(put)
               .then(
                   response -> {
@@ -92,7 +92,13 @@ public final class RegisteredKey implements TrustedLease.User {
   }
 
   private Promise<Done> restore(Task task, OwnedKey own) {
-    return own.create(task, own.putIfAbsent(claim.value())).map(response -> Done.DONE);
+    return own.create(task, own.putIfAbsent(value)).map(response -> Done.DONE);
+  }
+
+  /// Changes the value. While the key is missing, it returns with that value.
+  public Promise<Done> update(Task task, ByteString next) {
+    value = next;
+    return stored == null ? Promise.done() : stored.own.update(task, next);
   }
 
   @Override

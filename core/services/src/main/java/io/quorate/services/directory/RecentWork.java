@@ -1,0 +1,83 @@
+package io.quorate.services.directory;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.quorate.GroupActivity;
+import io.quorate.api.quorate.OverviewResponse;
+import io.quorate.api.quorate.ReplicaMove;
+import io.quorate.base.Bytes;
+import io.quorate.node.Node;
+import io.quorate.node.NodeProgress;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.services.placement.MoveHistory;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// The calls of each group and the moves of replicas, which each node knows only in part. A node's
+/// report is an encoded [OverviewResponse] with only these fields.
+public final class RecentWork {
+  private final Node<?> node;
+  private final Supplier<Collection<GroupServices>> groups;
+  private final MoveHistory moves;
+
+  /// @param groups gives the groups that this node serves
+  public RecentWork(Node<?> node, Supplier<Collection<GroupServices>> groups, MoveHistory moves) {
+    this.node = node;
+    this.groups = groups;
+    this.moves = moves;
+  }
+
+  Bytes report() {
+    var report = OverviewResponse.newBuilder().addAllMoves(moves.latest(node.now()));
+    for (var group : groups.get()) {
+      int calls = (int) Math.ceil(group.load().callsPerSecond(node.now()));
+      if (calls > 0 || group.isMachine()) {
+        report.addGroups(
+            GroupActivity.newBuilder()
+                .setGroup(group.name())
+                .setCallsPerSecond(calls)
+                .setIsMachine(group.isMachine()));
+      }
+    }
+    return Bytes.of(report.build().toByteArray());
+  }
+
+  /// Joins the reports of all nodes.
+  ///
+  /// @param names those of the groups that the caller may use
+  OverviewResponse join(Map<Long, NodeProgress> byNode, Set<String> names, boolean withMoves) {
+    var all = OverviewResponse.newBuilder();
+    byNode.forEach((id, progress) -> {
+      try {
+        all.mergeFrom(OverviewResponse.parseFrom(progress.recent().asByteBuffer()));
+      } catch (InvalidProtocolBufferException e) {
+        node.log("node %x has sent an unreadable report of its work".formatted(id));
+      }
+    });
+    var byName = new TreeMap<String, GroupActivity>();
+    all.getGroupsList().stream()
+        .filter(group -> names.contains(group.getGroup()))
+        .forEach(group -> byName.merge(group.getGroup(), group, RecentWork::sum));
+    return OverviewResponse.newBuilder()
+        .addAllGroups(
+            byName.values().stream()
+                .sorted(Comparator.comparingInt(GroupActivity::getCallsPerSecond).reversed())
+                .toList())
+        .addAllMoves(
+            all.getMovesList().stream()
+                .sorted(Comparator.comparingLong(ReplicaMove::getAgeMillis))
+                .limit(withMoves ? MoveHistory.KEPT : 0)
+                .toList())
+        .build();
+  }
+
+  private static GroupActivity sum(GroupActivity a, GroupActivity b) {
+    return a.toBuilder()
+        .setCallsPerSecond(a.getCallsPerSecond() + b.getCallsPerSecond())
+        .setIsMachine(a.getIsMachine() || b.getIsMachine())
+        .build();
+  }
+}

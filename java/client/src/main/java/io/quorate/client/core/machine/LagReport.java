@@ -1,0 +1,86 @@
+package io.quorate.client.core.machine;
+
+import io.quorate.client.core.Done;
+import io.quorate.client.core.Loop;
+import io.quorate.client.core.Promise;
+import io.quorate.client.core.Task;
+import io.quorate.client.core.recipes.RegisteredKey;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// Keeps a copy's position in its key while the copy lags. A copy lags if it has not applied what
+/// the log had an interval ago. One that keeps up writes nothing, and an idle one reads nothing.
+final class LagReport {
+  private static final long INTERVAL = 2 * Loop.SECOND;
+
+  private final Task life;
+  private final RegisteredKey key;
+  private final Reads reads;
+  private final Supplier<Place> followed;
+  private final LongSupplier applied;
+
+  /// What the key has.
+  private CopyEntry entry;
+
+  /// How far the copy had got the log at the last check, and the bundles that the log had then.
+  private Place got;
+
+  private long length;
+
+  /// @param followed how far the copy has got the log
+  /// @param applied the position of its machine
+  LagReport(
+      Task life,
+      RegisteredKey key,
+      CopyEntry entry,
+      Reads reads,
+      Supplier<Place> followed,
+      LongSupplier applied) {
+    this.life = life;
+    this.key = key;
+    this.entry = entry;
+    this.reads = reads;
+    this.followed = followed;
+    this.applied = applied;
+    this.got = followed.get();
+  }
+
+  /// The copy has caught up with the log.
+  void begin() {
+    report(false).whenEnded(this::checkLater);
+  }
+
+  private void checkLater() {
+    life.after(INTERVAL, () -> check().whenEnded(this::checkLater));
+  }
+
+  private Promise<Done> check() {
+    var now = followed.get();
+    boolean lags = now.bundles() < length || applied.getAsLong() < got.position();
+    boolean isIdle = !lags && now.equals(got);
+    got = now;
+    return isIdle ? report(false) : report(lags).then(done -> readLength());
+  }
+
+  private Promise<Done> readLength() {
+    return reads
+        .logLength(life.restarted())
+        .map(bundles -> {
+          length = bundles;
+          return Done.DONE;
+        });
+  }
+
+  private Promise<Done> report(boolean lags) {
+    var next = entry.with(lags ? OptionalLong.of(applied.getAsLong()) : OptionalLong.empty());
+    if (next.equals(entry)) {
+      return Promise.done();
+    }
+    return key.update(life.restarted(), next.encode())
+        .map(done -> {
+          entry = next;
+          return done;
+        });
+  }
+}

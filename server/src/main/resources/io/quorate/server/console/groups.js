@@ -1,0 +1,115 @@
+// The table of the groups.
+
+import { Component, h } from './lib/preact.js';
+import { PROTOCOLS, configureGroup, createGroup, moveLeader, successors, switchProtocol } from './actions.js';
+import { saveBackup } from './backup.js';
+import { visibleName } from './bytes.js';
+import { counted, number, size } from './format.js';
+import { answeringVoters, hasReplica, nameOf, quotaOf } from './overview.js';
+import { href } from './route.js';
+import { PagedTable, badge, button, empty, meter, valueOf } from './widgets.js';
+
+/**
+ * @typedef {import('./overview.js').Overview} Overview
+ * @typedef {import('./overview.js').Group} Group
+ * @typedef {keyof typeof ORDERS} Order
+ */
+
+/** With more groups, the table can be filtered and sorted. */
+const FEW_GROUPS = 5;
+
+/** The groups come sorted by name. */
+const ORDERS = {
+  name: () => 0,
+  calls: (/** @type {Group} */ a, /** @type {Group} */ b) => b.calls - a.calls,
+  size: (/** @type {Group} */ a, /** @type {Group} */ b) => Number(b.size_in_use ?? 0) - Number(a.size_in_use ?? 0),
+};
+
+/** @param {Group} group */
+function nameCell({ name, alarms, tree, isMachine, settings }) {
+  return [
+    h('a', { href: href({ view: 'keys', group: name }) }, name),
+    alarms && [' ', badge('bad', 'alarm')],
+    tree && h('div', { class: 'hint' }, `tree: ${counted(tree.sessions, 'session')}, ${counted(tree.znodes, 'znode')}`),
+    isMachine && h('div', { class: 'hint' }, 'machine'),
+    settings?.owner && h('div', { class: 'hint' }, `owner: ${visibleName(settings.owner)}`),
+  ];
+}
+
+/** @param {Overview} overview @param {Group} group */
+function replicasOf(overview, group) {
+  const [up, all] = [answeringVoters(overview, group).length, group.voters.length];
+  return up < all ? badge(2 * up > all ? 'warn' : 'bad', `${up} of ${all}`) : all;
+}
+
+/** @param {Overview} overview @param {Group} group */
+function lagsOf({ nodes }, group) {
+  return nodes.flatMap(({ id, name, has_reported, lags }) => {
+    if (!has_reported) return hasReplica(group, id) ? [`${name}: unknown`] : [];
+    const lag = lags?.find((each) => each.group === group.name);
+    return lag ? [`${name}: ${number(lag.entries)}`] : [];
+  }).join(', ') || 'none';
+}
+
+/** @param {Group} group */
+function sizeAndQuota(group) {
+  const [bytes, quota] = [Number(group.size_in_use ?? 0), quotaOf(group)];
+  return quota === Infinity ? `${size(bytes)}, no quota` : meter(bytes, quota, `${size(bytes)} of ${size(quota)}`);
+}
+
+/** @param {Overview} overview @param {Group} group */
+function actionsFor(overview, group) {
+  const others = successors(overview, group);
+  return [
+    group.leader_node_id && others.length > 0 && button('Move leader…', () => moveLeader(overview, group, others), `of ${group.name}`),
+    button('Switch protocol…', () => switchProtocol(group), `of ${group.name}`),
+    button('Settings…', () => configureGroup(group), `of ${group.name}`),
+  ];
+}
+
+/** @extends {Component<{ overview: Overview, isRoot: boolean }, { filter: string, order: Order }>} */
+export class GroupTable extends Component {
+  state = { filter: '', order: /** @type {Order} */ ('name') };
+
+  choices() {
+    const onInput = (/** @type {Event} */ event) => this.setState({ filter: valueOf(event) });
+    const onChange = (/** @type {Event} */ event) => this.setState({ order: /** @type {Order} */ (valueOf(event)) });
+    return h('div', { class: 'row choices' },
+      h('label', null, 'Filter by name', h('input', { type: 'search', value: this.state.filter, onInput })),
+      h('label', null, 'Sort by', h('select', { value: this.state.order, onChange },
+        Object.keys(ORDERS).map((order) => h('option', { value: order }, order)))));
+  }
+
+  /** @param {Group} group */
+  row(group) {
+    const { overview, isRoot } = this.props;
+    return {
+      key: group.name,
+      cells: [
+        nameCell(group),
+        [PROTOCOLS[group.protocol] ?? group.protocol, group.options && h('span', { class: 'hint' }, ` ${group.options}`)],
+        replicasOf(overview, group),
+        group.leader_node_id ? nameOf(overview, group.leader_node_id) : badge('bad', 'none'),
+        lagsOf(overview, group),
+        // A group without a replica here has no revision unless a voter has answered.
+        ...(group.revision ? [group.revision, sizeAndQuota(group)] : ['unknown', 'unknown']),
+        number(group.calls),
+        isRoot && actionsFor(overview, group),
+      ],
+    };
+  }
+
+  render() {
+    const { overview, isRoot } = this.props;
+    const { filter, order } = this.state;
+    const groups = overview.groups.filter((group) => group.name.includes(filter)).sort(ORDERS[order]);
+    const headings = ['Group', 'Protocol', 'Replicas', 'Leader', 'Lag', 'Revision', 'Size and quota', 'Calls/s', ''];
+    return [
+      (overview.groups.length > FEW_GROUPS || filter) && this.choices(),
+      groups.length === 0
+        ? empty('No group has such a name.')
+        : h(PagedTable, { key: `${order} ${filter}`, size: 15, headings, rows: groups.map((group) => this.row(group)) }),
+      isRoot && h('div', { class: 'row actions' }, button('Create group…', createGroup), button('Save backup…', saveBackup)),
+    ];
+  }
+}

@@ -1,0 +1,84 @@
+package io.quorate.system.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.DebianPrograms;
+import io.quorate.system.Suite;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the commands of the guide to a first cluster as one script.
+///
+/// The script has a network and processes of its own, so the guide's addresses stay as they are,
+/// and nothing outlives it. Each host is a directory, which stand-ins for `ssh` and `scp` reach.
+@Tag(Suite.FULL)
+class FirstClusterIT {
+  private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
+
+  /// The build has made the package, so `mvn` does nothing.
+  private static final String PROLOGUE =
+      """
+      set -e
+      ip link set lo up
+      for i in 1 2 3; do ip address add 10.0.0.$i/32 dev lo; mkdir "$HOME/10.0.0.$i"; done
+      ssh() { (cd "$HOME/$1" && shift && sh -c "$*"); }
+      scp() { local to=${!#}; cp "${@:1:$#-1}" "$HOME/${to%:}"; }
+      mvn() { :; }
+      """;
+
+  /// The reader leaves this command running in another terminal.
+  private static final String DEV = "quorate dev\n";
+
+  private static final String DEV_IN_BACKGROUND =
+      "quorate dev >dev.log 2>&1 & until grep -qs Ctrl-C dev.log; do sleep 0.2; done\n";
+
+  @Test
+  void commandsLeadToABackupAndAnAlert(@TempDir Path home) throws Exception {
+    assumeTrue(Files.exists(Built.ARCHIVE), "the package is missing: build it with -Pdist");
+    var guide = Files.readString(Built.ROOT.resolve("docs/first-cluster.md"));
+    var script =
+        COMMANDS
+            .matcher(guide)
+            .results()
+            .map(block -> block.group(1).equals(DEV) ? DEV_IN_BACKGROUND : block.group(1))
+            .collect(Collectors.joining("", PROLOGUE, ""));
+    var shell =
+        new ProcessBuilder(
+            "unshare",
+            "--map-root-user",
+            "--net",
+            "--pid",
+            "--kill-child",
+            "--mount-proc",
+            "bash",
+            "-c",
+            script);
+    var prometheus = DebianPrograms.find("prometheus", "prometheus").getParent();
+    shell.environment().put("HOME", home.toString());
+    shell.environment().put("QUORATE_JDK", System.getProperty("java.home"));
+    shell.environment().merge("PATH", prometheus.toString(), (path, more) -> path + ":" + more);
+
+    var printed =
+        Cluster.run(shell.directory(Built.ROOT.toFile()), Duration.ofMinutes(3)).success();
+
+    assertThat(printed)
+        .containsSubsequence(
+            "hello",
+            "3 of 3 nodes up",
+            "paid",
+            "orders",
+            "QuorateNodeDown",
+            "2 of 3 nodes up",
+            "paid");
+    assertThat(home.resolve("first-cluster/backup/orders.db")).isNotEmptyFile();
+  }
+}
