@@ -124,9 +124,10 @@ class App extends Live {
   /** @param {Route} route @param {import('./widgets.js').Children} state */
   header(route, state) {
     const { data } = this.overview;
+    const views = Object.entries(VIEWS).filter(([view]) => view !== 'map' || !data || !homeOf(data));
     return h('header', null,
       h('span', { class: 'brand' }, h('img', { src: 'icon.svg', alt: '', width: 22, height: 22 }), 'Quorate'),
-      h('nav', { 'aria-label': 'Views' }, Object.entries(VIEWS).map(([view, title]) =>
+      h('nav', { 'aria-label': 'Views' }, views.map(([view, title]) =>
         h('a', { href: href({ view, group: route.group }), 'aria-current': view === route.view && 'page' }, title))),
       h('span', { id: 'connection' },
         data && h('span', null, nameOf(data, data.self)),

@@ -179,6 +179,7 @@ class OperatorIT {
     browser.awaitTrue("document.querySelectorAll('#nodes tbody tr').length === 3");
     assertThat(browser.text("main")).doesNotContain("member replace", "orders", "Disk", "Requests");
     assertThat(browser.text("#nodes [data-label=Node]")).doesNotContain("n1");
+    assertThat(browser.text("header")).contains("n1").doesNotContain("Map");
     page.looksRight("owner");
   }
 }

@@ -1,9 +1,14 @@
 package io.quorate.services.routing;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.ResponseHeader;
 import io.quorate.base.Bytes;
+import io.quorate.base.MalformedException;
+import io.quorate.base.WireReader;
+import io.quorate.base.WireWriter;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
@@ -12,9 +17,7 @@ import io.quorate.services.rpc.RpcError;
 /// id, and with it the terms of its home. Patroni refuses an answer with a lower term, but takes
 /// one without a term.
 record WithoutTerm(Rpc.Reply reply) implements Rpc.Reply {
-  /// A second header, whose only field is the term 0. Protobuf merges it into the first one.
-  private static final Bytes NO_TERM =
-      Bytes.of(new byte[] {1 << 3 | 2, 2, ResponseHeader.RAFT_TERM_FIELD_NUMBER << 3, 0});
+  private static final int HEADER_TAG = 1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
   /// Whether the responses of a method begin with a header.
   static boolean appliesTo(ApiMethod<?> method) {
@@ -27,9 +30,25 @@ record WithoutTerm(Rpc.Reply reply) implements Rpc.Reply {
     return first != null && first.getName().equals("header");
   }
 
+  /// Rewrites the header. A second one would do for protobuf, but would replace the first in JSON.
   @Override
   public void complete(Bytes response) {
-    reply.complete(response, NO_TERM);
+    var in = new WireReader(response);
+    var head = new WireWriter(80);
+    try {
+      if (in.remaining() == 0 || in.u8() != HEADER_TAG) {
+        reply.complete(response);
+        return;
+      }
+      var header = ResponseHeader.parseFrom(in.bytes().asByteBuffer()).toBuilder().clearRaftTerm();
+      head.u8(HEADER_TAG);
+      head.bytes(Bytes.of(header.build().toByteArray()));
+    } catch (MalformedException | InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the header of a response is malformed", e);
+    }
+    reply.complete(
+        Bytes.of(head.array(), 0, head.length()),
+        response.from(response.length() - in.remaining()));
   }
 
   @Override
