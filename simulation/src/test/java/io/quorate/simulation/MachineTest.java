@@ -199,6 +199,22 @@ class MachineTest extends ClientScenario {
   }
 
   @Test
+  void reportOfALagWithoutAnAnswerIsCorrected() {
+    var writer = start(1);
+    var slow = start(1);
+    run(SECOND);
+    slow.thread.block(6 * SECOND);
+    writer.apply(1);
+    run(2 * SECOND);
+    scenario
+        .world
+        .hosts()
+        .forEach(host -> slow.own.network().silence(host, Fault.Way.OUT, 7 * SECOND));
+    run(20 * SECOND);
+    assertThat(lagsByHost()).isEqualTo(Map.of("host 1", 0L, "host 2", 0L));
+  }
+
+  @Test
   void reportsDoNotGrowWithTheCopies() {
     var writer = start(1);
     IntStream.range(0, 4).forEach(_ -> start(1));

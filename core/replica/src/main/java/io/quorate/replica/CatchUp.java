@@ -521,7 +521,7 @@ final class CatchUp implements ImageLimits.Receiver {
     if (isStopped) {
       dropInstallation();
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {
-      pauseImages(); // the node replaces this replica when it hears of that era
+      pauseImages(); // the node replaces this replica when it learns about that era
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;
       replica.onInstalled(download.installation, result.state);

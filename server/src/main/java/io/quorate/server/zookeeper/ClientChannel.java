@@ -148,7 +148,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         method.getServerCallHandler().startCall(new Call(method.getMethodDescriptor()), headers);
   }
 
-  /// The client cannot be told why, so the log is.
+  /// The protocol has no field for the reason, so the node logs it.
   private void abort(String why) {
     if (!isOver) {
       warn(why);

@@ -112,7 +112,7 @@ final class ExpectedEvents {
   void onMissed(EventType type, String path) {
     var fired =
         watches.stream().filter(each -> each.kind.firesOnce() && each.firesOn(type, path)).toList();
-    // A deleted znode fires its data watch and its child watch one after the other.
+    // A deleted znode fires its data watch and its child watch in turn.
     check(
         fired.stream().anyMatch(this::hasMissed) || (fired.isEmpty() && type == EventType.DELETED),
         "ZK3",

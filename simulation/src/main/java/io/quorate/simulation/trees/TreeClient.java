@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A client of ZooKeeper. It pings, gives up a silent connection, and reconnects with its session
-/// and its watches. It never repeats a request. Each reply is checked against the model (ZK2).
+/// A client of ZooKeeper. It pings, closes a silent connection, and reconnects with its session and
+/// its watches. It never repeats a request. Each reply is checked against the model (ZK2).
 public final class TreeClient {
   static final long TIMEOUT = 4_000_000_000L;
 
@@ -145,7 +145,7 @@ public final class TreeClient {
     } else if (link == null) {
       connect();
     } else if (now() - link.heardAt >= READ_TIMEOUT) {
-      world.coverage().record("client of a tree gives up a silent node");
+      world.coverage().record("client of a tree leaves a silent node");
       disconnect();
     } else if (link.isConnected && now() - link.sentAt >= TIMEOUT / 3 - 100 * MILLISECOND) {
       link.sentAt = now();

@@ -67,7 +67,7 @@ final class TreeContestant implements AutoCloseable {
         .contains(opCode);
   }
 
-  /// Closes a session, and opens another in its place.
+  /// Closes a session, and opens a new one.
   void replace(int session, int number) throws IOException {
     call(session, number, new DrawnTreeRequests.Drawn(OpCode.closeSession));
     RawSession.awaitClosed(sessions.get(session).socket());

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// Renews the lease of a session while its client sends requests, and says whether the node may
 /// send.
 ///
-/// With a timeout T, a client gives up its connection after 2T/3 of silence, and the lease lasts T
+/// With a timeout T, a client closes its connection after 2T/3 of silence, and the lease lasts T
 /// + 2 seconds. The node sends only within T/3 + 1.5 seconds from the start of a confirmed renewal.
 ///   So the client notices at least half a second before its session can expire.
 final class Renewals {

@@ -20,8 +20,10 @@ final class LagReport {
   private final Supplier<Place> followed;
   private final LongSupplier applied;
 
-  /// What the key has.
+  /// The last one that was sent, and whether the key is known to have it.
   private CopyEntry entry;
+
+  private boolean isStored = true;
 
   /// How far the copy had got the log at the last check, and the bundles that the log had then.
   private Place got;
@@ -74,13 +76,15 @@ final class LagReport {
 
   private Promise<Done> report(boolean lags) {
     var next = entry.with(lags ? OptionalLong.of(applied.getAsLong()) : OptionalLong.empty());
-    if (next.equals(entry)) {
+    if (isStored && next.equals(entry)) {
       return Promise.done();
     }
+    entry = next;
+    isStored = false;
     return key.update(life.restarted(), next.encode())
-        .map(done -> {
-          entry = next;
-          return done;
+        .map(exists -> {
+          isStored = exists;
+          return Done.DONE;
         });
   }
 }

@@ -40,7 +40,7 @@ final class PositionReport {
 
   /// Reports at once, for a copy that closes.
   ///
-  /// @return whether nothing is left to report
+  /// @return whether all reports have ended
   boolean flush() {
     return send().hasEnded();
   }

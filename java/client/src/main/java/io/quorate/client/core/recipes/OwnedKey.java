@@ -134,7 +134,9 @@ final class OwnedKey implements TrustedLease.User {
   }
 
   /// Changes the value. A request that arrives late does not create the key again.
-  Promise<Done> update(Task task, ByteString value) {
+  ///
+  /// @return whether the key exists
+  Promise<Boolean> update(Task task, ByteString value) {
     var request =
         TxnRequest.newBuilder()
             .addCompare(isOnLease())
@@ -142,7 +144,7 @@ final class OwnedKey implements TrustedLease.User {
             .build();
     return task.call(Call.Kind.IDEMPOTENT_WRITE, KVGrpc.getTxnMethod(), request)
         .start()
-        .map(response -> Done.DONE);
+        .map(TxnResponse::getSucceeded);
   }
 
   private Compare isOnLease() {

@@ -95,10 +95,12 @@ public final class RegisteredKey implements TrustedLease.User {
     return own.create(task, own.putIfAbsent(value)).map(response -> Done.DONE);
   }
 
-  /// Changes the value. While the key is missing, it returns with that value.
-  public Promise<Done> update(Task task, ByteString next) {
+  /// Changes the value.
+  ///
+  /// @return false if the key is missing at the moment
+  public Promise<Boolean> update(Task task, ByteString next) {
     value = next;
-    return stored == null ? Promise.done() : stored.own.update(task, next);
+    return stored == null ? Promise.of(false) : stored.own.update(task, next);
   }
 
   @Override
