@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerConfigTest {
   private static final String PEER = "http://10.0.0.1:2380";
+  private static final String DIGEST = "ann:" + "A".repeat(27) + "=";
 
   private static ServerConfig parse(String... arguments) {
     return ServerConfig.parse(List.of(arguments), Map.of());
@@ -67,6 +68,10 @@ class ServerConfigTest {
               "--listen-metrics-urls=http://127.0.0.1:1",
               config -> config.urls().listenMetrics().stream().map(Endpoint::port).toList(),
               List.of(1)),
+          Example.of(
+              "--listen-zookeeper-urls=tcp://127.0.0.1:2181/solr",
+              config -> config.zooKeeper().listen().getFirst().group(),
+              "solr"),
           Example.of(
               "--listen-peer-urls=http://0.0.0.0:1",
               config -> config.urls().listenPeer(),
@@ -243,6 +248,18 @@ class ServerConfigTest {
           Example.of("--bcrypt-cost=4", config -> config.auth().bcryptCost(), 4),
           Example.of(
               "--audit-log=x", config -> config.auth().auditLog(), Optional.of(Path.of("x"))),
+          Example.of(
+              "--zookeeper-max-session-timeout=2m",
+              config -> config.zooKeeper().maxSessionTimeout(),
+              Duration.ofMinutes(2)),
+          Example.of(
+              "--zookeeper-super-digest=" + DIGEST,
+              config -> config.zooKeeper().superDigest(),
+              DIGEST),
+          Example.of(
+              "--zookeeper-sweep-interval=5s",
+              config -> config.zooKeeper().sweepInterval(),
+              Duration.ofSeconds(5)),
           Example.of("--enable-grpc-gateway=false", config -> config.gateway().enabled(), false),
           Example.of("--cors=a,b", config -> config.gateway().cors(), List.of("a", "b")),
           Example.of(

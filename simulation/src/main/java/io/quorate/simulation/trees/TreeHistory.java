@@ -10,6 +10,7 @@ import io.quorate.store.KvStore;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.LeaseExpiry;
 import io.quorate.store.command.TreeCommand;
+import io.quorate.store.mvcc.Alarm;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,9 @@ public final class TreeHistory {
           @Override
           public void onCommandEnd(Outcome outcome) {
             if (!isOver && outcome instanceof Outcome.Done) {
-              onApplied(Action.of(command), before, store.revision());
+              boolean isFull =
+                  store.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.NO_SPACE);
+              onApplied(Action.of(command), before, store.revision(), isFull);
             }
           }
 
@@ -92,13 +95,14 @@ public final class TreeHistory {
     isOver = true;
   }
 
-  private void onApplied(Action action, long before, long after) {
+  /// @param isFull whether the alarm `NOSPACE` is raised. It may have overtaken the command
+  private void onApplied(Action action, long before, long after, boolean isFull) {
     var tree = at(before);
     switch (action) {
       case TreeCommand.Open _, TreeCommand.Reconnect _ -> tree = keep(tree.next());
       case TreeCommand.Writes writes -> {
         for (var packet : writes.packets()) {
-          tree = onWrite(tree, writes, packet.xid());
+          tree = onWrite(tree, writes, packet.xid(), writes.hasSpace() && !isFull);
         }
       }
       case TreeCommand.Close close -> tree = onEnd(tree, close.session(), false);
@@ -132,11 +136,10 @@ public final class TreeHistory {
     return at(tree.zxid);
   }
 
-  private ModelTree onWrite(ModelTree tree, TreeCommand.Writes command, int xid) {
+  private ModelTree onWrite(ModelTree tree, TreeCommand.Writes command, int xid, boolean hasSpace) {
     var session = session(command.session());
     var sent = requireNonNull(session.writes.get(xid));
-    var step =
-        tree.write(sent.request, command.session(), command.timeMillis(), command.hasSpace());
+    var step = tree.write(sent.request, command.session(), command.timeMillis(), hasSpace);
     if (sent.reply == null) {
       check(
           xid > session.lastAppliedXid,

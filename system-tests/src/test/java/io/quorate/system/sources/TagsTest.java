@@ -22,7 +22,14 @@ class TagsTest {
   /// The tags that have a part of their own in `.ci/full`.
   private static final List<String> PARTS =
       List.of(
-          "sweeps", "mutants", Suite.FAULTS, Suite.UPGRADE, Suite.JUDGE, Suite.SOAK, Programs.TAG);
+          "sweeps",
+          "mutants",
+          Suite.FAULTS,
+          Suite.UPGRADE,
+          Suite.JUDGE,
+          Suite.SOAK,
+          Programs.TAG,
+          Suite.ZOOKEEPER);
 
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\((.*)\\)");
   private static final Pattern VARIES =

@@ -35,11 +35,13 @@ import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SyncRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The port refuses bad input and strangers, and its other clients notice nothing.
 @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
+@Tag(Suite.VARIANTS)
 class TreeGuardsIT {
   private static final int NO_AUTH = KeeperException.Code.NOAUTH.intValue();
 
