@@ -58,7 +58,7 @@ public final class LabCommand extends BaseCommand {
       paramLabel = "NAME",
       completionCandidates = SceneNames.class,
       description =
-          "The scene to begin with: ${COMPLETION-CANDIDATES} (default: replicas, the first of the"
+          "The scene to begin with: ${COMPLETION-CANDIDATES} (default: copies, the first of the"
               + " course).")
   @Nullable String scene;
 

@@ -26,6 +26,7 @@ public final class LabPage {
           "dom.js",
           "geometry.js",
           "guide.js",
+          "inspector.js",
           "logs.js",
           "panel.js",
           "player.js",

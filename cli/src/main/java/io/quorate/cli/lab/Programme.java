@@ -52,6 +52,7 @@ public sealed interface Programme {
               .map(each -> new Show.Choice(each.id(), each.title(), Scene.course().contains(each)))
               .toList(),
           viewOf(scene),
+          scene.style(),
           rule.map(each -> List.of(each.kept(), each.broken())).orElse(List.of()),
           LabCluster.DELAY / 1_000,
           rule.isPresent() ? 0 : Setups.MAX_MICROS,
@@ -97,6 +98,7 @@ public sealed interface Programme {
           request,
           List.of(),
           plan.protocol().name(),
+          Scene.Style.FULL,
           List.of(),
           0,
           0,

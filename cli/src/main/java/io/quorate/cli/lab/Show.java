@@ -3,6 +3,7 @@ package io.quorate.cli.lab;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import io.quorate.simulation.lab.Recording;
+import io.quorate.simulation.lab.Scene;
 import java.util.List;
 
 /// Everything that the page needs to play a run. It has the same type in `types.js`.
@@ -21,6 +22,7 @@ public record Show(
     JsonObject request,
     List<Choice> scenes,
     String view,
+    Scene.Style style,
     List<String> captions,
     long delay,
     long limit,

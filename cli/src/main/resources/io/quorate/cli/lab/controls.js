@@ -56,6 +56,7 @@ export function showChoices(show, choose) {
   for (const id of ['seeds', 'actions', 'help']) element(id).hidden = !isLive(show);
   element('sizes').hidden = !isLive(show) || request.scene !== 'free';
   element('save').hidden = isSaved;
+  element('details').hidden = show.style !== 'PLAIN';
   element('transport').hidden = false;
   showScenes(show);
   setOptions('node', recordings[0]?.nodes.map((name, node) => [String(node), name]) ?? []);

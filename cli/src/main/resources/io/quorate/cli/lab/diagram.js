@@ -3,9 +3,10 @@
 import { Clients } from './clients.js';
 import { fill, setText, svg } from './dom.js';
 import { moveTo } from './geometry.js';
-import { isHeartbeat, lostAt } from './recording.js';
+import { hasStar, isHeartbeat, lostAt, roleOf } from './recording.js';
 
-/** @import { Action, Packet, Recording } from './types.js' */
+/** @import { Action, Packet, Recording, State, Style } from './types.js' */
+/** @import { Subject } from './inspector.js' */
 /** @import { Box, Geometry } from './geometry.js' */
 /** @import { Moment } from './recording.js' */
 
@@ -16,18 +17,70 @@ const LONGEST_TIMER = 2_000_000;
 const MAX_PACKETS = 120;
 const MAX_LABELS = 10;
 
+/**
+ * The labels of a plain scene, which knows no protocol yet. Other messages have none there.
+ * @type {Record<string, string>}
+ */
+const PLAIN_LABELS = {
+  AppendEntries: 'Copy', 'Accept (2a)': 'Copy', PROPOSE: 'Copy',
+  'Append OK': 'Confirmation', 'Accepted (2b)': 'Confirmation', ACK: 'Confirmation',
+  'Commit index': 'Decision', Chosen: 'Decision', COMMIT: 'Decision',
+  'Forwarded write': 'Forwarded write',
+};
+
+/** The messages that only watch over a leader. Heartbeats among them also confirm reads. */
+const OF_LEADERSHIP = /^(Heartbeat|Leader )/;
+
+/**
+ * Makes a shape a button.
+ * @param {SVGElement} shape
+ * @param {() => void} press
+ */
+function makeButton(shape, press) {
+  // A message may have moved on by the time the button of the mouse is released.
+  shape.addEventListener('mousedown', (event) => {
+    if (event.button !== 0 || !shape.classList.contains('packet')) return;
+    event.preventDefault();
+    press();
+  });
+  shape.addEventListener('click', (event) => {
+    if (event.detail === 0 || !shape.classList.contains('packet')) press();
+  });
+  shape.addEventListener('keydown', (event) => {
+    if (event.key !== 'Enter' && event.key !== ' ') return;
+    event.preventDefault();
+    press();
+  });
+  return fill(shape, { role: 'button', tabindex: 0 });
+}
+
+/**
+ * The class that gives a running node its colour.
+ * @param {State | undefined} state
+ * @param {Style} style
+ */
+function colourOf(state, style) {
+  if (state && style === 'PROPOSERS') return roleOf(state, style);
+  return hasStar(state, style) ? 'leader' : (state?.leader ?? -1) < 0 ? 'searching' : 'follower';
+}
+
 export class Diagram {
   /**
    * @param {Recording} recording
    * @param {Geometry} geometry
+   * @param {(subject: Subject) => void} inspect
    * @param {((action: Action) => void) | undefined} act performs an action, if the run can be changed
    */
-  constructor(recording, geometry, act) {
+  constructor(recording, geometry, inspect, act) {
     this.recording = recording;
     this.geometry = geometry;
     this.clients = new Clients(geometry);
     this.bands = svg('g');
+    this.inspect = inspect;
     this.act = act;
+    /** @type {Style} */
+    this.style = 'FULL';
+    this.withHeartbeats = true;
     /** @type {Moment | undefined} */
     this.moment = undefined;
     /** @type {Map<number, {shape: SVGElement, label: SVGElement}>} */
@@ -48,9 +101,15 @@ export class Diagram {
     );
   }
 
-  /** @param {Recording} recording of the same cluster; its packets may reuse the ids of the old ones */
-  update(recording) {
+  /**
+   * @param {Recording} recording of the same cluster; its packets may reuse the ids of the old ones
+   * @param {Style} style
+   * @param {boolean} wantsHeartbeats whether to draw them in any style
+   */
+  update(recording, style, wantsHeartbeats) {
     this.recording = recording;
+    this.style = style;
+    this.withHeartbeats = wantsHeartbeats || style === 'FULL';
     if (this.air.contains(document.activeElement)) this.element.focus();
     this.air.replaceChildren();
     this.packets.clear();
@@ -61,27 +120,15 @@ export class Diagram {
     return this.geometry.place(node);
   }
 
-  /**
-   * Makes a shape a button, if the run can be changed.
-   * @param {SVGElement} shape
-   * @param {() => Action} action
-   */
-  offer(shape, action) {
-    const act = this.act;
-    if (!act) return fill(shape, { role: 'img' });
-    // A message may have moved on by the time the button of the mouse is released.
-    shape.addEventListener('pointerdown', (event) => {
-      if (event.button === 0 && shape.classList.contains('packet')) act(action());
-    });
-    shape.addEventListener('click', (event) => {
-      if (event.detail === 0 || !shape.classList.contains('packet')) act(action());
-    });
-    shape.addEventListener('keydown', (event) => {
-      if (event.key !== 'Enter' && event.key !== ' ') return;
-      event.preventDefault();
-      act(action());
-    });
-    return fill(shape, { role: 'button', tabindex: 0 });
+  /** @param {Subject | undefined} subject */
+  shapeOf(subject) {
+    if (!subject) return undefined;
+    return ('node' in subject ? this.nodes[subject.node] : this.packets.get(subject.packet.id))?.shape;
+  }
+
+  /** @param {Subject | undefined} subject */
+  focusOn(subject) {
+    (this.shapeOf(subject) ?? this.element).focus();
   }
 
   /**
@@ -96,13 +143,14 @@ export class Diagram {
     const title = svg('title');
     const shape = svg(
       'g',
-      { 'data-link': `${node}-${other}` },
+      { 'data-link': `${node}-${other}`, role: 'img' },
       title,
       svg('line', { ...ends, class: 'reach' }),
       svg('line', { ...ends, class: 'wire' }),
       svg('g', { transform: `${moveTo(middle)} rotate(${middle.degrees})` }, sign),
     );
-    this.offer(shape, () => ({ kind: this.moment?.isCut(node, other) ? 'mend' : 'cut', node, other }));
+    const { act } = this;
+    if (act) makeButton(shape, () => act({ kind: this.moment?.isCut(node, other) ? 'mend' : 'cut', node, other }));
     return { node, other, shape, sign, title };
   }
 
@@ -125,27 +173,27 @@ export class Diagram {
       role,
       term,
     );
-    this.offer(shape, () => ({ kind: this.moment?.isUp(node) ? 'crash' : 'restart', node }));
+    makeButton(shape, () => this.inspect({ node }));
     return { shape, name, role, term, timer, title };
   }
 
   /** @param {Packet} packet */
   createPacket(packet) {
-    const { nodes, protocol } = this.recording;
+    const { nodes } = this.recording;
     const { degrees } = this.geometry.along(this.place(packet.from), this.place(packet.to), 0);
     const what = `${packet.messages.join(', ')} from ${nodes[packet.from]} to ${nodes[packet.to]}`;
     const label = svg('text');
     const shape = svg(
       'g',
       { 'data-packet': packet.id },
-      svg('title', {}, this.act ? `${what}: drop it` : what),
+      svg('title', {}, `${what}: inspect it`),
       svg('circle', { class: 'reach', r: 12 }),
       isHeartbeat(packet)
         ? svg('circle', { class: 'ring', r: 3.5 })
         : svg('path', { d: 'M9 0L-7 7L-3 0L-7 -7Z', transform: `rotate(${degrees})` }),
       label,
     );
-    this.air.append(this.offer(shape, () => ({ kind: 'drop', protocol, packet: packet.id })));
+    this.air.append(makeButton(shape, () => this.inspect({ packet })));
     return { shape, label };
   }
 
@@ -153,14 +201,16 @@ export class Diagram {
    * @param {Moment} moment
    * @param {number} group the group whose roles the nodes show
    * @param {number} acting the node of the current step
+   * @param {Subject | undefined} inspected
    */
-  draw(moment, group, acting) {
+  draw(moment, group, acting, inspected) {
     this.moment = moment;
     this.drawLinks(moment);
     this.drawNodes(moment, group, acting);
     this.drawQuorums(moment, group);
     this.clients.draw(moment);
     this.drawPackets(moment);
+    this.shapeOf(inspected)?.classList.add('inspected');
   }
 
   /**
@@ -199,22 +249,36 @@ export class Diagram {
     this.nodes.forEach(({ shape, name, role, term, timer, title }, node) => {
       const isUp = moment.isUp(node);
       const state = isUp ? moment.stateOf(node, group) : undefined;
-      const leads = state?.leader === node;
-      const kind = !isUp ? 'down' : leads ? 'leader' : (state?.leader ?? -1) < 0 ? 'searching' : 'follower';
+      const kind = isUp ? colourOf(state, this.style) : 'down';
       fill(shape, { class: `node ${kind}${node === acting ? ' acting' : ''}` });
-      setText(name, `${leads ? '★ ' : ''}${this.recording.nodes[node]}`);
-      setText(role, isUp ? (state?.role ?? 'no replica') : 'down');
-      setText(term, state?.term ?? '');
+      setText(name, `${hasStar(state, this.style) ? '★ ' : ''}${this.recording.nodes[node]}`);
+      setText(role, !isUp ? 'down' : state ? roleOf(state, this.style) : 'no replica');
+      setText(term, this.style === 'PLAIN' ? '' : (state?.term ?? ''));
       fill(timer, { 'stroke-dasharray': `${(moment.timerOf(node, group) / LONGEST_TIMER).toFixed(3)} 1` });
-      const offer = this.act ? `: ${isUp ? 'crash' : 'restart'} it` : '';
       const facts = [this.recording.nodes[node], role.textContent, term.textContent].filter(Boolean);
-      setText(title, facts.join(', ') + offer);
+      setText(title, `${facts.join(', ')}: inspect it`);
     });
+  }
+
+  /**
+   * The names of the messages to draw for a packet.
+   * @param {Packet} packet
+   */
+  messagesOf({ messages, heartbeats }) {
+    if (this.withHeartbeats) return messages;
+    return messages.slice(0, messages.length - heartbeats).filter((name) => !OF_LEADERSHIP.test(name));
+  }
+
+  /** @param {Packet} packet */
+  labelOf(packet) {
+    const [first, ...others] = this.messagesOf(packet);
+    if (this.style === 'PLAIN') return PLAIN_LABELS[first] ?? '';
+    return others.length > 0 ? `${first} +${others.length}` : first;
   }
 
   /** @param {Moment} moment */
   drawPackets(moment) {
-    const flying = moment.flying.slice(-MAX_PACKETS);
+    const flying = moment.flying.filter((packet) => this.messagesOf(packet).length > 0).slice(-MAX_PACKETS);
     for (const [id, { shape }] of this.packets) {
       if (flying.some((packet) => packet.id === id)) continue;
       if (document.activeElement === shape) this.element.focus();
@@ -232,8 +296,7 @@ export class Diagram {
       const isLost = isDoomed || lostAt(packet) <= moment.time;
       const point = this.geometry.along(this.place(packet.from), this.place(packet.to), isLost ? 0.5 : share, 10);
       fill(drawn.shape, { class: isLost ? 'packet lost' : 'packet', transform: moveTo(point) });
-      const more = packet.messages.length > 1 ? ` +${packet.messages.length - 1}` : '';
-      const text = `${isLost ? '✕ ' : ''}${packet.messages[0]}${more}`;
+      const text = `${isLost ? '✕ ' : ''}${this.labelOf(packet)}`;
       const isWanted = !isHeartbeat(packet) && labelled.length < MAX_LABELS;
       const box = isWanted ? this.geometry.roomForLabel(point, text.length, labelled) : undefined;
       if (box) labelled.push(box);

@@ -1,10 +1,11 @@
 // Shows the last entries of each node's log, and the data that they have led to.
 
 import { html } from './dom.js';
+import { hasStar } from './recording.js';
 
 /** @import { Moment } from './recording.js' */
-/** @import { Group, LogEntry, State } from './types.js' */
-/** @typedef {{columns: number, withUpkeep: boolean, withData: boolean}} Options */
+/** @import { Group, LogEntry, State, Style } from './types.js' */
+/** @typedef {{columns: number, withUpkeep: boolean, withData: boolean, style: Style}} Options */
 
 /** @type {Record<string, string>} */
 const PURPOSES = {
@@ -25,7 +26,7 @@ const PURPOSES = {
  * @param {number} index
  * @param {boolean} withUpkeep
  */
-function cellOf(state, entry, index, withUpkeep) {
+export function cellOf(state, entry, index, withUpkeep) {
   const isDecided = index <= (state?.decided ?? 0);
   if (!entry) return html('td', { class: isDecided ? 'decided' : 'vacant' }, isDecided ? '✓' : '');
   const isRefused = isDecided && entry.isRefused;
@@ -35,7 +36,7 @@ function cellOf(state, entry, index, withUpkeep) {
   return html(
     'td',
     { class: entry.isInternal ? `${kind} internal` : kind, title: `${entry.text} (${meaning})` },
-    html('small', {}, `${entry.term} ${sign}`),
+    html('small', {}, html('span', { class: 'term' }, `${entry.term} `), sign),
     entry.isInternal && !withUpkeep ? 'internal' : entry.text,
   );
 }
@@ -46,16 +47,16 @@ function cellOf(state, entry, index, withUpkeep) {
  * @param {Options} options
  * @returns {{table: HTMLElement, shown: LogEntry[]}}
  */
-function tableOf(moment, group, { columns, withUpkeep, withData }) {
-  const { nodes, groups, entries } = moment.recording;
+function tableOf(moment, group, { columns, withUpkeep, withData, style }) {
+  const { nodes, groups } = moment.recording;
   const states = nodes.map((_, node) => moment.stateOf(node, group.number));
-  const logs = states.map((state) => (state?.log ?? []).flatMap((position) => entries[position] ?? []));
+  const logs = states.map((state) => moment.logOf(state));
   const wanted = logs.flat().filter((entry) => withUpkeep || !entry.isInternal);
   const indexes = [...new Set(wanted.map((entry) => entry.index))].sort((a, b) => a - b).slice(-columns);
   const padding = (kind = '') => Array.from({ length: columns - indexes.length }, () => html('td', { class: kind }));
   const rows = states.map((state, node) => {
     const isUp = moment.isUp(node);
-    const name = `${isUp && state?.leader === node ? '★ ' : ''}${nodes[node]}`;
+    const name = `${isUp && hasStar(state, style) ? '★ ' : ''}${nodes[node]}`;
     const remark = !isUp ? 'down' : state && state.last < (indexes[0] ?? 0) - columns ? `at ${state.last}` : '';
     return html(
       'tr',
@@ -70,7 +71,7 @@ function tableOf(moment, group, { columns, withUpkeep, withData }) {
     'tr',
     {},
     html('th', { scope: 'col', class: 'title' }, groups.length > 1 ? group.name : 'Log'),
-    ...indexes.map((index) => html('th', { scope: 'col' }, String(index))),
+    ...indexes.map((index) => html('th', { scope: 'col' }, style === 'PLAIN' ? '' : String(index))),
     ...padding(),
     ...(withData ? [html('th', { scope: 'col', class: 'data' }, 'Data')] : []),
   );

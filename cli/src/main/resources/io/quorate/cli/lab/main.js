@@ -26,6 +26,8 @@ let panels = [];
 /** @type {Guide | undefined} */
 let guide;
 let layout = '';
+/** Whether the user has asked for everything that a plain scene leaves out. */
+let wantsDetails = false;
 let queue = Promise.resolve();
 let waiting = 0;
 
@@ -84,18 +86,23 @@ function arrange() {
   const { captions, delay } = show;
   const size = narrow.matches || recordings.length > 2 ? 'small' : recordings.length > 1 ? 'medium' : 'large';
   const actions = isLive(show) ? { act } : {};
-  const wanted = JSON.stringify([size, captions, recordings.map((each) => [each.protocol, each.nodes, each.groups])]);
+  const style = show.style === 'PLAIN' && wantsDetails ? 'FULL' : show.style;
+  const clusters = recordings.map((each) => [each.protocol, each.nodes, each.groups]);
+  const wanted = JSON.stringify([show.request.scene, size, clusters]);
   if (wanted !== layout) {
     layout = wanted;
-    panels = recordings.map((each, position) => new Panel(each, { delay, size, caption: captions[position] ?? '', ...actions }));
+    const pause = () => player.pause();
+    panels = recordings.map((each, position) =>
+      new Panel(each, { delay, size, caption: captions[position] ?? '', pause, ...actions }));
     fill(element('panels'), { 'data-panels': recordings.length });
     element('panels').replaceChildren(...panels.map((panel) => panel.element));
   }
   const detail = { heartbeats: input('heartbeats').checked, upkeep: input('upkeep').checked };
-  recordings.forEach((each, position) => panels[position]?.update(each, detail));
+  recordings.forEach((each, position) => panels[position]?.update(each, detail, style));
   player.load(recordings, detail);
   guide = new Guide(show, recordings);
-  fill(document.body, { 'data-guided': String(guide.hasStops) });
+  fill(document.body, { 'data-guided': String(guide.hasStops), 'data-style': style });
+  fill(element('details'), { 'aria-pressed': String(wantsDetails) });
   showView(view);
   if (recordings[0]) showTrack(recordings[0], go);
 }
@@ -131,10 +138,7 @@ function followAddress() {
   player.pause();
   enqueue(async () => {
     const scene = location.hash.slice(1);
-    const isKnown = () => !isSaved && show?.scenes.some(({ id }) => id === scene);
-    // The first run brings the list of scenes.
-    if (!isKnown()) await load({});
-    if (isKnown()) await load({ scene });
+    await (scene ? load({ scene }).catch(() => load({})) : load({}));
     player.seek(player.from);
   });
 }
@@ -154,6 +158,8 @@ function begin(request) {
  */
 function act(action) {
   const wasPlaying = player.isPlaying;
+  // The notes end here, so the user needs the other controls.
+  wantsDetails ||= show?.style === 'PLAIN';
   player.pause();
   enqueue(async () => {
     if (!show) return;
@@ -263,6 +269,10 @@ element('back').addEventListener('click', back);
 element('play').addEventListener('click', toggle);
 element('step').addEventListener('click', forward);
 element('save').addEventListener('click', () => enqueue(() => save(show?.request ?? {})));
+element('details').addEventListener('click', () => {
+  wantsDetails = !wantsDetails;
+  choose(view);
+});
 element('speed').addEventListener('change', () => {
   player.speed = Number(select('speed').value);
 });

@@ -4,10 +4,12 @@ import { BoardView } from './board.js';
 import { Diagram } from './diagram.js';
 import { html, setText } from './dom.js';
 import { Geometry } from './geometry.js';
+import { Inspector } from './inspector.js';
 import { logTables } from './logs.js';
 import { Moment, countUpTo, isNote, outcomeOf, seconds, stepsOf, titleOf } from './recording.js';
 
-/** @import { Action, Call, Detail, Recording, Step } from './types.js' */
+/** @import { Subject } from './inspector.js' */
+/** @import { Action, Call, Detail, Recording, Step, Style } from './types.js' */
 
 const EARLIER_STEPS = 4;
 
@@ -21,10 +23,10 @@ const ROOM = {
 export class Panel {
   /**
    * @param {Recording} recording
-   * @param {{delay: number, size: keyof ROOM, caption: string, act?: (action: Action) => void}} options
-   *   the one-way delay, and a title in place of the protocol's
+   * @param {{delay: number, size: keyof ROOM, caption: string, pause: () => void,
+   *   act?: (action: Action) => void}} options the one-way delay, and a title in place of the protocol's
    */
-  constructor(recording, { delay, size, caption, act }) {
+  constructor(recording, { delay, size, caption, pause, act }) {
     this.recording = recording;
     this.delay = delay;
     this.room = ROOM[size];
@@ -33,10 +35,17 @@ export class Panel {
     /** @type {Step[]} */
     this.steps = [];
     this.withUpkeep = false;
+    /** @type {Style} */
+    this.style = 'FULL';
+    /** @type {Subject | undefined} What the inspector shows. */
+    this.subject = undefined;
+    this.pause = pause;
     this.time = recording.from;
     /** A note of the scene that is true of this run alone. */
     this.remark = '';
-    this.diagram = new Diagram(recording, new Geometry(size, recording.nodes.length, delay > 0), act);
+    const geometry = new Geometry(size, recording.nodes.length, delay > 0);
+    this.diagram = new Diagram(recording, geometry, (subject) => this.inspect(subject), act);
+    this.inspector = new Inspector(act, () => this.closeInspector());
     this.heading = html('h2');
     this.quorums = html('p', { class: 'quorums' });
     this.sentence = html('p', { class: 'sentence', 'aria-live': 'polite' });
@@ -53,8 +62,28 @@ export class Panel {
       { class: `panel ${size}`, 'data-protocol': recording.protocol, 'aria-label': caption || titleOf(recording.protocol) },
       html('div', { class: 'stage' }, html('div', { class: 'caption' }, this.heading, this.groupChoice(), this.counts),
         this.violation, this.diagram.element, this.quorums, this.sentence),
-      html('div', { class: 'facts' }, this.board.element, this.logs, this.calls, this.earlier),
+      html('div', { class: 'facts' }, this.inspector.element, this.board.element, this.logs, this.calls, this.earlier),
     );
+    this.element.addEventListener('keydown', (event) => {
+      if (event.key === 'Escape' && this.subject) this.closeInspector();
+    });
+  }
+
+  /**
+   * Opens the inspector. A message stops the time, because it would be gone in a moment.
+   * @param {Subject} subject
+   */
+  inspect(subject) {
+    this.subject = subject;
+    if ('packet' in subject) this.pause();
+    this.draw(this.time);
+    this.inspector.element.focus();
+  }
+
+  closeInspector() {
+    this.diagram.focusOn(this.subject);
+    this.subject = undefined;
+    this.draw(this.time);
   }
 
   groupChoice() {
@@ -73,9 +102,16 @@ export class Panel {
    * Takes a longer or changed recording of the same cluster. The elements stay, and so does the focus.
    * @param {Recording} recording
    * @param {Detail} detail
+   * @param {Style} style
    */
-  update(recording, detail) {
-    if (recording !== this.recording) this.diagram.update(recording);
+  update(recording, detail, style) {
+    this.diagram.update(recording, style, detail.heartbeats);
+    if (this.subject && 'packet' in this.subject) {
+      const { id, at } = this.subject.packet;
+      const packet = recording.packets.find((each) => each.id === id && each.at === at);
+      this.subject = packet && { packet };
+    }
+    this.style = style;
     this.recording = recording;
     this.steps = stepsOf(recording, detail);
     this.withUpkeep = detail.upkeep;
@@ -103,11 +139,13 @@ export class Panel {
     const count = countUpTo(this.steps, time);
     const told = this.steps.slice(Math.max(0, count - EARLIER_STEPS - 3), count).filter((step) => !isNote(step));
     const step = told.pop();
-    this.diagram.draw(moment, this.group, step?.node ?? -1);
+    this.diagram.draw(moment, this.group, step?.node ?? -1, this.subject);
+    this.inspector.draw(moment, this.subject, this.group, this.style);
 
     const now = moment.states.findLast((state) => state.group === this.group)?.protocol ?? recording.protocol;
     const hasSwitched = now !== recording.protocol && recording.groups.length === 1;
-    setText(this.heading, this.caption || (hasSwitched ? `${titleOf(recording.protocol)} → ${titleOf(now)}` : titleOf(now)));
+    const title = this.style === 'PROPOSERS' ? 'Paxos' : titleOf(hasSwitched ? recording.protocol : now);
+    setText(this.heading, this.caption || (hasSwitched ? `${title} → ${titleOf(now)}` : title));
     setText(this.sentence, this.remark || (step?.text ?? 'Each step of a node is described here.'));
     this.sentence.classList.toggle('remark', this.remark !== '');
     this.refill(this.earlier, count, () =>
@@ -117,7 +155,7 @@ export class Panel {
     this.drawQuorums(moment);
     this.board.draw(recording.boards, time);
     this.refill(this.logs, [moment.states.length, moment.lives.length, moment.data.length], () =>
-      logTables(moment, { columns: this.room.entries, withUpkeep: this.withUpkeep, withData: this.delay > 0 }),
+      logTables(moment, { columns: this.room.entries, withUpkeep: this.withUpkeep, withData: this.delay > 0, style: this.style }),
     );
     const calls = moment.calls.slice(Math.max(0, moment.calls.length - this.room.calls));
     const version = calls.map((call) => [call.at, outcomeOf(call, time).kind]);

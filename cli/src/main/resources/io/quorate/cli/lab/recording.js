@@ -1,6 +1,6 @@
 // Looks up what a recording holds for a moment.
 
-/** @import { Call, Detail, Packet, Recording, State, Step } from './types.js' */
+/** @import { Call, Detail, Packet, Recording, State, Step, Style } from './types.js' */
 
 /** @type {Record<string, string>} */
 export const TITLES = { raft: 'Raft', paxos: 'Multi-Paxos', zab: 'Zab' };
@@ -79,7 +79,21 @@ export function markWrongAnswers([real, broken]) {
   });
 }
 
-/** How long a quorum stays in the picture once it is reached, in microseconds. */
+/**
+ * The role of a replica. Paxos for one value has no leader, so that is a proposer there.
+ * @param {State} state
+ * @param {Style} style
+ */
+export const roleOf = ({ role }, style) => (style === 'PROPOSERS' && role === 'leader' ? 'proposer' : role);
+
+/**
+ * Whether a replica is drawn as a leader.
+ * @param {State | undefined} state
+ * @param {Style} style
+ */
+export const hasStar = (state, style) => state !== undefined && state.leader === state.node && style !== 'PROPOSERS';
+
+/** How long a quorum stays in the picture after its last answer, in microseconds. */
 const AFTERGLOW = 40_000;
 
 /** The cluster at one time. */
@@ -122,6 +136,14 @@ export class Moment {
    */
   stateOf(node, group) {
     return this.states.findLast((state) => state.node === node && state.group === group);
+  }
+
+  /**
+   * The entries of a replica that the recording has.
+   * @param {State | undefined} state
+   */
+  logOf(state) {
+    return (state?.log ?? []).flatMap((position) => this.recording.entries[position] ?? []);
   }
 
   /**

@@ -2,12 +2,13 @@
 
 /**
  * @typedef {'PROTOCOL' | 'HEARTBEAT' | 'UPKEEP' | 'CLIENT' | 'FAULT' | 'NOTE' | 'LESSON'} Kind
+ * @typedef {'PLAIN' | 'PROPOSERS' | 'FULL'} Style
  * @typedef {{at: number, kind: Kind, node: number, text: string}} Step
  * @typedef {{at: number, node: number, group: number, protocol: string, role: string, term: string,
- *   leader: number, decided: number, last: number, log: number[]}} State
+ *   vote: string, leader: number, decided: number, last: number, log: number[]}} State
  * @typedef {{index: number, term: string, text: string, isInternal: boolean, isRefused: boolean}} LogEntry
  * @typedef {{id: number, at: number, ends: number, due: number, isLost: boolean, from: number, to: number,
- *   messages: string[], heartbeats: number}} Packet
+ *   messages: string[], fields: string[][], heartbeats: number}} Packet
  * @typedef {{at: number, ends: number, client: string, node: number, request: string, answer: string,
  *   isOk: boolean, isWrong?: boolean}} Call
  * @typedef {{at: number, node: number, group: number, due: number}} Timer
@@ -55,6 +56,7 @@
  * @property {RunRequest} request
  * @property {{id: string, title: string, isInCourse: boolean}[]} scenes
  * @property {string} view
+ * @property {Style} style
  * @property {string[]} captions
  * @property {number} delay
  * @property {number} limit

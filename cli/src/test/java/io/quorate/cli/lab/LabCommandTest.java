@@ -20,7 +20,7 @@ class LabCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--scene nothing, use one of replicas",
+    "--scene nothing, use one of copies",
     "--scene zab --protocol raft, runs only with zab",
     "--protocol chubby, --protocol must be one of",
     "--changes, --changes needs --seed",

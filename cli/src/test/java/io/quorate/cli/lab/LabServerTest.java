@@ -90,7 +90,7 @@ class LabServerTest {
           """
           {"scene"                            | not valid JSON
           []                                  | must be a JSON object
-          {"scene": "x"}                      | use one of replicas, paxos
+          {"scene": "x"}                      | use one of copies, replicas
           {"scene": "vote", "seed": 2}        | is a recording
           {"scene": "write", "nodes": 5}      | needs 3 nodes
           {"scene": "free", "nodes": 99}      | from 3 to 7

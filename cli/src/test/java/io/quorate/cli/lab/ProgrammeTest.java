@@ -31,7 +31,7 @@ class ProgrammeTest {
       delimiter = '|',
       textBlock =
           """
-          PROMISE  | {n3=x=blue}                          | {n1=x=red, n3=x=blue} stored at revision 2 | both clients hear
+          PROMISE  | {n3=x=blue}                          | {n1=x=red, n3=x=blue} stored | both clients hear
           VOTE     | {n1=x=1, n2=x=1, n3=x=1} “1”         | {n1=x=1} not found                         | is lost
           NO_FENCE | {n1=owner=B, n2=owner=B, n3=owner=B} stopped by the fence | {n1=owner=A2, n2=owner=A2, n3=owner=A2} stored | has overwritten
           """)

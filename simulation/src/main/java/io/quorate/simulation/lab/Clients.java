@@ -105,19 +105,29 @@ final class Clients {
     return calls.reversed().stream().filter(call -> call.client().equals(client)).findFirst();
   }
 
-  /// The highest revision of the group `default` that a put or get has returned.
-  long seenRevision() {
-    return seenRevision;
+  /// Asks for the highest revision of the group `default` that a put or get has returned.
+  Consistency sequential() {
+    return new Consistency(Consistency.Level.SEQUENTIAL, seenRevision, 0);
   }
 
   static Request<PutResponse> put(String key, String value) {
+    return put(key, value, response -> "stored");
+  }
+
+  /// A put whose answer names its revision.
+  static Request<PutResponse> putForRevision(String key, String value) {
+    return put(key, value, response -> "stored at revision " + response.getHeader().getRevision());
+  }
+
+  private static Request<PutResponse> put(
+      String key, String value, Function<PutResponse, String> answer) {
     return new Request<>(
         "put %s=%s".formatted(key, value),
         PUT,
         Rpc.Metadata.NONE,
         putOf(key, value),
         PutResponse.parser(),
-        response -> "stored at revision " + response.getHeader().getRevision());
+        answer);
   }
 
   static PutRequest putOf(String key, String value) {
@@ -146,6 +156,15 @@ final class Clients {
       case SEQUENTIAL -> "%s, has seen revision %s".formatted(level, consistency.minRevision());
       case BOUNDED -> "%s, %s ms".formatted(level, consistency.maxStalenessNanos() / 1_000_000);
       case LINEARIZABLE, EVENTUAL -> level;
+    };
+  }
+
+  /// The texts of errors are etcd's, and are meant for programs.
+  private static String describe(RpcError error) {
+    return switch (error.reason()) {
+      case TIMED_OUT, TIMED_OUT_AT_LEADER_CHANGE, TIMED_OUT_DISCONNECTED -> "no answer in time";
+      case NO_LEADER, NO_LEADER_IN_TIME -> "the node reaches no leader";
+      case null, default -> error.text().replaceFirst("^(etcdserver|quorate): ", "");
     };
   }
 
@@ -231,7 +250,7 @@ final class Clients {
 
     @Override
     public void fail(RpcError why) {
-      end(why.text(), false);
+      end(describe(why), false);
     }
 
     void end(String answer, boolean isOk) {

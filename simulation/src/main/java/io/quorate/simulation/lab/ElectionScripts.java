@@ -3,6 +3,8 @@ package io.quorate.simulation.lab;
 import static io.quorate.simulation.lab.Names.N1;
 import static io.quorate.simulation.lab.Names.N2;
 import static io.quorate.simulation.lab.Names.N3;
+import static io.quorate.simulation.lab.Names.N4;
+import static io.quorate.simulation.lab.Names.N5;
 
 import io.quorate.services.rpc.Consistency;
 import java.util.List;
@@ -18,10 +20,9 @@ final class ElectionScripts {
         .at(20)
         .until(() -> stage.sendsHeartbeat(N1))
         .midFlight()
-        .note(
-            "The leader sends a heartbeat ten times a second, drawn as a small ring. Each follower"
-                + " has an election timer, the purple arc around it. Every heartbeat restarts the"
-                + " timer.")
+        .note(() ->
+            "n1 leads in %s, a number that grows with each election. It sends a heartbeat ten times a second, drawn as a small ring. Each heartbeat restarts the election timer of a follower, the purple arc."
+                .formatted(stage.termOf(N1)))
         .at(250)
         .then(() -> stage.powerOff(N1))
         .at(950)
@@ -41,7 +42,11 @@ final class ElectionScripts {
         .at(2_800)
         .then(() -> stage.put("A", stage.leaderOrFirst(), "x", "1"))
         .until(() -> clients.isServed("A"))
-        .note("A writes at the new leader. Two of three nodes are enough to decide.")
+        .note(() ->
+            "A writes at the new leader, and two of three nodes decide. The entry has the index %s, its place in the log. The cluster has filled the earlier places for itself. The entry also records %s."
+                .formatted(
+                    stage.replica(stage.leaderOrFirst()).positionOf("x=1"),
+                    stage.termOf(stage.leaderOrFirst())))
         .at(3_000)
         .then(() -> stage.powerOn(N1))
         .until(() -> stage.has(N1, "x=1") && !stage.leads(N1))
@@ -80,8 +85,8 @@ final class ElectionScripts {
   private static String bidNote(Stage stage) {
     return switch (stage.protocol) {
       case "raft" ->
-          "A candidate begins a new term, and asks for votes. A term is like a ballot of Paxos."
-              + " Each node has one vote in each term, so a term has at most one leader.";
+          "A candidate begins a new term, and asks for votes. Each"
+              + " node has one vote in each term, so a term has at most one leader.";
       case "paxos" ->
           "A proposer takes a higher ballot, and asks for promises. No two proposers share a"
               + " ballot.";
@@ -89,6 +94,47 @@ final class ElectionScripts {
           "The winner proposes a new epoch. Each node accepts an epoch only once, so an epoch has"
               + " at most one leader.";
     };
+  }
+
+  /// The candidates must not reach each other, because one would give the other a head start.
+  static void splitVote(Stage stage) {
+    stage
+        .script
+        .at(20)
+        .until(() -> stage.sendsHeartbeat(N1))
+        .after(15)
+        .then(() -> stage.powerOff(N1))
+        .then(() -> stage.perform(new Action.Cut(N2, N3)))
+        .after(990)
+        .then(() -> {
+          stage.delay(N2, N4, 4, 100);
+          stage.delay(N3, N5, 4, 100);
+          stage.cluster.expireTimer(N2);
+          stage.cluster.expireTimer(N3);
+        })
+        .until(() -> stage.sends(N2, "RequestVote") && stage.sends(N3, "RequestVote"))
+        .midFlight()
+        .note(() ->
+            "The leader n1 has lost power. n2 and n3 cannot reach each other, and their timers have expired together. Both are candidates in %s, and each votes for itself."
+                .formatted(stage.termOf(N2)))
+        .until(() -> stage.sends(N4, "Vote refused") && stage.sends(N5, "Vote refused"))
+        .after(2)
+        .note(
+            "n5 hears n2 first, and n4 hears n3 first. Each votes for the first candidate, and"
+                + " refuses the second.")
+        .after(15)
+        .note(
+            "Each candidate has two votes, and needs three. The vote is split, so this term gets no"
+                + " leader. Every node waits for its timer, which has a new random length.")
+        .until(() -> stage.leader() >= 0)
+        .settle()
+        .note(() ->
+            "The timer of %s has expired first. It has begun %s, in which each node may vote again, and has won."
+                .formatted(stage.leaderName(), stage.termOf(stage.leader())))
+        .after(15)
+        .lesson(
+            "A split vote costs time, but it never gives a term two leaders. Random timers make a"
+                + " second split unlikely.");
   }
 
   /// The notes are at fixed times, because the run of a mutant shares the clock.
@@ -150,22 +196,23 @@ final class ElectionScripts {
         .then(() -> stage.split(List.of(N3)))
         .then(() -> stage.put("A", N1, "x", "1"))
         .until(() -> stage.has(N2, "x=1"))
-        .note(
-            "n3 is cut off, and misses the write x=1. Next, the network heals and the leader n1"
-                + " crashes.")
+        .note(() ->
+            "Zab names each entry by its zxid: its epoch and its index. x=1 has the zxid %s. n3 is cut off, and misses it. Next, the network heals and the leader n1 crashes."
+                .formatted(stage.replica(N2).termOf("x=1")))
         .after(1)
         .then(() -> stage.perform(new Action.Crash(N1)))
         .then(() -> stage.connect("All links are mended.", (one, other) -> true))
         .until(() -> !stage.hasLeader(N3) && stage.sends(N2, "Notification"))
         .midFlight()
         .note(
-            "Election. The nodes tell each other how far their histories reach, and all vote for"
-                + " the best one. That is n2, which has x=1.")
+            "Election. The nodes tell each other their last zxids. The higher epoch wins, and then"
+                + " the higher index. So both will vote for n2, which has x=1.")
         .until(() -> stage.sends(N2, "NEWEPOCH"))
         .midFlight()
         .note(
-            "Discovery. n2 proposes a new epoch. A node that accepts it takes nothing from older"
-                + " leaders any more, like an acceptor of Paxos after its promise.")
+            "Discovery. n2 has won, but has no star yet. It proposes a new epoch. A node that"
+                + " accepts it takes nothing from older leaders any more, like an acceptor of Paxos"
+                + " after its promise.")
         .until(() -> stage.sends(N2, "NEWLEADER") && !stage.holds(N3, "x=1"))
         .midFlight()
         .note(
@@ -178,9 +225,9 @@ final class ElectionScripts {
         .after(100)
         .then(() -> stage.put("B", N2, "y", "2"))
         .until(() -> clients.isServed("B"))
-        .note(
-            "Broadcast. A write takes one round trip, as in the other protocols: “PROPOSE”, then"
-                + " “ACK”. A “COMMIT” tells the follower.")
+        .note(() ->
+            "Broadcast. y=2 gets the zxid %s, which the new epoch puts after all earlier ones. A write takes one round trip: “PROPOSE”, then “ACK”. A “COMMIT” tells the follower."
+                .formatted(stage.replica(N2).termOf("y=2")))
         .until(() -> stage.has(N3, "y=2"))
         .lesson(
             "Zab repairs a quorum first, and takes writes afterwards. Raft repairs its followers"

@@ -76,6 +76,7 @@ final class LockScript {
                 .formatted(first.token))
         .then(() -> write(first, "A"))
         .until(() -> clients.isServed("A"))
+        .settle()
         .note(
             "A writes, and sends its token along. The store checks that this token still belongs to"
                 + " the lock. It does, so the write is stored.")
@@ -127,7 +128,7 @@ final class LockScript {
         .note(
             "A has frozen, and its lease of 2 s has expired. B holds the lock, and has"
                 + " written. It chose a lease of 60 s, which outlasts the scene. So far the runs"
-                + " are the same. Now A wakes up, and writes with its old token.")
+                + " are the same. Next, A wakes up and writes with its old token.")
         .at(2_610)
         .then(this::resumeFirst)
         .at(2_700)

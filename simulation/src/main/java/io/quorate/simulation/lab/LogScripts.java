@@ -11,8 +11,7 @@ import java.util.List;
 final class LogScripts {
   private LogScripts() {}
 
-  static void replicas(Stage stage) {
-    var clients = stage.clients;
+  static void copies(Stage stage) {
     stage
         .script
         .at(50)
@@ -20,32 +19,50 @@ final class LogScripts {
         .until(() -> stage.holds(N1, "x=red"))
         .midFlight()
         .note(
-            "Client A writes x=red at n1. n1 adds the write to its log, a numbered list of entries."
-                + " The copies for n2 and n3 are still on their way: messages take time.")
-        .until(() -> stage.allHave("x=red"))
+            "Client A sends the write x=red to the leader, n1 ★. n1 adds it to its log, a list of"
+                + " writes. It sends a copy to each of the other nodes.")
+        .until(() -> stage.holds(N2, "x=red") && stage.holds(N3, "x=red"))
+        .midFlight()
+        .note("n2 and n3 add the copy to their logs, and confirm it. No data have changed yet.")
+        .until(() -> stage.clients.isServed("A"))
+        .settle()
         .note(
-            "The copies have arrived. Each node has applied the entry to its data, so all three now"
-                + " say x=red.")
+            "n1 needs confirmed copies on two of the three nodes. Such a majority is called a"
+                + " quorum. Now the write is decided: n1 changes its data, and answers A.")
+        .until(() -> stage.allHave("x=red"))
+        .lesson(
+            "n1 has told the others its decision, and all three now say x=red. A write goes into"
+                + " the logs first. It changes the data once a quorum has it.");
+  }
+
+  static void replicas(Stage stage) {
+    var clients = stage.clients;
+    stage
+        .script
+        .at(50)
+        .then(() -> stage.put("A", N1, "x", "red"))
+        .until(() -> stage.allHave("x=red"))
+        .note("A has written x=red. Every message has arrived, so the replicas are equal.")
         .at(300)
         .then(() -> stage.split(List.of(N3)))
         .then(() -> stage.put("A", N1, "x", "blue"))
         .until(() -> stage.holds(N1, "x=blue"))
         .after(7)
         .note(
-            "Messages can also get lost. The network cuts n3 off, and A writes x=blue. n1 cannot"
+            "Messages can get lost. The network cuts n3 off, and A writes x=blue. n1 cannot"
                 + " know whether n3 is dead, slow or cut off.")
         .until(() -> clients.isServed("A") && stage.has(N2, "x=blue"))
         .note(
             "Waiting for all nodes would let one failure stop everything. So n1 waits only for a"
-                + " quorum: a majority, here two of three. A has its answer.")
+                + " quorum, here n1 and n2. A has its answer.")
         .at(400)
         .then(() -> stage.get("B", N2, "x", Consistency.EVENTUAL))
         .then(() -> stage.get("C", N3, "x", Consistency.EVENTUAL))
         .until(
             () -> clients.answerTo("B").equals("“blue”") && clients.answerTo("C").equals("“red”"))
         .note(
-            "The replicas disagree. B and C each ask a node for its own copy of x. At the same"
-                + " moment, B hears “blue” and C hears “red”.")
+            "The replicas disagree. B and C each ask a node for its own copy of x, with an"
+                + " “eventual” read. At the same moment, B hears “blue” and C hears “red”.")
         .at(600)
         .then(() -> stage.perform(new Action.Heal()))
         .until(() -> stage.allHave("x=blue"))
@@ -84,8 +101,9 @@ final class LogScripts {
             "The followers have the entry on their disks, and acknowledge it. n1 does not know that"
                 + " yet, so A still waits.")
         .until(() -> clients.isServed("A"))
+        .settle()
         .note(() ->
-            "One acknowledgement and n1’s own copy make a quorum. The entry is decided, or committed. n1 applies it, and answers A after %s message delays."
+            "The acknowledgements arrive. The first makes a quorum with n1’s own copy, so the entry is decided, or committed. n1 applies it, and answers A after %s message delays."
                 .formatted(clients.delaysOf("A")))
         .until(() -> stage.allHave("x=1"))
         .note("The followers receive the decision a little later, and apply the entry too.")

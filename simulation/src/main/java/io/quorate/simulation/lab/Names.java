@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The numbers and names of the machines and groups of a run.
+/// The numbers and names of the hosts and groups of a run.
 final class Names {
   static final int N1 = 0;
   static final int N2 = 1;
@@ -45,7 +45,7 @@ final class Names {
     return hosts.indexOf(host);
   }
 
-  /// The number of a member's machine; -1 if the member has not run yet.
+  /// The number of a member's host; -1 if the member has not run yet.
   int numberOf(ReplicaId member) {
     return hosts.indexOf(hostOfNode.get(member.node()));
   }

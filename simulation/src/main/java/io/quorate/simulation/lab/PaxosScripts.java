@@ -3,7 +3,6 @@ package io.quorate.simulation.lab;
 import static io.quorate.simulation.lab.Names.N1;
 import static io.quorate.simulation.lab.Names.N2;
 import static io.quorate.simulation.lab.Names.N3;
-import static io.quorate.simulation.lab.Stage.MILLISECOND;
 
 import java.util.List;
 
@@ -33,10 +32,9 @@ final class PaxosScripts {
         .then(() -> stage.put("A", N1, "x", "red"));
   }
 
-  /// Delays the messages that n1 sends to n2 as soon as it leads.
+  /// Delays the messages that n1 sends to n2 in phase 2.
   private static void delayProposal(Stage stage, long millis) {
-    var end = stage.cluster.slow(N1, N2, millis * MILLISECOND);
-    stage.cluster.at(stage.cluster.now() + millis * MILLISECOND, end);
+    stage.delay(N1, N2, millis, millis);
   }
 
   private static void challenge(Stage stage) {
@@ -53,13 +51,11 @@ final class PaxosScripts {
                 .formatted(stage.termOf(N1)))
         .until(() -> stage.sends(N2, PROMISE))
         .then(() -> delayProposal(stage, 100))
-        .until(() -> stage.leads(N1) && stage.holds(N1, RED))
-        .midFlight()
+        .until(() -> stage.leads(N1))
         .note(
-            "n2 has promised, and so has n1 itself. That is a quorum. These nodes run"
-                + " Multi-Paxos, which now calls n1 a leader ★. Here, read the star as “a"
-                + " proposer that has finished phase 1”. Two nodes can have one at once.")
-        .after(15)
+            "n2 has promised, and so has n1 itself, because a proposer is an acceptor too. That is"
+                + " a quorum, so n1 has finished phase 1.")
+        .after(20)
         .note(
             "In phase 2, n1 asks the nodes to accept red for the next place in the log, a"
                 + " slot. But its message is slow. The label of a message names its phase: 1a"
@@ -95,12 +91,13 @@ final class PaxosScripts {
         .midFlight()
         .note(
             "A proposer must take over the reported value with the highest ballot, because it may"
-                + " be chosen already. So n1 gives the slot to blue, not to its own red.")
+                + " be chosen already. So n1 gives the slot to blue, and moves its own red to"
+                + " a later one.")
         .until(() -> stage.hasDecided(N1, BLUE) && stage.hasDecided(N2, BLUE))
         .lesson(
             "Any two quorums share a node. That node refuses older proposers, and tells newer ones"
-                + " what it has accepted. So a slot never gets two values. The loser, red, has to"
-                + " take a later slot.");
+                + " what it has accepted. So a slot never gets two values. Red has taken a later"
+                + " slot, so n1 and n2 have applied it after blue.");
   }
 
   /// The notes are at fixed times, because the run of a mutant shares the clock. That run must end
@@ -125,8 +122,7 @@ final class PaxosScripts {
         .note(() ->
             clients.isServed("A") && clients.isServed("B")
                 ? "n2 has then accepted blue too. n1 and n3 each count a quorum for the same"
-                    + " slot, and both clients hear “stored”. n1 keeps its star, because nobody has"
-                    + " refused it."
+                    + " slot, and both clients hear “stored”."
                 : "Only blue has a quorum. B hears “stored”, and A still waits.")
         .at(125)
         .note(() ->
@@ -156,7 +152,7 @@ final class PaxosScripts {
                 + " about one slot. It asks for a promise that covers all slots from here on.")
         .until(() -> stage.leader() >= 0)
         .note(() ->
-            "A quorum has promised %s. So %s has finished phase 1 for all future slots. That is what it means to be the leader."
+            "A quorum has promised %s. So %s has finished phase 1 for all future slots. Multi-Paxos calls such a proposer the leader ★."
                 .formatted(stage.termOf(stage.leader()), stage.leaderName()))
         .at(1_400)
         .then(() -> stage.put("A", stage.leaderOrFirst(), "x", "1"))
@@ -177,6 +173,6 @@ final class PaxosScripts {
         .after(20)
         .lesson(
             "Multi-Paxos runs phase 1 once for each leader, and phase 2 once for each slot. Raft"
-                + " and Zab share this plan: first elect a leader, then let it fill the log.");
+                + " has the same plan, and its term does the work of a ballot.");
   }
 }

@@ -54,7 +54,7 @@ record PaxosWords() implements Vocabulary {
               "asks PEERS whether ballot %s is still the highest".formatted(check.ballot()),
               true);
       case PaxosMessage.Checked _ ->
-          new Wording("Ballot OK", "tells PEERS that it has promised no higher ballot", true);
+          new Wording("Heartbeat OK", "tells PEERS that it has promised no higher ballot", true);
       case PaxosMessage.TakeOver _ -> new Wording("Take over", "tells PEERS to bid at once");
       case PaxosMessage.Learn learn ->
           new Wording(
@@ -74,7 +74,7 @@ record PaxosWords() implements Vocabulary {
 
   @Override
   public String heartbeat() {
-    return "Ballot check";
+    return "Heartbeat";
   }
 
   @Override
@@ -103,7 +103,7 @@ record PaxosWords() implements Vocabulary {
   @Override
   public String entering(String role, String phase, long term) {
     return switch (role) {
-      case "leader" -> "enters phase 2 as the leader of " + term(term);
+      case "leader" -> "enters phase 2 with " + term(term);
       case "proposer" -> "begins phase 1 with " + term(term);
       default -> "acts as %s under %s".formatted(role, term(term));
     };

@@ -103,6 +103,7 @@ final class ProtocolScripts {
         .at(50)
         .then(() -> stage.put("A", N1, "x", "1"))
         .until(() -> clients.isServed("A"))
+        .settle()
         .note("The first write uses %s.".formatted(stage.words.title()))
         .at(350)
         .then(() -> clients.send("B", N1, Clients.switchTo(next)))

@@ -10,20 +10,29 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Records the answers that replicas collect: the support for their election, and then the
-/// acknowledgements of each entry of a client.
+/// acknowledgements of each entry of a client. A count continues beyond its quorum, until the next
+/// one begins.
 final class Quorums {
   /// The answers to one replica in one term.
   private static final class Count {
     final long term;
     final Set<Integer> supporters = new TreeSet<>();
 
-    /// The nodes that hold each undecided position.
+    /// The nodes that hold each undecided position, and that of `shown`.
     final TreeMap<Long, Set<Integer>> holders = new TreeMap<>();
+
+    /// The entry whose count was recorded last.
+    ReplicaView.@Nullable Held shown;
 
     Count(long term) {
       this.term = term;
+    }
+
+    Set<Integer> holdersOf(ReplicaView.Held held) {
+      return holders.getOrDefault(held.entry().index(), new TreeSet<>());
     }
   }
 
@@ -51,6 +60,9 @@ final class Quorums {
     if (before.leadership().leader() == null) {
       countSupport(at, replica, count, inputs);
     } else if (replica.leads(names)) {
+      if (count.shown == null && !count.supporters.isEmpty()) {
+        countSupport(at, replica, count, inputs);
+      }
       countHolders(at, replica, count, before.decided(), inputs);
     }
   }
@@ -69,25 +81,32 @@ final class Quorums {
     }
   }
 
-  /// Shows the count of the oldest entry that was undecided.
+  /// Shows the count of the oldest entry that was undecided. Without one, the last count continues.
   private void countHolders(
       long at, ReplicaView replica, Count count, long decided, List<Input> inputs) {
     var undecided = replica.ofClientsAfter(decided);
-    count.holders.headMap(decided, true).clear();
     for (var held : undecided) {
-      long index = held.entry().index();
-      var holders = count.holders.computeIfAbsent(index, each -> new TreeSet<>());
-      for (var input : inputs) {
-        if (input instanceof Input.Received(var from, var message)
-            && replica.era().voters().contains(from)
-            && replica.words().acknowledges(message, count.term, index)) {
-          holders.add(names.numberOf(from));
-        }
+      count.holders.putIfAbsent(held.entry().index(), new TreeSet<>());
+    }
+    for (var input : inputs) {
+      if (input instanceof Input.Received(var from, var message)
+          && replica.era().voters().contains(from)) {
+        count.holders.forEach((index, holders) -> {
+          if (replica.words().acknowledges(message, count.term, index)) {
+            holders.add(names.numberOf(from));
+          }
+        });
       }
-      if (held.equals(undecided.getFirst()) && !holders.isEmpty()) {
-        int needed = needed(replica, replica.era().options().deciding());
-        add(at, replica, "Copies of “%s”".formatted(held.label().text()), holders, needed);
-      }
+    }
+    if (!undecided.isEmpty() && !count.holdersOf(undecided.getFirst()).isEmpty()) {
+      count.shown = undecided.getFirst();
+    }
+    var shown = count.shown;
+    if (shown != null) {
+      count.holders.headMap(shown.entry().index()).clear();
+      var subject = "Confirmed copies of “%s”".formatted(shown.label().text());
+      int needed = needed(replica, replica.era().options().deciding());
+      add(at, replica, subject, count.holdersOf(shown), needed);
     }
   }
 

@@ -23,7 +23,7 @@ final class ReadScript {
     stage
         .script
         .at(50)
-        .then(() -> stage.put("A", N1, "x", "old"))
+        .then(() -> clients.send("A", N1, Clients.putForRevision("x", "old")))
         .until(() -> stage.allHave("x=old"))
         .at(150)
         .then(() -> stage.get("B", N3, "x", Consistency.LINEARIZABLE))
@@ -31,9 +31,15 @@ final class ReadScript {
         .note(() ->
             "By default, a read is linearizable: it sees every write that was completed before it. So n3 first asks the leader, which checks with a quorum that it still leads. That took %s delays."
                 .formatted(clients.delaysOf("B")))
+        .at(250)
+        .then(() -> stage.get("A", N3, "x", clients.sequential()))
+        .until(() -> clients.answerTo("A").equals(OLD))
+        .note(() ->
+            "A revision counts the changes of the data. A sequential read names the newest one that its client has seen, here %s. n3 has that revision, so it answers A at once, without a message."
+                .formatted(clients.sequential().minRevision()))
         .at(350)
         .then(() -> stage.split(List.of(N3)))
-        .then(() -> stage.put("A", N1, "x", "new"))
+        .then(() -> clients.send("A", N1, Clients.putForRevision("x", "new")))
         .until(() -> stage.has(N2, "x=new"))
         .then(() -> stage.get("B", N3, "x", Consistency.EVENTUAL))
         .until(() -> clients.answerTo("B").equals(OLD))
@@ -48,15 +54,13 @@ final class ReadScript {
                 + " less than a second ago, so “old” is still allowed.")
         .at(1_500)
         .then(() -> stage.get("B", N3, "x", bounded))
-        .then(() ->
-            stage.get("A", N3, "x", new Consistency(Level.SEQUENTIAL, clients.seenRevision(), 0)))
+        .then(() -> stage.get("A", N3, "x", clients.sequential()))
         .then(() -> stage.get("C", N3, "x", Consistency.LINEARIZABLE))
         .at(1_550)
         .until(() -> clients.answerTo("A").isEmpty())
         .note(
-            "A now reads at n3. Its read is sequential: it names the newest revision of the data"
-                + " that A has seen, which includes its own write. n3 lacks that revision, so A"
-                + " waits.")
+            "A sends another sequential read to n3. It names the revision of its own write x=new."
+                + " n3 lacks that revision, so A waits. B and C read again too, and also wait.")
         .until(() ->
             Stream.of("A", "B", "C")
                 .allMatch(

@@ -31,7 +31,7 @@ final class Recorder implements Onlooker {
   private static final long MICROSECOND = 1_000;
 
   final Names names = new Names();
-  final Traffic traffic = new Traffic(names, this::now);
+  final Traffic traffic = new Traffic(names, this::now, this::replica);
 
   private final long origin;
   private final long from;
@@ -289,6 +289,7 @@ final class Recorder implements Onlooker {
         replica.era().protocol(),
         status.role(),
         replica.hasStepped() ? replica.words().term(status.leadership().term()) : "",
+        replica.vote(names),
         leader == null ? -1 : names.numberOf(leader),
         status.decided(),
         status.last(),

@@ -60,6 +60,8 @@ public record Recording(
   /// The state of a replica from a moment on.
   ///
   /// @param term the term, ballot or epoch with its name, such as `ballot 2.3`
+  /// @param vote what it has on disk for elections: the node that has its vote in Raft, the
+  ///   promised ballot in Paxos, or the accepted epoch in Zab; empty for nothing
   /// @param leader the node that it takes for the leader; -1 for none
   /// @param log the last entries that it holds, as positions in `entries`
   public record State(
@@ -69,13 +71,14 @@ public record Recording(
       String protocol,
       String role,
       String term,
+      String vote,
       int leader,
       long decided,
       long last,
       List<Integer> log) {}
 
-  /// @param term the term, ballot or epoch under which the replica took it; empty if it has learnt
-  ///   the value without one
+  /// @param term the term or ballot under which the replica took it, or its zxid; empty if it has
+  ///   learnt the value without one
   /// @param isInternal whether the cluster wrote it for itself
   /// @param isRefused whether it is a guarded write whose client learnt that it changed nothing
   public record LogEntry(
@@ -87,6 +90,7 @@ public record Recording(
   /// @param ends when it lands, or is lost
   /// @param due when it would land without a fault
   /// @param messages the names of its messages, with the most telling one first
+  /// @param fields the fields of each of these, each as `name: value`
   /// @param heartbeats how many of these are heartbeats or their answers
   public record Packet(
       long id,
@@ -97,6 +101,7 @@ public record Recording(
       int from,
       int to,
       List<String> messages,
+      List<List<String>> fields,
       int heartbeats) {}
 
   /// A node starts or stops.

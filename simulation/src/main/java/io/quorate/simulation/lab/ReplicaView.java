@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The status of one replica and the end of its log, followed through the records that it journals.
 final class ReplicaView {
@@ -46,6 +47,9 @@ final class ReplicaView {
   private final Set<String> told = new TreeSet<>();
 
   private final EntryWords entryWords;
+
+  /// The latest record of a vote or a promise.
+  private @Nullable JournalRecord pledge;
 
   private Era era;
   private Status status = starting(0, 0);
@@ -93,6 +97,16 @@ final class ReplicaView {
     return Vocabulary.of(era.protocol());
   }
 
+  /// See [Recording.State].
+  String vote(Names names) {
+    return switch (pledge) {
+      case RaftRecord.Hard hard -> hard.vote() == null ? "" : names.of(hard.vote());
+      case PaxosRecord.Promised promised -> promised.ballot().toString();
+      case ZabRecord.Promised promised -> String.valueOf(promised.accepted());
+      case null, default -> "";
+    };
+  }
+
   List<Held> shown() {
     return List.copyOf(log.tailMap(status.last() - SHOWN, false).values());
   }
@@ -112,6 +126,12 @@ final class ReplicaView {
         .mapToLong(held -> held.entry.index())
         .findFirst()
         .orElse(0);
+  }
+
+  /// The term, ballot or zxid of the last entry with this text; empty if there is none.
+  String termOf(String text) {
+    var held = log.get(positionOf(text));
+    return held == null ? "" : held.term;
   }
 
   boolean hasDecided(String text) {
@@ -154,6 +174,7 @@ final class ReplicaView {
 
   void onMachine(Era now, long decided, List<JournalRecord> records) {
     era = now;
+    pledge = null;
     suspicions.clear();
     skipTo(decided);
     log.tailMap(decided, false).clear();
@@ -200,6 +221,11 @@ final class ReplicaView {
   }
 
   private void onRecord(JournalRecord record, long decided) {
+    if (record instanceof RaftRecord.Hard
+        || record instanceof PaxosRecord.Promised
+        || record instanceof ZabRecord.Promised) {
+      pledge = record;
+    }
     log.tailMap(Math.max(keptBy(record), decided), false).clear();
     for (var entry : record.entries()) {
       if (entry.index() > decided) {
@@ -214,6 +240,7 @@ final class ReplicaView {
     return switch (record) {
       case PaxosRecord.Accepted accepted -> accepted.ballot().toString();
       case PaxosRecord _ -> "";
+      case ZabRecord _ -> ZabWords.zxid(entry.point());
       default -> String.valueOf(entry.term());
     };
   }

@@ -9,19 +9,22 @@ import java.util.stream.Stream;
 /// A starting point for a run. A scene only sends requests, causes faults and adds notes for the
 /// viewer. What follows is up to the nodes. The scenes of the course come first, in its order.
 public enum Scene {
+  COPIES("One write, three copies", 3, 200),
   REPLICAS("Why replicas disagree", 3, 1_500),
-  PAXOS("Paxos: one value", 3, 1_600),
-  PROMISE("Paxos: a broken promise", 3, 130),
-  MULTI_PAXOS("Multi-Paxos: a log of values", 3, 2_000),
   ELECTION("Raft: an election", 3, 4_500),
+  SPLIT_VOTE("Raft: a split vote", 5, 3_500),
   WRITE("Raft: a write", 3, 1_000),
   MINORITY("Raft: a leader in the minority", 5, 10_000),
   VOTE("Raft: a careless vote", 3, 1_350),
+  PAXOS("Paxos: one value", 3, 1_600),
+  PROMISE("Paxos: a broken promise", 3, 130),
+  MULTI_PAXOS("Multi-Paxos: a log of values", 3, 2_000),
   ZAB("Zab: synchronize, then broadcast", 3, 1_000),
   READS("Four read levels", 3, 9_000),
   FENCE("A paused lock holder", 3, 3_500),
   NO_FENCE("A lock without a fence", 3, 2_750),
-  TRANSACTION("A transaction across groups", 3, 14_000),
+  COMMIT("A transaction across groups", 3, 500),
+  TRANSACTION("A crash in a transaction", 3, 14_000),
   COMPARE("Three protocols, one task", 3, 1_000),
   PARTIAL("Which protocol to take", 5, 12_000),
   SWITCH("A switch of protocol", 3, 3_000),
@@ -34,6 +37,15 @@ public enum Scene {
   /// @param kept the title of the real run
   /// @param broken the title of the mutant's run
   public record Rule(String mutant, String kept, String broken) {}
+
+  /// How the page draws a scene.
+  public enum Style {
+    /// Without numbers, timers, heartbeats and most controls, until the viewer asks for them.
+    PLAIN,
+    /// With the roles of Paxos for one value. A leader of Multi-Paxos is a proposer in phase 2.
+    PROPOSERS,
+    FULL
+  }
 
   private final String title;
   private final int nodes;
@@ -61,12 +73,15 @@ public enum Scene {
   /// The text with which the scene begins. It ends with the question that its lesson answers.
   public String opening() {
     return switch (this) {
+      case COPIES ->
+          "A host can fail, so we keep the data on three: the nodes n1, n2 and n3. How does a write"
+              + " reach all of them?";
       case REPLICAS ->
-          "One machine can fail, so we keep the data on three: the nodes n1, n2 and n3. Each copy"
-              + " is a replica. Why is it hard to keep the replicas equal?";
+          "Each node’s copy of the data is called a replica. Why is it hard to keep the replicas"
+              + " equal?";
       case PAXOS ->
-          "There is no leader yet, and two clients want different values in the same"
-              + " place of the log. n1 and n3 cannot even reach each other. How do the nodes"
+          "Paxos needs no leader: any node may propose a value. Here two clients want different"
+              + " values in the same place of the log, and n1 cannot reach n3. How do the nodes"
               + " agree on one value?";
       case PROMISE ->
           "The same race runs twice. On the right, one check is removed from the code: an acceptor"
@@ -76,8 +91,12 @@ public enum Scene {
               + " their answer. A log has millions of values. Does each of them need both"
               + " phases?";
       case ELECTION ->
-          "Only a leader may add entries to the log. Its machine can fail without a word. How do"
-              + " the others notice that, and who leads next?";
+          "Nodes reach consensus by a protocol, such as Raft. Only the leader may add entries to"
+              + " the log, and the leader can fail without a word. How do the others notice that,"
+              + " and who leads next?";
+      case SPLIT_VOTE ->
+          "This cluster has five nodes, so a candidate needs three votes. Each node has one vote"
+              + " in a term. What if two nodes become candidates at the same moment?";
       case WRITE ->
           "A client that hears “stored” relies on it, even if a node fails a moment later. When may"
               + " the leader give that answer?";
@@ -99,10 +118,12 @@ public enum Scene {
       case NO_FENCE ->
           "The paused lock holder runs twice. On the right, the check of the token is removed from"
               + " the code. Is the lock alone not enough?";
+      case COMMIT ->
+          "Data can be split into groups, each with its own log. Here one is named “default”, and"
+              + " one “stock”. How can a transaction change both groups or neither?";
       case TRANSACTION ->
-          "Data can be split into groups, each with its own log. Here one is named"
-              + " “default”, and one “stock”. Client A sends two transactions, T1 and T2. Each"
-              + " must change both groups or neither. What if a node dies halfway?";
+          "Client A sends two transactions, T1 and T2. Each must change both groups or neither."
+              + " What if the node that runs a transaction dies halfway?";
       case COMPARE ->
           "Raft, Multi-Paxos and Zab get the same network, the same requests and the same crash."
               + " Is one of them faster?";
@@ -111,7 +132,7 @@ public enum Scene {
               + " only one of them survives, and which should you take?";
       case SWITCH -> "A group is running, and has data. Can it change its protocol?";
       case FREE ->
-          "A healthy cluster, and no script. Write a key, or click a node, a link or a message.";
+          "A healthy cluster, and no script. Write a key, or click a node, a message or a link.";
     };
   }
 
@@ -129,9 +150,17 @@ public enum Scene {
   public List<String> protocols() {
     return switch (this) {
       case PAXOS, PROMISE, MULTI_PAXOS -> List.of("paxos");
-      case VOTE, NO_FENCE -> List.of("raft");
+      case SPLIT_VOTE, VOTE, NO_FENCE -> List.of("raft");
       case ZAB -> List.of("zab");
       default -> Protocols.names();
+    };
+  }
+
+  public Style style() {
+    return switch (this) {
+      case COPIES, REPLICAS -> Style.PLAIN;
+      case PAXOS, PROMISE -> Style.PROPOSERS;
+      default -> Style.FULL;
     };
   }
 
@@ -153,19 +182,22 @@ public enum Scene {
   /// Fills the script of a stage.
   void write(Stage stage) {
     switch (this) {
+      case COPIES -> LogScripts.copies(stage);
       case REPLICAS -> LogScripts.replicas(stage);
-      case PAXOS -> PaxosScripts.oneValue(stage);
-      case PROMISE -> PaxosScripts.promise(stage);
-      case MULTI_PAXOS -> PaxosScripts.log(stage);
       case ELECTION -> ElectionScripts.timeout(stage);
+      case SPLIT_VOTE -> ElectionScripts.splitVote(stage);
       case WRITE -> LogScripts.write(stage);
       case MINORITY -> LogScripts.minority(stage);
       case VOTE -> ElectionScripts.vote(stage);
+      case PAXOS -> PaxosScripts.oneValue(stage);
+      case PROMISE -> PaxosScripts.promise(stage);
+      case MULTI_PAXOS -> PaxosScripts.log(stage);
       case ZAB -> ElectionScripts.zab(stage);
       case READS -> ReadScript.write(stage);
       case FENCE -> new LockScript(stage).fence();
       case NO_FENCE -> new LockScript(stage).noFence();
-      case TRANSACTION -> new TransactionScript(stage).write();
+      case COMMIT -> new TransactionScript(stage).withoutCrash();
+      case TRANSACTION -> new TransactionScript(stage).withCrashes();
       case COMPARE -> ProtocolScripts.compare(stage);
       case PARTIAL -> ProtocolScripts.partial(stage);
       case SWITCH -> ProtocolScripts.change(stage);

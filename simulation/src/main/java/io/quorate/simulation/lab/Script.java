@@ -53,6 +53,12 @@ final class Script {
     return after(MID_FLIGHT_MILLIS);
   }
 
+  /// Waits for the other answers that arrive at almost the same time, so that a note finds them all
+  /// counted.
+  Script settle() {
+    return after(1);
+  }
+
   private Script sleep(LongSupplier end) {
     return then(
             () -> {

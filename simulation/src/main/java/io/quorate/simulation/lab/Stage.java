@@ -179,13 +179,19 @@ final class Stage {
         (one, other) -> side.contains(one) == side.contains(other));
   }
 
+  /// Slows the messages that one node sends to another, for a while.
+  void delay(int from, int to, long extraMillis, long forMillis) {
+    var end = cluster.slow(from, to, extraMillis * MILLISECOND);
+    cluster.at(cluster.now() + forMillis * MILLISECOND, end);
+  }
+
   /// Mends the links of a node, and starts it.
   void powerOn(int node) {
     nodes().filter(other -> other != node).forEach(other -> cluster.link(node, other, true));
     perform(new Action.Restart(node));
   }
 
-  /// Crashes a node so that no connection reports it, as when its machine loses power.
+  /// Crashes a node so that no connection reports it, as when its host loses power.
   void powerOff(int node) {
     nodes().filter(other -> other != node).forEach(other -> cluster.link(node, other, false));
     fault(node, " loses power.");
@@ -195,7 +201,7 @@ final class Stage {
   void perform(Action action) {
     switch (action) {
       case Action.Put(int node, var key, var value) ->
-          clients.send(Clients.USER, node, Clients.put(key, value));
+          clients.send(Clients.USER, node, Clients.putForRevision(key, value));
       case Action.Get(int node, var key, var level) ->
           clients.send(Clients.USER, node, Clients.get(key, consistency(level)));
       case Action.Switch(int node, var next) ->
@@ -221,10 +227,9 @@ final class Stage {
   }
 
   private Consistency consistency(Consistency.Level level) {
-    return new Consistency(
-        level,
-        level == Consistency.Level.SEQUENTIAL ? clients.seenRevision() : 0,
-        level == Consistency.Level.BOUNDED ? STALENESS : 0);
+    return level == Consistency.Level.SEQUENTIAL
+        ? clients.sequential()
+        : new Consistency(level, 0, level == Consistency.Level.BOUNDED ? STALENESS : 0);
   }
 
   private void fault(int node, String predicate) {

@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ final class Traffic {
 
   private final Names names;
   private final LongSupplier clock;
+  private final BiFunction<Integer, Integer, ReplicaView> replicas;
 
   /// The protocol of each era, by group.
   private final Map<Integer, Map<Long, String>> protocols = new TreeMap<>();
@@ -44,9 +46,11 @@ final class Traffic {
   private final TreeMap<Long, Flight> flights = new TreeMap<>();
 
   /// @param clock the time of the recording
-  Traffic(Names names, LongSupplier clock) {
+  /// @param replicas finds the replica of a node and a group
+  Traffic(Names names, LongSupplier clock, BiFunction<Integer, Integer, ReplicaView> replicas) {
     this.names = names;
     this.clock = clock;
+    this.replicas = replicas;
   }
 
   void onEra(int group, Era era) {
@@ -144,6 +148,7 @@ final class Traffic {
     private final long at;
     private final long due;
     private final List<String> messages = new ArrayList<>();
+    private final List<List<String>> fields = new ArrayList<>();
     private int heartbeats;
     private long ends = -1;
     private boolean hasLanded;
@@ -168,7 +173,16 @@ final class Traffic {
     Packet packet(long end) {
       boolean isLost = !hasLanded && (ends >= 0 || due < end);
       return new Packet(
-          id, at, ends < 0 ? due : ends, due, isLost, from, to, List.copyOf(messages), heartbeats);
+          id,
+          at,
+          ends < 0 ? due : ends,
+          due,
+          isLost,
+          from,
+          to,
+          List.copyOf(messages),
+          List.copyOf(fields),
+          heartbeats);
     }
 
     @Override
@@ -182,22 +196,25 @@ final class Traffic {
       var words = Vocabulary.of(protocol);
       add(
           words.wording(message, names).name(),
+          new MessageFields(names, replicas.apply(from, group)).of(message),
           isHeartbeat(words, new Sent(from, to, group, message)));
     }
 
     @Override
     public void onBarrierRequest(int group, long number) {
-      add("Read index?", false);
+      add("Read index?", List.of(), false);
     }
 
     @Override
     public void onOther(int group, boolean isOfReplica, int kind) {
       var name = isOfReplica ? nameOfReplicaMessage(kind) : nameOfGroupMessage(kind);
-      add(name == null ? "Status" : name, name == null);
+      add(name == null ? "Status" : name, List.of(), name == null);
     }
 
-    private void add(String name, boolean isHeartbeat) {
-      messages.add(isHeartbeat ? messages.size() : messages.size() - heartbeats, name);
+    private void add(String name, List<String> content, boolean isHeartbeat) {
+      int position = isHeartbeat ? messages.size() : messages.size() - heartbeats;
+      messages.add(position, name);
+      fields.add(position, content);
       heartbeats += isHeartbeat ? 1 : 0;
     }
   }

@@ -24,8 +24,8 @@ import io.quorate.store.directory.GroupEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Two transactions across the groups `default` and `stock`. The first group is their coordinator.
-/// Its leader runs the two-phase commit, and is killed in the middle of it.
+/// Transactions across the groups `default` and `stock`. The first group is their coordinator, and
+/// its leader runs the two-phase commit.
 final class TransactionScript {
   private static final String STOCK = "stock";
   private static final int STOCK_NUMBER = Node.DEFAULT_GROUP + 1;
@@ -49,20 +49,48 @@ final class TransactionScript {
     stage.showBoard("phases", () -> "Transaction T" + Math.max(1, number), this::board);
   }
 
-  void write() {
-    var clients = stage.clients;
-    stage
+  /// Sends the first transaction.
+  private Script begin() {
+    return stage
         .script
         .at(-2_500)
         .then(this::prepare)
         .until(() -> session != null)
         .at(50)
-        .then(() -> commit("a"))
+        .then(() -> commit("a"));
+  }
+
+  void withoutCrash() {
+    begin()
+        .until(() -> isDecided(STOCK_NUMBER, "prepare T1"))
+        .settle()
+        .note(() ->
+            "A sends the transaction T1 to %s, which runs a two-phase commit. First the group “stock” prepares: it locks the key a, and promises to write it if told to."
+                .formatted(Names.of(driver)))
+        .until(() -> isDecided(COORDINATOR, "decide T1"))
+        .settle()
+        .note(
+            "The group “default” is the coordinator. It logs the decision to commit, and writes its"
+                + " own part with the same entry. The decision travels to the leader of “stock”.")
+        .until(() -> isDecided(STOCK_NUMBER, "commit T1"))
+        .settle()
+        .note("The group “stock” follows the decision. It writes a=1, and frees the key.")
+        .until(() -> stage.clients.isServed("A"))
+        .after(20)
+        .lesson(
+            "A transaction has two phases: the other groups prepare, and then the coordinator"
+                + " decides. Each step is an entry in a replicated log. Both groups now say a=1.");
+  }
+
+  /// The coordinator's leader dies before the decision of T1, and after that of T2.
+  void withCrashes() {
+    var clients = stage.clients;
+    begin()
         .until(() -> isOnQuorum(STOCK_NUMBER, "prepare T1"))
         .then(this::killDriver)
         .until(() -> isDecided(STOCK_NUMBER, "prepare T1"))
         .note(() ->
-            "A sends T1 to %s, which runs a two-phase commit. First the group “stock” prepares: it locks the key a, and promises to write it if told to. Then %s dies."
+            "A sends T1 to %s. The group “stock” prepares, and locks the key a. Then %s dies."
                 .formatted(Names.of(driver), Names.of(driver)))
         .at(600)
         .then(() -> read("a"))
@@ -73,8 +101,8 @@ final class TransactionScript {
                 + " commit nor abort by itself. Its key stays locked, and C’s read waits.")
         .until(() -> isDecided(COORDINATOR, "abort T1"))
         .note(
-            "After a while, “stock” asks the group that decides, the coordinator. That is"
-                + " “default”. It has a new leader, and its log has no decision for T1. So it"
+            "After a while, “stock” asks the coordinator, “default”. That group"
+                + " has a new leader, and its log has no decision for T1. So it"
                 + " records one: abort.")
         .until(() -> clients.answerTo("C").equals(MISSING))
         .note(

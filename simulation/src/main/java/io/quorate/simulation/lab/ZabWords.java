@@ -2,6 +2,7 @@ package io.quorate.simulation.lab;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Message;
+import io.quorate.consensus.Point;
 import io.quorate.consensus.zab.ZabMessage;
 import io.quorate.consensus.zab.ZabMessage.Said;
 import java.util.List;
@@ -119,6 +120,11 @@ record ZabWords() implements Vocabulary {
     return isLeader
         ? "commits %s (acknowledged by a quorum)".formatted(proposals(first, last))
         : "delivers " + proposals(first, last);
+  }
+
+  /// Such as `(2, 10)`: the epoch, and then the index.
+  static String zxid(Point point) {
+    return "(%s, %s)".formatted(point.term(), point.index());
   }
 
   private static String proposals(List<Entry> entries) {

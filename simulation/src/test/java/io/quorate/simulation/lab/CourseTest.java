@@ -37,10 +37,47 @@ class CourseTest {
         assertThat(notes.get(note).at())
             .isGreaterThan(notes.get(note - 1).at() + SAME_MOMENT_MICROS);
       }
+      notes.forEach(note -> assertBandsMatchLogs(new Replay(run.recording(), note.at()), note));
+      assertThat(run.recording().calls())
+          .noneMatch(call -> call.answer().matches("(etcdserver|quorate|context).*"));
       var steps = run.recording().steps();
       assertThat(steps.stream().map(Step::at)).isSorted().doesNotHaveDuplicates();
       assertThat(steps).allMatch(step -> step.text().endsWith("."));
     }
+  }
+
+  /// A band leaves out a running node with a copy only while the viewer can see its answer travel.
+  /// A value that was accepted under another ballot is no copy.
+  private static void assertBandsMatchLogs(Replay moment, Step note) {
+    for (var band : moment.bands()) {
+      var counted =
+          moment.entries(band.node(), band.group()).stream()
+              .filter(entry -> band.subject().endsWith("“%s”".formatted(entry.text())))
+              .toList();
+      for (int node = 0; node < moment.recording().nodes().size(); node++) {
+        boolean hasCopy = moment.entries(node, band.group()).stream().anyMatch(counted::contains);
+        if (hasCopy && moment.isUp(node) && !isSending(moment, node, band.node())) {
+          assertThat(band.members())
+              .as("%s in %s at: %s", band.subject(), moment.recording().protocol(), note.text())
+              .contains(node);
+        }
+      }
+    }
+  }
+
+  private static boolean isSending(Replay moment, int from, int to) {
+    return moment.packets().stream()
+        .anyMatch(packet ->
+            packet.from() == from
+                && packet.to() == to
+                && packet.ends() > moment.time() + SAME_MOMENT_MICROS);
+  }
+
+  @Test
+  void beginsPlainlyAndTeachesRaftBeforePaxos() {
+    assertThat(Scene.course().getFirst().style()).isEqualTo(Scene.Style.PLAIN);
+    assertThat(Scene.course())
+        .containsSubsequence(Scene.ELECTION, Scene.WRITE, Scene.PAXOS, Scene.MULTI_PAXOS);
   }
 
   @ParameterizedTest

@@ -7,13 +7,19 @@ import io.quorate.simulation.lab.Recording.Call;
 import io.quorate.simulation.lab.Recording.Field;
 import io.quorate.simulation.lab.Recording.Kind;
 import io.quorate.simulation.lab.Recording.LogEntry;
+import io.quorate.simulation.lab.Recording.Packet;
+import io.quorate.simulation.lab.Recording.Quorum;
 import io.quorate.simulation.lab.Recording.State;
 import io.quorate.simulation.lab.Recording.Step;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /// What the page shows of a recording at a time. It does not use the scene's script.
 record Replay(Recording recording, long time) {
+  /// As in `recording.js`.
+  private static final long AFTERGLOW_MICROS = 40_000;
+
   /// The end of a scene.
   static Replay of(Scene scene, String protocol) {
     var recording = Lab.run(Lab.Setup.of(scene), protocol);
@@ -105,11 +111,23 @@ record Replay(Recording recording, long time) {
     return Math.round((call.ends() - call.at()) * 1_000.0 / LabCluster.DELAY);
   }
 
-  List<String> flying() {
+  List<Packet> packets() {
     return recording.packets().stream()
         .filter(packet -> packet.at() <= time && time < packet.ends())
-        .flatMap(packet -> packet.messages().stream())
         .toList();
+  }
+
+  List<String> flying() {
+    return packets().stream().flatMap(packet -> packet.messages().stream()).toList();
+  }
+
+  /// The fields of the first message of this name that is on its way from a node.
+  List<String> fields(int from, String name) {
+    return packets().stream()
+        .filter(packet -> packet.from() == from && packet.messages().contains(name))
+        .map(packet -> packet.fields().get(packet.messages().indexOf(name)))
+        .findFirst()
+        .orElseThrow();
   }
 
   /// The time that is left on the election timer of a node; negative without one.
@@ -122,7 +140,20 @@ record Replay(Recording recording, long time) {
         - time;
   }
 
-  Recording.Quorum quorum(int node) {
+  /// The counts that the page draws as bands, in any group.
+  List<Quorum> bands() {
+    var latest = new LinkedHashMap<List<Integer>, Quorum>();
+    recording.quorums().stream()
+        .filter(quorum -> quorum.at() <= time)
+        .forEach(quorum -> latest.put(List.of(quorum.node(), quorum.group()), quorum));
+    return latest.values().stream()
+        .filter(quorum -> !quorum.subject().isEmpty() && isUp(quorum.node()))
+        .filter(quorum ->
+            quorum.members().size() < quorum.needed() || time - quorum.at() <= AFTERGLOW_MICROS)
+        .toList();
+  }
+
+  Quorum quorum(int node) {
     return recording.quorums().stream()
         .filter(quorum -> quorum.at() <= time && quorum.node() == node)
         .toList()

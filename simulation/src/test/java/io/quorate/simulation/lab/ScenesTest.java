@@ -41,11 +41,23 @@ class ScenesTest {
   }
 
   @Test
+  void oneWriteReachesAllThreeNodes() {
+    var run = run(Scene.COPIES);
+    assertThat(run.at("sends a copy").log(N1)).containsExactly("x=red?");
+    assertThat(run.at("sends a copy").log(N2)).isEmpty();
+    assertThat(run.at("and confirm it").log(N3)).containsExactly("x=red?");
+    assertThat(run.at("and confirm it").data()).containsOnly("");
+    assertThat(run.at("called a quorum").data()).containsExactly("x=red", "", "");
+    var end = run.at("all three now say");
+    assertThat(end.data()).containsOnly("x=red");
+    assertThat(end.bands()).map(Recording.Quorum::members).containsExactly(List.of(N1, N2, N3));
+    assertThat(run.answers()).containsExactly("stored");
+  }
+
+  @Test
   void replicasDisagreeAndEndEqual() {
     var run = run(Scene.REPLICAS);
-    assertThat(run.at("still on their way").log(N1)).containsExactly("x=red?");
-    assertThat(run.at("still on their way").log(N2)).isEmpty();
-    assertThat(run.at("have arrived").data()).containsOnly("x=red");
+    assertThat(run.at("are equal").data()).containsOnly("x=red");
     assertThat(run.at("only for a quorum").quorum(N1).members()).containsExactly(N1, N2);
     assertThat(run.at("The replicas disagree").data()).containsExactly("x=blue", "x=blue", "x=red");
     assertThat(run.at("The replicas disagree").answers()).endsWith("“blue”", "“red”");
@@ -112,7 +124,7 @@ class ScenesTest {
     assertThat(lacking.members()).containsExactly(N1, N2);
     assertThat(lacking.needed()).isEqualTo(3);
     var split = run.at("times out");
-    assertThat(split.answers()).containsExactly("fails", "stored at revision 2");
+    assertThat(split.answers()).containsExactly("fails", "stored");
     assertThat(split.log(N1)).containsOnly("x=minority?");
     assertThat(split.data()).containsExactly("", "", "y=majority", "y=majority", "y=majority");
     assertThat(run.at("It discards").story()).contains("discards the undecided “x=minority”");
@@ -124,6 +136,9 @@ class ScenesTest {
   void nodeThatIsCutOffAnswersOnlyWhereTheLevelAllowsOldData() {
     var run = run(Scene.READS);
     assertThat(run.at("took 4 delays").answers()).endsWith("“old”");
+    assertThat(run.at("without a message").answers())
+        .containsExactly("stored at revision 2", "“old”", "“old”");
+    assertThat(run.delays()).startsWith(2L, 4L, 0L);
     assertThat(run.at("still allowed").data()).containsExactly("x=new", "x=new", "x=old");
     assertThat(run.at("so A waits").answers())
         .endsWith("“old”", "“old”", "waits", "waits", "waits");
@@ -143,6 +158,22 @@ class ScenesTest {
         .map(LogEntry::text)
         .containsExactly("owner=A2, token 2");
     assertThat(run.at("changes nothing").data()).containsOnly("owner=B");
+  }
+
+  @Test
+  void transactionPreparesDecidesAndCommits() {
+    var run = run(Scene.COMMIT);
+    assertThat(run.at("it locks the key").board())
+        .containsExactly("prepared", "not yet", "waits, key locked");
+    assertThat(run.at("logs the decision").board())
+        .containsExactly("prepared", "commit", "waits, key locked");
+    assertThat(run.at("follows the decision").board())
+        .containsExactly("prepared", "commit", "committed");
+    var end = run.at("Both groups now");
+    assertThat(end.answers()).containsExactly("committed");
+    assertThat(run.recording().data())
+        .filteredOn(data -> data.at() <= end.time() && data.pairs().contains("a=1"))
+        .hasSize(6);
   }
 
   @Test

@@ -39,7 +39,7 @@ class LabIT {
             .filter(({box}) => box.width > 0 && box.height > 0);
         const name = ({element}) => (element.id || element.getAttribute('class')) + ': ' + element.textContent;
         const parts = all('header > *, #title, #note, #moments, #transport > *, .caption > *, .node .body, .card,'
-            + ' .quorums span, .sentence, .board div, .logs table, .glossary, .calls, #actions, footer');
+            + ' .quorums span, .sentence, .inspector, .board div, .logs table, .glossary, .calls, #actions, footer');
         const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
             && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
         const isOnNode = ({box}) => all('.node .body').some(({box: node}) => Math.hypot(
@@ -173,6 +173,7 @@ class LabIT {
   void mouseCrashesANodeAndCutsALinkInAllThreeProtocols() {
     click("[data-view=all]");
     click("[data-protocol=zab] .diagram [data-node='0']");
+    click("[data-protocol=zab] .inspector .fault");
     assertThat(browser.count(".node.down")).isEqualTo(3);
     goTo(1_000);
     assertThat(browser.count(".node.leader")).isEqualTo(3);
@@ -192,9 +193,15 @@ class LabIT {
     write("k", "v");
     goTo(5);
     browser.click(".packet", "AppendEntries from n1 to n2");
+    assertThat(browser.text(".inspector")).contains("on its way", "“k=v” at index", "Commit index");
+    click(".inspector .fault");
     browser.awaitText(".sentence", "The network drops “AppendEntries” from n1 to n2.");
     awaitRun();
+    assertThat(browser.text(".inspector h3")).endsWith("lost");
+    assertThat(browser.count(".inspector .fault[aria-disabled=true]")).isOne();
     press(".packet:has(path)", "Enter");
+    browser.press("Tab");
+    browser.press("Enter");
     browser.awaitText(".sentence", "from n1 to n3.");
     goTo(25);
     assertThat(browser.text("[data-count=Lost] dd")).isEqualTo("2");
@@ -209,6 +216,7 @@ class LabIT {
     write("late", "v");
     press("#step", "Home");
     press(".diagram [data-node='2']", "Enter");
+    press(".inspector .fault", "Enter");
     browser.awaitText(".sentence", "n3 crashes.");
     browser.press("Enter");
     browser.awaitText(".sentence", "n3 restarts");
@@ -235,7 +243,7 @@ class LabIT {
   @Test
   void courseLeadsFromQuestionsToLessonsWithNothingCoveredOnALaptop() throws IOException {
     browser.resize(1366, 768);
-    set("scene", "replicas");
+    set("scene", "copies");
     int scenes = browser.count("optgroup[label='The course'] option");
     assertThat(scenes).isPositive();
     for (int scene = 1; scene <= scenes; scene++) {
@@ -252,6 +260,60 @@ class LabIT {
     assertThat(browser.text("#title")).isEqualTo("Free play");
   }
 
+  private String visibleControls() {
+    return browser
+        .eval(
+            """
+            [...document.querySelectorAll('button, select, input, summary')]
+                .filter((each) => each.checkVisibility()).map((each) => each.id).join(' ')
+            """)
+        .getAsString();
+  }
+
+  @Test
+  void firstSceneShowsDetailsOnlyOnRequest() {
+    set("scene", "copies");
+    assertThat(visibleControls()).isEqualTo("scene details previous next");
+    skipToNextNote();
+    assertThat(browser.text(".packet text")).isEqualTo("Copy\nCopy");
+    goTo(90);
+    assertThat(browser.text(".quorums")).contains("n1, n2, n3");
+    assertThat(browser.text(".logs")).contains("x=red").doesNotContainPattern("(?<!n)[0-9]");
+    assertThat(browser.text(".node text, .card")).doesNotContain("term", "revision");
+    click("#details");
+    assertThat(visibleControls()).contains("play", "put");
+    assertThat(browser.text(".node text")).contains("term 2");
+    click("#details");
+    click("[data-link='1-2']");
+    assertThat(visibleControls()).contains("play", "reset");
+  }
+
+  @Test
+  void inspectorFollowsANodeThroughAnElection() throws IOException {
+    browser.resize(1366, 768);
+    set("scene", "split-vote");
+    press(".diagram [data-node='3']", "Enter");
+    assertThat(browser.text(".inspector"))
+        .containsIgnoringWhitespaces(
+            "Node n4", "Role follower Term 2 Voted for n1 Commit index 11");
+    goTo(1_400);
+    assertThat(browser.text(".inspector")).containsIgnoringWhitespaces("Term 3 Voted for n3");
+    assertNothingIsObstructed();
+    browser.screenshot("lab-inspector");
+    browser.press("Escape");
+    assertThat(browser.count(".inspector:not([hidden])")).isZero();
+    assertThat(browser.count(".diagram [data-node='3']:focus")).isOne();
+  }
+
+  @Test
+  void paxosForOneValueHasProposersAndNoLeader() {
+    set("scene", "promise");
+    goTo(60_000);
+    assertThat(browser.count(".panel:last-child .node.proposer")).isEqualTo(2);
+    assertThat(browser.text(".diagram text, .logs"))
+        .doesNotContain("★", "leader", "Leader", "Heartbeat");
+  }
+
   @Test
   void addressKeepsTheScene() throws IOException {
     set("scene", "write");
@@ -262,7 +324,11 @@ class LabIT {
     assertThat(address).endsWith("#write");
     browser.eval("history.back()");
     browser.awaitText("#title", "Free play");
+    int earlier = browser.requests().size();
     open(address);
+    assertThat(browser.requests().stream().skip(earlier))
+        .filteredOn(url -> url.endsWith("/run"))
+        .hasSize(1);
     assertThat(browser.text("#title")).contains("Raft: a write");
     open(urlOf(lab) + "#unknown");
     assertThat(browser.text("#title")).isEqualTo("Free play");
@@ -291,6 +357,8 @@ class LabIT {
     browser.press("p");
     browser.awaitText("#note", "A still waits");
     click(".diagram [data-node='0']");
+    assertThat(browser.text("#note")).contains("A still waits");
+    click(".inspector .fault");
     browser.awaitText("#note", "You have changed the run");
     click("#reset");
     browser.awaitText("#stage", "Question");
@@ -322,21 +390,22 @@ class LabIT {
     assertThat(browser.text(".panel:last-child td.data")).contains("owner=A2");
     assertThat(browser.text(".panel:last-child .remark")).contains("has overwritten");
     assertThat(browser.text(".panel:last-child .card.failed")).contains("wrong: stored");
-    assertThat(browser.count(".diagram [role=button], #actions:not([hidden])")).isZero();
+    assertThat(browser.count(".link[role=button], .inspector .fault, #actions:not([hidden])"))
+        .isZero();
   }
 
   @Test
   void everySceneShowsItsOutcomeOnWideAndNarrowScreens() throws IOException {
     for (var scene :
         List.of(
-            List.of("election", "stored at revision 2"),
-            List.of("write", "stored at revision 3"),
-            List.of("minority", "request timed out"),
+            List.of("election", "stored"),
+            List.of("write", "stored"),
+            List.of("minority", "no answer in time"),
             List.of("reads", "has not reached revision"),
             List.of("fence", "stopped by the fence"),
             List.of("transaction", "“1”"),
             List.of("switch", "era 2 runs Multi-Paxos"),
-            List.of("partial", "deadline exceeded"))) {
+            List.of("partial", "reaches no leader"))) {
       set("scene", scene.getFirst());
       goTo(60_000);
       assertThat(browser.text(".calls")).as(scene.getFirst()).contains(scene.getLast());
@@ -373,7 +442,8 @@ class LabIT {
     click("#play");
     browser.awaitText(".calls", "stored at revision 2");
     assertThat(browser.text(".calls")).contains(markup);
-    assertThat(browser.count("b, .diagram [role=button], #actions:not([hidden])")).isZero();
+    assertThat(browser.count("b, .link[role=button], .inspector .fault, #actions:not([hidden])"))
+        .isZero();
     assertThat(browser.requests().stream().skip(earlier)).noneMatch(url -> url.startsWith("http"));
   }
 
@@ -386,7 +456,9 @@ class LabIT {
       goTo(8_000);
       assertThat(browser.text("#status")).contains("Loaded: 7.980 s");
       assertThat(browser.text("#guide")).contains("Latest fault");
-      assertThat(browser.text(".diagram")).contains("epoch");
+      // The seed may have switched its protocol by now.
+      assertThat(browser.text("[data-protocol=zab] .diagram"))
+          .containsAnyOf("epoch", "term", "ballot");
       browser.screenshot("lab-seed");
       replay.terminate();
       click("#rewind");
