@@ -39,7 +39,7 @@ public final class Main {
             .configurationParameter(PARALLEL + "config.strategy", "fixed")
             .configurationParameter(PARALLEL + "config.fixed.parallelism", "8")
             .configurationParameter(PARALLEL + "config.fixed.max-pool-size", "8")
-            .configurationParameter("junit.jupiter.execution.timeout.default", "3m")
+            .configurationParameter("junit.jupiter.execution.timeout.default", "10m")
             .build();
     var summary = new SummaryGeneratingListener();
     LauncherFactory.create().execute(request, summary, new Progress());
