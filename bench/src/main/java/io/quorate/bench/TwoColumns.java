@@ -11,9 +11,11 @@ import io.quorate.bench.scenes.Clients;
 import io.quorate.bench.scenes.Workload;
 import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
+import io.quorate.bench.systems.Usage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Measures the scene `objects`, `clients` or `trees`, on new clusters and on warm ones.
@@ -23,6 +25,11 @@ import java.util.List;
 final class TwoColumns {
   /// A cluster that was idle gets load for this time before its rows.
   private static final Duration WAKING = Duration.ofSeconds(2);
+
+  /// Idle clusters use less CPU time than this in a second.
+  private static final long IDLE_MICROS = 150_000;
+
+  private static final int MAX_IDLE_WAIT_SECONDS = 120;
 
   private final class Cluster implements AutoCloseable {
     private final Product system;
@@ -102,6 +109,7 @@ final class TwoColumns {
       }
       for (int round = 1; round <= rounds; round++) {
         for (var cluster : Main.inOrderOf(round, running)) {
+          awaitIdle();
           cluster.workload.lap(WAKING);
           cluster.workload.measureWarm(cluster.rows(Column.WARM, round));
         }
@@ -113,8 +121,24 @@ final class TwoColumns {
     }
   }
 
+  /// Waits until the running clusters have done their background work, such as compactions. It
+  /// would slow the rows of another system.
+  private void awaitIdle() throws IOException, InterruptedException {
+    var pids = running.stream().flatMapToLong(cluster -> Arrays.stream(cluster.pids)).toArray();
+    for (int seconds = 1; pids.length > 0 && seconds <= MAX_IDLE_WAIT_SECONDS; seconds++) {
+      long before = Usage.of(pids).cpuMicros();
+      Thread.sleep(1_000);
+      if (Usage.of(pids).cpuMicros() - before < IDLE_MICROS) {
+        return;
+      } else if (seconds % 5 == 0) {
+        System.err.printf("  background work for %s s%n", seconds);
+      }
+    }
+  }
+
   /// @param stays whether the cluster is warmed up and kept
   private void begin(Product system, int round, boolean stays) throws Exception {
+    awaitIdle();
     var cluster = new Cluster(system);
     running.add(cluster);
     if (options.hasColumn(Column.FIRST)) {

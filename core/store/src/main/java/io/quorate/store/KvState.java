@@ -610,7 +610,10 @@ final class KvState {
         && compact.revision() > MachineHead.compactable(keys)) {
       return new Outcome.Failed(Failure.LOG_OF_MACHINE);
     }
-    hashJobs.onCompaction(revisions, compact.revision());
+    // A tree is compacted every few seconds, and each hash would read all of it.
+    if (!tree.exists()) {
+      hashJobs.onCompaction(revisions, compact.revision());
+    }
     revisions = new Revisions(revisions.newest(), compact.revision());
     return done();
   }
