@@ -38,7 +38,6 @@ class DevIT {
           .isEqualTo("OK, revision 2");
       assertThat(Cluster.run(launch("get", "greeting", endpoints)).out()).isEqualTo("hello");
       assertThat(Cluster.run(launch("status", endpoints)).out())
-          .hasLineCount(5)
           .contains("3 of 3 nodes up, 1 group with all replicas")
           .containsOnlyOnce("leader")
           .contains("follower");

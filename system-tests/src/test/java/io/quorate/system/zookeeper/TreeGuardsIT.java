@@ -213,12 +213,14 @@ class TreeGuardsIT {
         assertThatThrownBy(() -> new RawSession(ports.get(refused)))
             .isInstanceOf(IOException.class);
       }
-      assertThat(cluster.log(1))
-          .contains(
+      for (var reason :
+          List.of(
               "the URL needs ?user=NAME",
               "permission denied",
               "can become a tree",
-              "there is no group \"missing\"");
+              "there is no group \"missing\"")) {
+        cluster.awaitLog(1, reason);
+      }
 
       var app = new RawSession(ports.get(1));
       assertThat(
