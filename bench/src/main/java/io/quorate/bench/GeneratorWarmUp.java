@@ -55,7 +55,9 @@ final class GeneratorWarmUp {
   }
 
   private void call(Product system) throws Exception {
-    if (system != Product.ZOOKEEPER && (hasObjects || hasClients)) {
+    if (system == Product.ZOOKEEPER) {
+      callZooKeeper();
+    } else if (hasObjects || hasClients) {
       try (var node = new Contender(system, options.withoutQuota(system), Options.DATA, 1, false)) {
         node.awaitLeader();
         var addresses = thrice(node.addresses());
@@ -66,16 +68,20 @@ final class GeneratorWarmUp {
           exercise(system, Clients.connect(system, addresses, Duration.ZERO));
         }
       }
-    } else if (system == Product.ZOOKEEPER) {
-      if (hasClients) {
-        try (var node = new ZooKeeper(Options.DATA, 1)) {
-          exercise(system, Clients.connect(system, thrice(node.addresses()), Duration.ZERO));
-        }
+    }
+  }
+
+  private void callZooKeeper() throws Exception {
+    if (hasClients) {
+      try (var node = new ZooKeeper(Options.DATA, 1)) {
+        exercise(
+            Product.ZOOKEEPER,
+            Clients.connect(Product.ZOOKEEPER, thrice(node.addresses()), Duration.ZERO));
       }
-      if (hasTrees) {
-        try (var node = new ZooKeeper(Options.DATA, 1)) {
-          exercise(system, Clients.ofZooKeeper(thrice(node.addresses()), Duration.ZERO));
-        }
+    }
+    if (hasTrees) {
+      try (var node = new ZooKeeper(Options.DATA, 1)) {
+        exercise(Product.ZOOKEEPER, Clients.ofZooKeeper(thrice(node.addresses()), Duration.ZERO));
       }
     }
   }

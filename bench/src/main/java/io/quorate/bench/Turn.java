@@ -52,7 +52,9 @@ final class Turn {
     if (system != Product.ZOOKEEPER) {
       play();
     }
-    if (scenes.contains(Scene.TREES) && options.selectsAny(List.of(TreeFailOver.ROW))) {
+    if (scenes.contains(Scene.TREES)
+        && Scene.TREES.measures(system)
+        && options.selectsAny(List.of(TreeFailOver.ROW))) {
       treeFailOver();
     }
     if (scenes.contains(Scene.LOCKS)) {
@@ -147,11 +149,9 @@ final class Turn {
   }
 
   private void treeFailOver() throws Exception {
-    if (system == Product.QUORATE || system == Product.ZOOKEEPER) {
-      try (var servers = options.newEnsemble(system)) {
-        for (int i = 0; i < 4; i++) {
-          table.add(TreeFailOver.ROW, system, TreeFailOver.once(servers));
-        }
+    try (var servers = options.newEnsemble(system)) {
+      for (int i = 0; i < 4; i++) {
+        table.add(TreeFailOver.ROW, system, TreeFailOver.once(servers));
       }
     }
   }

@@ -9,7 +9,6 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Text;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyRange;
-import io.quorate.client.KeyValue;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -100,7 +99,9 @@ public final class MachineCommand extends CommandGroup {
           .keyValues()
           .forEach(copy -> copies.put(copy.key().toString(), copy.value().toString()));
       var report = client.get(MachineStatus.POSITION_KEY).map(found -> found.value().toString());
-      long bundles = client.get(MachineStatus.LOG_KEY).map(KeyValue::version).orElse(0L);
+      var withoutValue = Query.of(KeyRange.single(MachineStatus.LOG_KEY)).part(Query.Part.KEYS);
+      var log = client.get(withoutValue).keyValues();
+      long bundles = log.isEmpty() ? 0 : log.getFirst().version();
       var machine =
           MachineStatus.decode(head.get().value().toString(), bundles, report.orElse(""), copies);
       if (machine.isEmpty()) {

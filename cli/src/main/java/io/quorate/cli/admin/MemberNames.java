@@ -44,6 +44,11 @@ final class MemberNames {
     return found.getFirst();
   }
 
+  /// The ID for a member that has never started.
+  static String nameOrId(Member member) {
+    return member.name().isEmpty() ? Text.id(member.nodeId()) : member.name();
+  }
+
   /// Such as `n1 (8e9e05c52164694d)`; only the ID for a member that has never started.
   static String describe(Member member) {
     var id = Text.id(member.nodeId());

@@ -105,7 +105,7 @@ final class PlacementMap {
   }
 
   private static String name(Changes.Node node) {
-    return node.member().name().isEmpty() ? Text.id(id(node)) : node.member().name();
+    return MemberNames.nameOrId(node.member());
   }
 
   private String zone(Changes.Node node) {

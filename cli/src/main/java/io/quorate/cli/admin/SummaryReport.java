@@ -88,7 +88,7 @@ final class SummaryReport {
   }
 
   private static String describe(Changes.Node node, ClusterSummary.Node state) {
-    var name = node.member().name().isEmpty() ? Text.id(state.nodeId()) : node.member().name();
+
     var since = state.downFor().isZero() ? "" : " for " + Text.duration(state.downFor());
     var then =
         state
@@ -97,7 +97,7 @@ final class SummaryReport {
                 left.isZero()
                     ? ": it counts as dead, so its replicas move"
                     : ": its replicas move in " + Text.duration(left));
-    return name + " is down" + since + then.orElse("");
+    return MemberNames.nameOrId(node.member()) + " is down" + since + then.orElse("");
   }
 
   private static String describe(ClusterSummary.Move move) {

@@ -298,7 +298,7 @@ public final class ServedGroups {
     var compactor = new AutoCompactor(tasks, services.group(), store);
     Consumer<GroupLimits> follow =
         own -> {
-          var limits = (store.isTree() ? own.inTree() : own).or(settings.limits());
+          var limits = own.effective(store.isTree(), settings.limits());
           services.quota().setLimit(limits.quotaBytes());
           compactor.retain(limits.retention());
         };

@@ -121,7 +121,7 @@ public final class GroupListService {
 
   private GroupSettings.Builder settings(int group, String owner, boolean isTree) {
     var own = served.store().groups().limitsOf(group);
-    return GroupSettingsMessages.messageOf(owner, (isTree ? own.inTree() : own).or(ofNode));
+    return GroupSettingsMessages.messageOf(owner, own.effective(isTree, ofNode));
   }
 
   private GroupStatus.Builder status(GroupServices here) {

@@ -25,13 +25,12 @@ public record GroupLimits(long quotaBytes, Retention retention, int replicas) {
           },
           in -> new GroupLimits(in.u64(), Retention.CODEC.read(in), in.u32()));
 
-  /// The limits of a tree. Its clients never compact, and read no history.
-  public GroupLimits inTree() {
-    return or(OF_TREE);
+  /// The limits that hold on a node. The clients of a tree never compact, and read no history.
+  public GroupLimits effective(boolean isTree, GroupLimits ofNode) {
+    return (isTree ? or(OF_TREE) : this).or(ofNode);
   }
 
-  /// The limits that hold on a node.
-  public GroupLimits or(GroupLimits ofNode) {
+  private GroupLimits or(GroupLimits ofNode) {
     return new GroupLimits(
         quotaBytes == 0 ? ofNode.quotaBytes : quotaBytes,
         retention instanceof Retention.OfNode ? ofNode.retention : retention,
