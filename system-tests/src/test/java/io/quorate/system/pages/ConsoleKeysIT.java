@@ -199,7 +199,8 @@ class ConsoleKeysIT {
       page.looksRight("machine");
       ByteCounter.causeSnapshot(older);
       page.awaitRow("#machine", ByteCounter.COMMANDS_PER_SNAPSHOT + " commands, 8 B");
-      assertThat(browser.text("#machine [data-label=Version]")).startsWith("" + newer.version());
+      assertThat(browser.text("#machine table:first-of-type [data-label=Version]"))
+          .isEqualTo("" + newer.version());
     }
     page.awaitRow("#machine", "1 or higher");
     browser.awaitText("#machine", "No copy is running");

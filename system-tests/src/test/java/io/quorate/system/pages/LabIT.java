@@ -456,9 +456,14 @@ class LabIT {
       goTo(8_000);
       assertThat(browser.text("#status")).contains("Loaded: 7.980 s");
       assertThat(browser.text("#guide")).contains("Latest fault");
-      // The seed may have switched its protocol by now.
-      assertThat(browser.text("[data-protocol=zab] .diagram"))
-          .containsAnyOf("epoch", "term", "ballot");
+      // In this seed, --protocol applies to the third group, which is a tree.
+      browser.eval(
+          """
+          { const choice = document.querySelector('.caption select');
+            choice.value = '3';
+            choice.dispatchEvent(new Event('change')); }
+          """);
+      assertThat(browser.text("[data-protocol=zab] .diagram")).contains("epoch");
       browser.screenshot("lab-seed");
       replay.terminate();
       click("#rewind");

@@ -57,6 +57,7 @@ class OwnerConsoleIT {
   private static void manageOwners(ConsolePage page) throws Exception {
     var browser = page.browser();
     page.awaitRow("#groups", "home-ann", "owner: ann");
+    assertThat(browser.text("#groups th")).contains("Calls/s");
     browser.click("#groups button", "Create group");
     browser.type("dialog [name=name]", "blog");
     browser.type("dialog [name=owner]", "bob");
