@@ -44,6 +44,7 @@ public final class LabCommand extends BaseCommand {
           "--transactions",
           "--users",
           "--machines",
+          "--trees",
           "--at");
 
   static final class SceneNames implements Iterable<String> {

@@ -24,6 +24,7 @@ class LabCommandTest {
     "--scene zab --protocol raft, runs only with zab",
     "--protocol chubby, --protocol must be one of",
     "--changes, --changes needs --seed",
+    "--trees, --trees needs --seed",
     "--at 3, --at needs --seed",
     "--seed 1 --at -1, --at must be 0 or more",
     "--seed 1 --scene write, exclude each other",
