@@ -74,13 +74,15 @@ class TreeGuardsIT {
 
       assertThat(bystander.exists(owned, false).getEphemeralOwner())
           .isEqualTo(bystander.getSessionId());
-      assertThat(cluster.nodes.log(1))
-          .contains(
+      for (var reason :
+          List.of(
               "it does not speak ZooKeeper's protocol",
               "--max-request-bytes is",
               "not SASL",
-              "does not read its events")
-          .doesNotContain("Exception", "ERROR");
+              "does not read its events")) {
+        cluster.nodes.awaitLog(1, reason);
+      }
+      assertThat(cluster.nodes.log(1)).doesNotContain("Exception", "ERROR");
     }
   }
 
@@ -272,7 +274,8 @@ class TreeGuardsIT {
       var stranger = socketsOf(certificates, "stranger");
       assertThatThrownBy(() -> new RawSession(port, stranger)).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> new RawSession(port)).isInstanceOf(IOException.class);
-      assertThat(cluster.log(1)).contains("permission denied", "connect with tls://");
+      cluster.awaitLog(1, "permission denied");
+      cluster.awaitLog(1, "connect with tls://");
     }
   }
 

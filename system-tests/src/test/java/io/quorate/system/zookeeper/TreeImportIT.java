@@ -12,6 +12,7 @@ import io.quorate.store.snapshot.PartWriter;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -239,6 +240,25 @@ class TreeImportIT {
       Files.write(file, bytes);
     }
     assertThat(refused).isPositive();
+  }
+
+  @Test
+  void damageAcrossTheLastTwoRecordsFailsTheImport(@TempDir Path own) throws Exception {
+    try (var real = new RealZooKeeper(own, own);
+        var session = new RawSession(real.port())) {
+      session.call(OpCode.create, new CreateRequest("/one", null, Ids.OPEN_ACL_UNSAFE, 0));
+      session.call(OpCode.create, new CreateRequest("/two", null, Ids.OPEN_ACL_UNSAFE, 0));
+    }
+    var log = own.resolve("version-2/log.1");
+    var bytes = ByteBuffer.wrap(Files.readAllBytes(log));
+    // The file's header has 16 bytes. A record has a checksum of 8, a length of 4, and an end mark.
+    int last = 0;
+    for (int at = 16; bytes.getInt(at + 8) > 0; at += 13 + bytes.getInt(at + 8)) {
+      last = at;
+    }
+    Files.write(log, bytes.putInt(last - 2, -1).array());
+
+    assertThatThrownBy(() -> read(own, own)).hasMessageContaining("others follow it");
   }
 
   private static byte[] damaged(byte[] intact, Random random) {

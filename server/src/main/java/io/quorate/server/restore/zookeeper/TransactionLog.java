@@ -30,6 +30,7 @@ final class TransactionLog {
         receiver.accept(file.bytes(position + HEAD_BYTES, length));
         position += HEAD_BYTES + length + 1L;
       }
+      requireNoRemainsAfter(file, position);
       return requireNoRecordFrom(file, position);
     }
   }
@@ -49,6 +50,16 @@ final class TransactionLog {
     return isIntact ? length : 0;
   }
 
+  /// Damage can span the end of one record and the start of the last one. No intact record follows
+  /// then, but the length of the first tells that it was not the last.
+  private static void requireNoRemainsAfter(MappedFile file, long record)
+      throws MalformedException {
+    int length = record + HEAD_BYTES > file.size() ? 0 : file.intAt(record + Long.BYTES);
+    if (length > 0 && requireNoRecordFrom(file, record + HEAD_BYTES + length + 1L)) {
+      throw notTheLast(record);
+    }
+  }
+
   /// A damaged length says nothing about the next record. So this looks at each position.
   ///
   /// @return whether any byte is not zero
@@ -61,12 +72,16 @@ final class TransactionLog {
           && file.longAt(position + Long.BYTES) == 0) {
         position += Long.BYTES;
       } else if (lengthAt(file, position) > 0) {
-        throw new MalformedException(
-            "the record at byte %s is damaged, and others follow it".formatted(start));
+        throw notTheLast(start);
       } else {
         hasRemains |= file.byteAt(position++) != 0;
       }
     }
     return hasRemains;
+  }
+
+  private static MalformedException notTheLast(long record) {
+    return new MalformedException(
+        "the record at byte %s is damaged, and others follow it".formatted(record));
   }
 }
