@@ -76,6 +76,10 @@ class TreeTest {
     return new TreeRequest.Read(OpCode.EXISTS, path, true);
   }
 
+  private static TreeRequest list(String path) {
+    return new TreeRequest.Read(OpCode.GET_CHILDREN_WITH_STAT, path, false);
+  }
+
   private KvStore store() {
     return scenario.cluster.machines.of(leader.host, TREE);
   }
@@ -185,6 +189,28 @@ class TreeTest {
     scenario.until("all are answered", watcher::isIdle);
 
     assertThat(watcher.notified()).isGreaterThan(50);
+  }
+
+  @Test
+  void repeatedListFollowsEachChange() {
+    start();
+    var reader = clientAt(leader);
+    var writer = clientAt(leader);
+    for (var write :
+        List.of(
+            create("/a"),
+            create("/a/x"),
+            create("/a/y"),
+            new TreeRequest.Delete("/a/x"),
+            new TreeRequest.Delete("/a/y"),
+            new TreeRequest.Delete("/a"),
+            create("/a"))) {
+      call(writer, write);
+      call(reader, list("/a"));
+      call(reader, list("/a"));
+    }
+
+    assertThat(reader.answered()).isEqualTo(14);
   }
 
   @Test

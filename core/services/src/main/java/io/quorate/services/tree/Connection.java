@@ -295,6 +295,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
             identities.access(),
             lastZxid,
             packets,
+            tree.childLists().askedFor(packets),
             room,
             store.responseBytes() / REPLY_PART),
         () -> isClosed,
@@ -312,6 +313,7 @@ final class Connection implements StreamRpc.Requests, Watches.Client {
 
   /// Clients drop an event that precedes the reply which sets its watch.
   private void onRead(TreeRead.Result result) {
+    tree.childLists().learnFrom(result);
     watches.fireUpTo(result.revision());
     result.watches().forEach(watch -> watches.add(watch.path(), watch.kind()));
     if (!isClosed) {

@@ -61,6 +61,7 @@ public final class TreeService {
   private final Settings settings;
   private final WatchTable watches;
   private final ZnodeCounter znodes;
+  private final ChildLists childLists = new ChildLists();
 
   /// By session. One has several while its client reconnects.
   private final Map<Long, List<Connection>> connections = new TreeMap<>();
@@ -124,6 +125,10 @@ public final class TreeService {
     return watches;
   }
 
+  ChildLists childLists() {
+    return childLists;
+  }
+
   void add(long session, Connection connection) {
     connections.computeIfAbsent(session, _ -> new ArrayList<>(1)).add(connection);
     services.treeCounts().addConnections(1);
@@ -157,6 +162,7 @@ public final class TreeService {
           connectionsOf(session).forEach(Connection::onSessionEnd);
       case TreeChange.Replacement _ -> {
         znodes.countAgain();
+        childLists.clear();
         // Their clients set the watches again, and so get the events that the image hides.
         connections.values().stream()
             .flatMap(List::stream)

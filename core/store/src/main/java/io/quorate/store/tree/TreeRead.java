@@ -8,12 +8,14 @@ import io.quorate.store.tree.wire.Packet;
 import io.quorate.store.tree.wire.WatchKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Consecutive reads of a connection, which all see one state.
 ///
 /// @param lastZxid that of the connection's last reply
 /// @param packets each has an [Operation.Read]
+/// @param known earlier lists of children, by the path of their parent
 /// @param stepBytes once the replies have this size, the remaining requests wait for the next state
 /// @param maxReplyBytes a larger reply is replaced by an error
 public record TreeRead(
@@ -21,6 +23,7 @@ public record TreeRead(
     Access access,
     long lastZxid,
     List<Packet> packets,
+    Map<Bytes, ChildList> known,
     int stepBytes,
     long maxReplyBytes)
     implements Query<TreeRead.Result> {
@@ -32,8 +35,16 @@ public record TreeRead(
   /// @param lastZxid that of the last of these replies
   /// @param frames the replies, and the events that `setWatches` has fired
   /// @param watches begin at the revision
+  /// @param scanned the lists of children that were read from the state
+  /// @param outdated the parent of a known list that has changed. Its request has no reply yet
   public record Result(
-      long revision, int answered, long lastZxid, Bytes frames, List<Watch> watches) {}
+      long revision,
+      int answered,
+      long lastZxid,
+      Bytes frames,
+      List<Watch> watches,
+      List<ChildList> scanned,
+      @Nullable Bytes outdated) {}
 
   @Override
   public @Nullable List<Bytes> keys() {
@@ -47,10 +58,10 @@ public record TreeRead(
   }
 
   /// @return false if the read is not for the loop
-  private static boolean addKeys(Operation.Read read, List<Bytes> keys) {
+  private boolean addKeys(Operation.Read read, List<Bytes> keys) {
     return switch (read) {
-      case Operation.GetChildren _,
-          Operation.CountDescendants _,
+      case Operation.GetChildren get when !known.containsKey(get.path()) -> false;
+      case Operation.CountDescendants _,
           Operation.GetEphemerals _,
           Operation.SetWatches _,
           Operation.MultiRead _ ->

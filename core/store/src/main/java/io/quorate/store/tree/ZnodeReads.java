@@ -14,6 +14,7 @@ import io.quorate.store.tree.wire.Packet;
 import io.quorate.store.tree.wire.Replies;
 import io.quorate.store.tree.wire.WatchKind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class ZnodeReads {
   private final WireWriter out = new WireWriter(256);
   private final List<TreeRead.Watch> watches = new ArrayList<>();
 
+  private final List<ChildList> scanned = new ArrayList<>();
+  private @Nullable Bytes outdated;
+
   /// Where the current reply begins.
   private int frame;
 
@@ -42,7 +46,13 @@ final class ZnodeReads {
     long zxid = read.lastZxid();
     int answered = 0;
     while (answered < read.packets().size() && out.length() < read.stepBytes()) {
-      var packet = read.packets().get(answered++);
+      var packet = read.packets().get(answered);
+      if (packet.operation() instanceof Operation.GetChildren get && isOutdated(get.path())) {
+        // This may be the loop, which must not scan.
+        outdated = get.path();
+        break;
+      }
+      answered++;
       if (packet.operation() instanceof Operation.SetWatches earlier) {
         restore(earlier);
         // A higher zxid would hide events from the next request of this kind.
@@ -53,7 +63,22 @@ final class ZnodeReads {
       }
     }
     return new TreeRead.Result(
-        revision, answered, zxid, Bytes.of(out.array(), 0, out.length()), watches);
+        revision,
+        answered,
+        zxid,
+        Bytes.of(out.array(), 0, out.length()),
+        watches,
+        scanned,
+        outdated);
+  }
+
+  private boolean isOutdated(Bytes parent) {
+    var list = read.known().get(parent);
+    try {
+      return list != null && list.pzxid() != view.get(parent).children().pzxid();
+    } catch (TreeException e) {
+      return true;
+    }
   }
 
   private void reply(Packet packet) {
@@ -117,7 +142,7 @@ final class ZnodeReads {
         watchIf(get.watches(), path, WatchKind.DATA);
       }
       case Operation.GetChildren get -> {
-        writeChildren(path);
+        writeChildren(path, znode.children().pzxid());
         if (get.withStat()) {
           znode.writeStat(out);
         }
@@ -132,7 +157,21 @@ final class ZnodeReads {
     }
   }
 
-  private void writeChildren(Bytes path) throws TreeException {
+  private void writeChildren(Bytes path, long pzxid) throws TreeException {
+    var list = read.known().get(path);
+    if (list != null && list.pzxid() == pzxid) {
+      out.raw(list.names());
+      requireRoom();
+    } else {
+      int start = out.length();
+      scanChildren(path);
+      scanned.add(
+          new ChildList(
+              path, pzxid, Bytes.of(Arrays.copyOfRange(out.array(), start, out.length()))));
+    }
+  }
+
+  private void scanChildren(Bytes path) throws TreeException {
     var children = TreeKeys.children(path);
     int start = out.length();
     int count = 0;

@@ -28,6 +28,7 @@ import io.quorate.store.tree.wire.Replies;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -104,6 +105,45 @@ class TreeStoreTest {
     var found =
         harness.range(StoreHarness.rangeOf(TreeKeys.stat(Bytes.utf8(path)).toUtf8(), "")).range();
     return Znode.CODEC.decode(Bytes.of(found.getKvs(0).getValue().toByteArray()));
+  }
+
+  /// Lists the children of `/a`. The result stays empty until the read has ended.
+  private List<TreeRead.Result> list(Map<Bytes, ChildList> known) throws MalformedException {
+    var request =
+        frame(
+            OpCode.GET_CHILDREN,
+            out -> {
+              Jute.write(Bytes.utf8("/a"), out);
+              out.bool(false);
+            });
+    var packets = List.of(Packet.decode(request));
+    var results = new ArrayList<TreeRead.Result>();
+    harness.store.query(
+        new TreeRead(SESSION, new Access(List.of()), 0, packets, known, 1 << 10, 1 << 20),
+        () -> false,
+        results::add);
+    return results;
+  }
+
+  @Test
+  void knownListIsAnsweredAtOnceUntilItsChildrenChange() throws Exception {
+    open(harness);
+    write(create("/a", 0));
+    write(create("/a/x", 0));
+    var first = list(Map.of());
+    assertThat(first).as("a scan waits for a worker").isEmpty();
+    harness.settle();
+    var scanned = first.getFirst().scanned().getFirst();
+    var known = Map.of(scanned.parent(), scanned);
+    list(known); // fetches the parent
+    harness.settle();
+
+    assertThat(list(known).getFirst().frames()).isEqualTo(first.getFirst().frames());
+
+    write(create("/a/y", 0));
+    var afterChange = list(known).getFirst();
+    assertThat(afterChange.answered()).isZero();
+    assertThat(afterChange.outdated()).isEqualTo(scanned.parent());
   }
 
   @Test
@@ -273,7 +313,8 @@ class TreeStoreTest {
       } else if (packet.operation() instanceof Operation.Read) {
         var results = new ArrayList<TreeRead.Result>();
         harness.store.query(
-            new TreeRead(SESSION, new Access(List.of()), 0, List.of(packet), 1 << 10, 1 << 20),
+            new TreeRead(
+                SESSION, new Access(List.of()), 0, List.of(packet), Map.of(), 1 << 10, 1 << 20),
             () -> false,
             results::add);
         harness.settle();
