@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
       "2:wrong usage"
     })
 public final class LabCommand extends BaseCommand {
+  private static final int MAX_SECONDS = 1_000_000;
   private static final int MAX_PORT = 65_535;
 
   private static final List<String> OF_SEEDS =
@@ -83,7 +84,8 @@ public final class LabCommand extends BaseCommand {
   @Option(
       names = "--save",
       paramLabel = "FILE",
-      description = "Write the run as one HTML file that plays without Java, and exit.")
+      description =
+          "Write the run as one HTML file that plays without Java, and exit. It replaces FILE.")
   @Nullable Path file;
 
   @Override
@@ -118,8 +120,9 @@ public final class LabCommand extends BaseCommand {
       throw new IllegalArgumentException("--save starts no server: leave out --port");
     } else if (port < 0 || port > MAX_PORT) {
       throw new IllegalArgumentException("--port must be from 0 to 65535, not " + port);
-    } else if (!Double.isFinite(at) || at < 0) {
-      throw new IllegalArgumentException("--at must be 0 or more seconds, not " + at);
+    } else if (!(at >= 0 && at <= MAX_SECONDS)) {
+      throw new IllegalArgumentException(
+          "--at must be from 0 to %s seconds, not %s".formatted(MAX_SECONDS, at));
     }
   }
 

@@ -137,7 +137,7 @@ function visit(scene) {
 function followAddress() {
   player.pause();
   enqueue(async () => {
-    const scene = location.hash.slice(1);
+    const scene = location.hash.slice(1).toLowerCase().replace(/\/$/, '');
     await (scene ? load({ scene }).catch(() => load({})) : load({}));
     player.seek(player.from);
   });

@@ -26,7 +26,7 @@ class LabCommandTest {
     "--changes, --changes needs --seed",
     "--trees, --trees needs --seed",
     "--at 3, --at needs --seed",
-    "--seed 1 --at -1, --at must be 0 or more",
+    "--seed 1 --at -1, --at must be from 0 to",
     "--seed 1 --scene write, exclude each other",
     "--port 70000, --port must be from 0 to 65535",
     "--port 1 --save x, leave out --port"

@@ -39,6 +39,9 @@ public final class Lab {
 
   private static Recording run(Setup setup, String protocol, boolean isChecked) {
     var stage = new Stage(setup.seed, setup.nodes, protocol, isChecked);
+    if (setup.scene.style() == Scene.Style.PROPOSERS) {
+      stage.recorder.tellOfProposersOnly();
+    }
     setup.scene.write(stage);
     for (var timed : setup.actions) {
       stage.cluster.at(

@@ -39,6 +39,7 @@ final class Narrator {
   private final ReplicaView replica;
   private final Facts facts;
   private final Vocabulary words;
+  private final boolean hasLeaders;
   private final List<String> causes = new ArrayList<>();
   private final Set<String> changes = new LinkedHashSet<>();
 
@@ -49,13 +50,17 @@ final class Narrator {
   private boolean hasOwnMessage;
 
   /// @param replica its state after the step
-  Narrator(Names names, ReplicaView replica, Facts facts) {
+  /// @param hasProposersOnly whether Paxos is told as for one value, which has no leader
+  Narrator(Names names, ReplicaView replica, Facts facts, boolean hasProposersOnly) {
     this.names = names;
     this.replica = replica;
     this.facts = facts;
     this.words = replica.words();
+    this.hasLeaders = !(hasProposersOnly && words instanceof PaxosWords);
     facts.inputs.forEach(this::addInput);
-    addReasons(facts.before, facts.emissions);
+    if (hasLeaders) {
+      addReasons(facts.before, facts.emissions);
+    }
     addRole(facts.before, replica.status());
     addLog(facts.before, facts.emissions);
     facts.emissions.forEach(this::addEffect);
@@ -133,7 +138,7 @@ final class Narrator {
     var status = replica.status();
     var leader = status.leadership().leader();
     if (leader == null) {
-      return "and still knows no leader with a quorum";
+      return hasLeaders ? "and still knows no leader with a quorum" : "which changes nothing";
     }
     return isSelf(leader) && status.decided() < status.last()
         ? "and still lacks a quorum for position " + (status.decided() + 1)
@@ -232,7 +237,8 @@ final class Narrator {
       changes.add(entering);
     }
     var leader = leadership.leader();
-    if (leader != null
+    if (hasLeaders
+        && leader != null
         && !isSelf(leader)
         && !Objects.equals(leader, before.leadership().leader())) {
       changes.add("follows " + names.of(leader));

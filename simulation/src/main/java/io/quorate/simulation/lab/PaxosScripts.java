@@ -54,7 +54,8 @@ final class PaxosScripts {
         .until(() -> stage.leads(N1))
         .note(
             "n2 has promised, and so has n1 itself, because a proposer is an acceptor too. That is"
-                + " a quorum, so n1 has finished phase 1.")
+                + " a quorum, so n1 has finished phase 1. In this code, a proposer then also sends"
+                + " an entry of its own, which the log hides.")
         .after(20)
         .note(
             "In phase 2, n1 asks the nodes to accept red for the next place in the log, a"
@@ -85,7 +86,7 @@ final class PaxosScripts {
         .until(() -> stage.sends(N2, PROMISE))
         .midFlight()
         .note(() ->
-            "n1 tries again with %s. This time, the promise of n2 reports an accepted value: blue, with a higher ballot than red."
+            "n1 tries again with %s. This time, the promise of n2 reports what it has accepted: the hidden entry of n3, and blue, with a higher ballot than red."
                 .formatted(stage.termOf(N1)))
         .until(() -> stage.holds(N1, BLUE))
         .midFlight()

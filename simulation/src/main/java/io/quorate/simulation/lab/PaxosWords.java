@@ -22,11 +22,11 @@ record PaxosWords() implements Vocabulary {
   public Wording wording(Message message, Names names) {
     return switch ((PaxosMessage) message) {
       case PaxosMessage.AskSilent _ ->
-          new Wording("Leader silent?", "asks PEERS whether the leader is silent there too");
+          new Wording("May I bid?", "asks PEERS whether another proposer is still active");
       case PaxosMessage.SilentAnswer answer ->
           answer.silent()
-              ? new Wording("Leader silent", "tells PEERS that it hears no leader either")
-              : new Wording("Leader heard", "tells PEERS not to bid");
+              ? new Wording("Go ahead", "tells PEERS that it hears no active proposer")
+              : new Wording("Hold off", "tells PEERS not to bid");
       case PaxosMessage.Prepare prepare ->
           new Wording(
               "Prepare (1a)",

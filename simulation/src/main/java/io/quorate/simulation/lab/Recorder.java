@@ -53,6 +53,7 @@ final class Recorder implements Onlooker {
   private Supplier<Clients.Demand> demand = () -> Clients.Demand.ANY;
   private LongSupplier clock = () -> 0;
   private boolean tellsLives;
+  private boolean hasProposersOnly;
   private boolean hasBegun;
   private long frames;
 
@@ -213,7 +214,10 @@ final class Recorder implements Onlooker {
     }
     var narrator =
         new Narrator(
-            names, replica, new Narrator.Facts(before, undecided, news, emissions, demand.get()));
+            names,
+            replica,
+            new Narrator.Facts(before, undecided, news, emissions, demand.get()),
+            hasProposersOnly);
     boolean isHeartbeat = traffic.onStep(replica, inputs, emissions, narrator.hasChanges());
     if (narrator.isEmpty()) {
       addState(now(), replica);
@@ -349,5 +353,10 @@ final class Recorder implements Onlooker {
         data,
         boards,
         calls);
+  }
+
+  /// The steps of Paxos then speak of no leader.
+  void tellOfProposersOnly() {
+    hasProposersOnly = true;
   }
 }

@@ -73,6 +73,15 @@ class CourseTest {
                 && packet.ends() > moment.time() + SAME_MOMENT_MICROS);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"PAXOS", "PROMISE"})
+  void paxosForOneValueSpeaksOfNoLeader(Scene scene) {
+    assertThat(Replay.of(scene, "paxos").recording().steps())
+        .map(Step::text)
+        .isNotEmpty()
+        .noneMatch(text -> text.matches("(?i).*(leader|election|follows).*"));
+  }
+
   @Test
   void beginsPlainlyAndTeachesRaftBeforePaxos() {
     assertThat(Scene.course().getFirst().style()).isEqualTo(Scene.Style.PLAIN);
