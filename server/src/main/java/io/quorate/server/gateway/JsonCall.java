@@ -29,9 +29,10 @@ final class JsonCall extends ServerCall<InputStream, Response>
     implements Exchange.Listener, JsonRequests.Receiver, JsonResponses.Sender {
   private static final String METADATA_PREFIX = "Grpc-Metadata-";
 
-  /// The headers that become metadata (etcd-J7). Binary metadata have no use here.
+  /// The headers that become metadata (etcd-J7). Binary metadata have no use here. Quorate's own
+  /// need no prefix: without its group, a write would go to `default` unnoticed.
   private static final Pattern METADATA =
-      Pattern.compile("(?i)" + METADATA_PREFIX + "([a-z0-9_.-]+)(?<!-bin)");
+      Pattern.compile("(?i)(?:" + METADATA_PREFIX + "|(?=quorate-))([a-z0-9_.-]+)(?<!-bin)");
 
   private static final Status TOO_LATE =
       Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");

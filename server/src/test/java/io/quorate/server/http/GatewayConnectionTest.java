@@ -238,6 +238,12 @@ class GatewayConnectionTest {
   }
 
   @Test
+  void groupHeaderNeedsNoPrefix() throws Exception {
+    var _ = call("/v3/kv/range", "", "Quorate-Group", "jobs");
+    assertThat(next(calls).metadata.group()).isEqualTo("jobs");
+  }
+
+  @Test
   void headersBecomeMetadataAndBack() throws Exception {
     var response =
         call(
