@@ -290,6 +290,8 @@ public final class DevCommand extends BaseCommand {
     try (var client = QuorateClient.connect(endpoints())) {
       if (client.groups().list().stream().noneMatch(group -> group.name().equals(TREE))) {
         client.groups().create(TREE);
+        // A node refuses a session until it knows the leader of the group.
+        client.only(0).inGroup(TREE).get(TREE);
         openFirstSession();
       }
     } catch (QuorateException | IOException e) {
