@@ -64,6 +64,9 @@ public final class AlarmCommand extends CommandGroup {
         var own = raised.stream().filter(each -> each.group().equals(group)).toList();
         own.forEach(each -> client.maintenance().disarm(each.alarm()));
         int code = print(output, own, "no alarm was raised");
+        if (!own.isEmpty() && !output.isJson()) {
+          output.line(own.size() == 1 ? "This alarm has ended." : "These alarms have ended.");
+        }
         var others = new TreeSet<String>();
         raised.forEach(each -> others.add(each.group()));
         others.remove(group);

@@ -1,5 +1,6 @@
 package io.quorate.cli.admin;
 
+import io.quorate.client.Changes;
 import io.quorate.client.Placement;
 import io.quorate.store.directory.GroupEntry;
 import java.util.ArrayList;
@@ -20,7 +21,9 @@ record DrainProgress(Step step, List<String> lines) {
     DONE
   }
 
-  static DrainProgress of(String name, long node, Placement placement) {
+  /// @param waiting the groups whose moves cannot begin
+  static DrainProgress of(
+      String name, long node, Placement placement, List<Changes.Group> waiting) {
     var marked = placement.node(node).filter(Placement.Node::isDrained).orElse(null);
     if (marked == null) {
       return new DrainProgress(Step.UNMARKED, List.of());
@@ -51,6 +54,11 @@ record DrainProgress(Step step, List<String> lines) {
     ChangeReport.lines(placement, left::contains).stream()
         .limit(MAX_CHANGE_LINES)
         .forEach(lines::add);
+    waiting.stream()
+        .filter(group -> left.contains(group.name()))
+        .limit(MAX_CHANGE_LINES)
+        .forEach(
+            group -> lines.add("group %s waits: %s".formatted(group.name(), group.description())));
     var down =
         placement.changes().nodes().stream()
             .filter(each -> !each.isUp() && each.member().nodeId() != node)

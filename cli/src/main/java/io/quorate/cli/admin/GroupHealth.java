@@ -87,9 +87,9 @@ final class GroupHealth {
                   + " with quorate group set. The alarm ends by itself below three quarters of the"
                   + " quota";
           case "NOSPACE" ->
-              ("storage has reached its quota, and writes are refused. Delete keys, then run"
-                      + " quorate compact REVISION%s and quorate alarm disarm%s. Or raise the quota"
-                      + " with quorate group set. The log of a state machine needs a higher quota")
+              ("storage has reached its quota, and writes are refused. Raise the quota with quorate"
+                      + " group set, or delete keys and run quorate compact REVISION%s. Then run"
+                      + " quorate alarm disarm%s")
                   .formatted(option, option);
           case "CORRUPT" ->
               ("%s, and writes are refused. Stop %s, and start it with an empty data directory."

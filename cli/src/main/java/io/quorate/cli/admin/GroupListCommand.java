@@ -23,8 +23,8 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
-      "SIZE is what the quota limits. CALLS/S is the load at the node that answers. REPLICAS"
-          + " appears if a group has a number of them."
+      "SIZE is what the quota limits. CALLS/S HERE is the load at the node that answers; quorate"
+          + " status adds up all nodes. REPLICAS appears if a group has a number of them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
 final class GroupListCommand extends ClusterCommand {
@@ -57,7 +57,7 @@ final class GroupListCommand extends ClusterCommand {
                 "SIZE",
                 "QUOTA",
                 "HISTORY",
-                "CALLS/S",
+                "CALLS/S HERE",
                 "OWNER",
                 "ALARM"));
     if (showsReplicas) {
@@ -77,12 +77,13 @@ final class GroupListCommand extends ClusterCommand {
   private static List<Object> cells(
       GroupUsage usage, Map<String, Long> sizes, Map<Long, String> names) {
     var group = usage.status();
+    boolean isKnown = group.revision() > 0; // 0 if no replica has answered
     return List.of(
         group.name(),
         group.protocol(),
         names.getOrDefault(group.leaderNodeId(), "(none)"),
-        group.revision(),
-        Table.bytes(sizes.getOrDefault(group.name(), 0L)),
+        isKnown ? group.revision() : "?",
+        isKnown ? Table.bytes(sizes.getOrDefault(group.name(), 0L)) : "?",
         quota(usage),
         usage.quotaBytes() == 0 ? "?" : history(usage),
         usage.callsPerSecond(),

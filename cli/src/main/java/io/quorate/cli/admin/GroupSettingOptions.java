@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 
 /// The options that set the owner, the replicas and the limits of a group.
 final class GroupSettingOptions {
+  private static final long SMALL_QUOTA = 64 << 10;
   private static final String BY_FLAGS = "default";
 
   @Option(
@@ -123,9 +124,17 @@ final class GroupSettingOptions {
     var limits =
         "Quota: %s. History: %s."
             .formatted(GroupListCommand.quota(usage), GroupListCommand.history(usage));
-    return usage.quotaBytes() > 0 && size >= usage.quotaBytes()
-        ? "%s Warning: the group has %s, so it will refuse puts."
-            .formatted(limits, Table.bytes(size))
+    if (usage.quotaBytes() > 0 && size >= usage.quotaBytes()) {
+      return "%s Warning: the group has %s, so it will refuse puts."
+          .formatted(limits, Table.bytes(size));
+    }
+    if (usage.quotaBytes() > 0 && usage.quotaBytes() < SMALL_QUOTA) {
+      return limits + " Warning: this quota is very small. A number without a unit counts bytes.";
+    }
+    var group = usage.status();
+    return group.alarms().stream().anyMatch(alarm -> alarm.type().equals("NOSPACE"))
+        ? "%s The alarm NOSPACE is still raised. To end it, run quorate alarm disarm%s."
+            .formatted(limits, GroupEntry.option(group.name()))
         : limits;
   }
 
@@ -166,7 +175,7 @@ final class GroupSettingOptions {
       case "none" -> -1;
       case BY_FLAGS -> 0;
       default -> {
-        if (text.matches("-.*|0*|.*,.*")) {
+        if (text.matches("-.*|0*|.*,.*|[0-9.]+[eE][0-9+]+")) {
           throw UsageException.mustBe("quota", "a size such as 512MiB, none or default", text);
         }
         yield Quantities.bytes("quota", text, 1, Long.MAX_VALUE);

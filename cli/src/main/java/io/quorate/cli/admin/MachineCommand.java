@@ -37,7 +37,11 @@ public final class MachineCommand extends CommandGroup {
         "A position counts commands. A copy shows a lag once it is two seconds behind.",
         "Keep the code of an old version until the latest snapshot has a newer one."
       },
-      exitCodeList = {"0:shown", "1:failed, or GROUP has no machine", "2:wrong usage"})
+      exitCodeList = {
+        "0:shown",
+        "1:failed, a group did not answer, or GROUP has no machine",
+        "2:wrong usage"
+      })
   static final class Status extends ClusterCommand {
     @Parameters(
         index = "0",
@@ -55,9 +59,10 @@ public final class MachineCommand extends CommandGroup {
         cluster.group = group;
       }
       var machines = new TreeMap<String, MachineStatus>();
+      boolean isComplete = true;
       try (var client = cluster.connect()) {
         if (cluster.coversAll()) {
-          readAll(client, machines);
+          isComplete = readAll(client, machines);
         } else {
           var name = cluster.groupName();
           machines.put(
@@ -68,23 +73,29 @@ public final class MachineCommand extends CommandGroup {
         }
       }
       print(machines);
-      return 0;
+      return isComplete ? 0 : 1;
     }
 
-    private void readAll(QuorateClient client, Map<String, MachineStatus> machines)
+    /// @return false if a group did not answer
+    private boolean readAll(QuorateClient client, Map<String, MachineStatus> machines)
         throws IOException {
+      boolean isComplete = true;
       for (var each : client.groups().list()) {
         var name = each.name();
         try {
           read(client.inGroup(name), name).ifPresent(machine -> machines.put(name, machine));
         } catch (QuorateException e) {
           if (!e.code().equals("PERMISSION_DENIED") && !e.code().equals("NOT_FOUND")) {
-            throw e;
+            isComplete = false;
+            output.note(
+                "The group %s is left out, because it does not answer. See quorate group describe %s."
+                    .formatted(name, name));
           } else if (!name.equals(GroupEntry.DEFAULT)) {
             output.note("The group %s is left out: %s".formatted(name, e.getMessage()));
           }
         }
       }
+      return isComplete;
     }
 
     private static Optional<MachineStatus> read(QuorateClient client, String group)

@@ -109,7 +109,7 @@ final class MemberDrainCommand extends ClusterCommand {
 
   private DrainProgress progress(Membership membership, long node) {
     try {
-      return DrainProgress.of(member, node, membership.placement());
+      return DrainProgress.of(member, node, membership.placement(), membership.waitingGroups());
     } catch (QuorateException e) {
       return new DrainProgress(
           DrainProgress.Step.UNKNOWN, List.of("the progress is unknown: " + e.getMessage()));

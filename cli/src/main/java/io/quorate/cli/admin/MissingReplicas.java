@@ -52,4 +52,9 @@ final class MissingReplicas {
                     + " QUORATE_ENDPOINTS. quorate member list shows them")
                 .formatted(group));
   }
+
+  /// Whether some endpoints were excused, but not all.
+  boolean isPartly(QuorateClient all) {
+    return excused > 0 && excused < all.addresses().size();
+  }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "save",
     description = {
-      "Saves the state of a node to a file. Name the node with --endpoints.",
+      "Saves the state of a node to a file. It takes the first of --endpoints that answers.",
       "The snapshot contains one group. With --all-groups, FILE is a new directory that gets a"
           + " snapshot of each group. They all show the same moment; writes pause briefly for it.",
       "With --format etcd, FILE is for etcdutl snapshot restore. It has the keys, history and"
@@ -71,15 +71,12 @@ final class SnapshotSaveCommand extends ClusterCommand {
           "a file of etcd holds one group: omit --all-groups, and save each group with --group"
               + " NAME");
     }
-    try (var client = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
-      if (client.addresses().size() != 1) {
-        throw new UsageException(
-            "a snapshot is taken from one node: give a single address in --endpoints");
-      }
+    try (var all = allGroups ? cluster.connectToAllGroups() : cluster.connect()) {
       if (!allGroups && Files.exists(file) && !Files.isRegularFile(file)) {
         throw new UsageException(
             "FILE must be a new or a regular file, and \"%s\" is neither".formatted(file));
       }
+      var client = firstThatAnswers(all);
       int others = otherGroups(client.inGroup(GroupEntry.DEFAULT));
       if (allGroups) {
         return saveAll(client);
@@ -92,6 +89,20 @@ final class SnapshotSaveCommand extends ClusterCommand {
       }
       return 0;
     }
+  }
+
+  /// All parts of a snapshot come from one node. If no other answers, that is the last one.
+  private static QuorateClient firstThatAnswers(QuorateClient all) {
+    int last = all.addresses().size() - 1;
+    for (int i = 0; i < last; i++) {
+      try {
+        otherGroups(all.only(i).inGroup(GroupEntry.DEFAULT));
+        return all.only(i);
+      } catch (QuorateException e) {
+        // The error of the last node is reported.
+      }
+    }
+    return all.only(last);
   }
 
   /// Counts the groups beside `default`. This also fails soon if the node does not respond, while

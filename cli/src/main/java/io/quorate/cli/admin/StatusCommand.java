@@ -33,6 +33,8 @@ import picocli.CommandLine.Option;
     description = {
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
+      "The table is about the replicas of one group, which is default unless --group names another."
+          + " Only ALL DATA and DISK USED cover all groups.",
       "For root, it also shows which groups lack a replica or a quorum, which are busy, how full"
           + " each node is, and the moves of the last hour.",
       "If the cluster uses placement or zones, a map shows which groups are on which nodes. It"
@@ -81,10 +83,12 @@ public final class StatusCommand extends ClusterCommand {
 
   /// What all nodes said at one time.
   ///
+  /// @param furthest the highest index that a node had decided when it was first asked
   /// @param nodeWarnings the endpoints that give each warning
   /// @param summary only root gets it
   private record View(
       List<Row> rows,
+      long furthest,
       GroupHealth groups,
       List<String> problems,
       Map<String, List<String>> nodeWarnings,
@@ -159,6 +163,7 @@ public final class StatusCommand extends ClusterCommand {
     }
     answers.sort(Comparator.comparing(Answer::name, MemberNames.ORDER));
     var rows = answers.stream().flatMap(answer -> answer.rows.stream()).toList();
+    long furthest = rows.stream().mapToLong(row -> row.replica.decided()).max().orElse(0);
     var placement = askFurthest(client, rows, node -> node.membership().placement(), UNKNOWN);
     var trees =
         askFurthest(client, rows, node -> node.groups().trees(), List.<TreeStatus>of()).stream()
@@ -166,7 +171,8 @@ public final class StatusCommand extends ClusterCommand {
             .toList();
     var view =
         new View(
-            rows,
+            rows.stream().map(row -> caughtUp(client, row, furthest)).toList(),
+            furthest,
             new GroupHealth(),
             new ArrayList<>(),
             new LinkedHashMap<>(),
@@ -182,12 +188,34 @@ public final class StatusCommand extends ClusterCommand {
       view.problems.addAll(answer.problems);
     }
     view.problems.addAll(missing.problems(client));
+    if (rows.isEmpty() && missing.isPartly(client)) {
+      view.problems.add(
+          "no node with a replica of the group %s answers: start these nodes, or see \"A group without a quorum\" in docs/operations.md"
+              .formatted(cluster.groupName()));
+    }
     view.problems.addAll(
         view.groups.describeAlarms(
             id -> nameOf(id, view.rows), trees.stream().map(TreeStatus::name).toList()));
     view.warnings.addAll(map(view).warnings());
     view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;
+  }
+
+  /// Asks a node again that seems to lag. In a busy group, it may only have been asked earlier.
+  private static Row caughtUp(QuorateClient client, Row row, long furthest) {
+    if (row.replica.applied() >= furthest) {
+      return row;
+    }
+    try {
+      var node = client.only(client.addresses().indexOf(row.endpoint)).status();
+      return node.replicas().stream()
+          .filter(replica -> replica.group().equals(row.replica.group()))
+          .map(replica -> new Row(row.endpoint, node, replica))
+          .findFirst()
+          .orElse(row);
+    } catch (QuorateException e) {
+      return row;
+    }
   }
 
   private Optional<SummaryReport> summary(
@@ -346,7 +374,7 @@ public final class StatusCommand extends ClusterCommand {
   }
 
   private static Table table(View view) {
-    long furthest = view.rows.stream().mapToLong(row -> row.replica.decided()).max().orElse(0);
+
     var table =
         new Table(
             "ENDPOINT",
@@ -375,7 +403,7 @@ public final class StatusCommand extends ClusterCommand {
           replica.applied(),
           replica.revision(),
           Table.bytes(replica.sizeOnDisk()),
-          furthest - replica.applied(),
+          Math.max(0, view.furthest - replica.applied()),
           row.node.version(),
           view.summary.flatMap(summary -> summary.data(id)).orElse("-"),
           view.summary.flatMap(summary -> summary.diskUsed(id)).orElse("-"));

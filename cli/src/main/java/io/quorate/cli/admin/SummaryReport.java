@@ -87,7 +87,7 @@ final class SummaryReport {
     }
   }
 
-  private static String describe(Changes.Node node, ClusterSummary.Node state) {
+  private String describe(Changes.Node node, ClusterSummary.Node state) {
 
     var since = state.downFor().isZero() ? "" : " for " + Text.duration(state.downFor());
     var then =
@@ -97,7 +97,14 @@ final class SummaryReport {
                 left.isZero()
                     ? ": it counts as dead, so its replicas move"
                     : ": its replicas move in " + Text.duration(left));
-    return MemberNames.nameOrId(node.member()) + " is down" + since + then.orElse("");
+    return MemberNames.nameOrId(node.member())
+        + " is down"
+        + since
+        + then.map(text ->
+                summary.withoutQuorum().isEmpty()
+                    ? text
+                    : text + ", except in groups without a quorum")
+            .orElse("");
   }
 
   private static String describe(ClusterSummary.Move move) {

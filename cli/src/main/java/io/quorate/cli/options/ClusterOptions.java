@@ -1,5 +1,7 @@
 package io.quorate.cli.options;
 
+import io.quorate.api.errors.Failure;
+import io.quorate.cli.output.Failures;
 import io.quorate.cli.process.Logging;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -153,7 +155,8 @@ public final class ClusterOptions {
   /// The error message of a node, prefixed by its endpoint unless it contains it.
   public static String problem(String endpoint, QuorateException failure) {
     var message = String.valueOf(failure.getMessage());
-    return message.contains(endpoint) ? message : endpoint + ": " + message;
+    var problem = message.contains(endpoint) ? message : endpoint + ": " + message;
+    return Failures.is(failure, Failure.USER_EMPTY) ? problem + ": log in with --user" : problem;
   }
 
   /// @param addresses if there are none, the default endpoint is called

@@ -12,7 +12,10 @@ public final class Failures {
   /// Where to look further. `quorate status` covers all groups.
   private static String remedy(QuorateException failure) {
     return switch (Failure.of(failure.reason(), "")) {
-      case UNREACHABLE -> ". Is a node running there? See --endpoints.";
+      case UNREACHABLE ->
+          String.valueOf(failure.getMessage()).contains("nodes cannot be reached")
+              ? ". Without a majority of its nodes, a cluster has no quorum. See quorate status."
+              : ". Is a node running there? See --endpoints.";
       case NO_ANSWER -> ". Does the cluster have a leader? See quorate status.";
       case UNKNOWN_AUTHORITY -> ". See --cacert.";
       case CERTIFICATE_REFUSED -> ". See --cert and --key.";
@@ -20,6 +23,7 @@ public final class Failures {
       case PERMISSION_DENIED ->
           ". See the user's roles with quorate user get NAME --detail. An owner may use only its"
               + " group, and only root may change, restore or defragment a group.";
+      case USER_NOT_FOUND -> ". See quorate user list.";
       case UNKNOWN_METHOD -> ". The node may run an older version: see quorate status.";
       case REQUEST_TOO_LARGE, MESSAGE_TOO_LARGE ->
           ". The limit is the flag --max-request-bytes of quorate server.";

@@ -34,14 +34,11 @@ class GroupHealthTest {
     assertThat(alarms())
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
-                + " refused. Delete keys, then run quorate compact REVISION --group big and"
-                + " quorate alarm disarm --group big. Or"
-                + " raise the quota with quorate group set. The log of a state machine needs a"
-                + " higher quota",
-            "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Delete"
-                + " keys, then run quorate compact REVISION and"
-                + " quorate alarm disarm. Or raise the quota with quorate group set. The log of a"
-                + " state machine needs a higher quota");
+                + " refused. Raise the quota with quorate group set, or delete keys and run quorate"
+                + " compact REVISION --group big. Then run quorate alarm disarm --group big",
+            "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Raise the"
+                + " quota with quorate group set, or delete keys and run quorate compact REVISION."
+                + " Then run quorate alarm disarm");
   }
 
   @Test

@@ -103,14 +103,27 @@ class PlacementDisplayTest {
   }
 
   @Test
+  void drainSaysWhyAGroupWaits() {
+    var waiting =
+        List.of(
+            new Changes.Group("orders", 1, "it has no quorum"),
+            new Changes.Group("other", 1, "no room"));
+    assertThat(DrainProgress.of("n1", 1, of(List.of(DEFAULT, MOVING)), waiting).lines())
+        .filteredOn(line -> line.contains("waits"))
+        .containsExactly("group orders waits: it has no quorum");
+  }
+
+  @Test
   void drainEndsWhenOnlyTheLearnerOfDefaultIsLeft() {
-    var moving = DrainProgress.of("n1", 1, of(List.of(DEFAULT, MOVING)));
+    var moving = DrainProgress.of("n1", 1, of(List.of(DEFAULT, MOVING)), List.of());
     assertThat(moving.step()).isEqualTo(Step.MOVING);
     assertThat(moving.lines())
         .containsExactly(
             "n1 has yet to hand over 1 group: orders",
             "the drain may have to wait for nodes that are down: n3 (3)");
-    assertThat(DrainProgress.of("n1", 1, of(List.of(DEFAULT))).step()).isEqualTo(Step.DONE);
-    assertThat(DrainProgress.of("n2", 2, of(List.of(DEFAULT))).step()).isEqualTo(Step.UNMARKED);
+    assertThat(DrainProgress.of("n1", 1, of(List.of(DEFAULT)), List.of()).step())
+        .isEqualTo(Step.DONE);
+    assertThat(DrainProgress.of("n2", 2, of(List.of(DEFAULT)), List.of()).step())
+        .isEqualTo(Step.UNMARKED);
   }
 }

@@ -54,7 +54,8 @@ function ofAlarms(overview, { name, alarms = [], revision = '0', tree }) {
       return {
         level: 'bad',
         what: `The group ${name} has reached its storage quota on ${node}, and refuses puts.`,
-        remedy: 'Delete keys that you do not need. Then discard the history and end the alarm:',
+        remedy: 'Delete keys that you do not need. Then discard the history and end the alarm.'
+          + ' After root has raised the quota, the second command is enough:',
         commands: [commandAt(['compact', revision], name), disarm],
       };
     }
@@ -77,8 +78,17 @@ function ofLeaders({ groups }) {
   return names.length === 0 ? [] : [{
     level: 'bad',
     what: `This node knows no leader of ${some(names)}.`,
-    remedy: 'An election takes a few seconds. If it lasts longer, start a majority of the nodes, and check their network.',
+    remedy: 'An election takes a few seconds. If it lasts longer, start a majority of the nodes that hold the group,'
+      + ' and check their network.',
   }];
+}
+
+/** @param {string} warning */
+function remedyOf(warning) {
+  if (warning.includes('ZooKeeper')) return 'See docs/zookeeper.md.';
+  return !warning.startsWith('connections to') && /TLS|certificate|plaintext|peer port/.test(warning)
+    ? 'The manual explains TLS for clients and peers in docs/tls.md.'
+    : 'See "When something fails" in docs/operations.md.';
 }
 
 /** @param {Status} status @returns {Problem[]} */
@@ -97,8 +107,7 @@ function ofStatus({ refusals = [], problems = [], warnings = [] }) {
     ...warnings.map((warning) => /** @type {Problem} */ ({
       level: 'warn',
       what: `This node warns: ${warning}.`,
-      remedy: warning.startsWith('connections to') ? 'See "When something fails" in docs/operations.md.'
-        : 'The manual explains TLS for clients and peers in docs/tls.md.',
+      remedy: remedyOf(warning),
     })),
   ];
 }

@@ -3,6 +3,7 @@ package io.quorate.system.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.Etcd;
@@ -117,6 +118,13 @@ class EtcdCommandsIT {
     assertThat(Files.getPosixFilePermissions(file))
         .as("it has all data")
         .containsOnly(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+    var second =
+        Cluster.quorate(
+            "snapshot",
+            "save",
+            file.toString(),
+            "--endpoints=127.0.0.1:%s,%s".formatted(FreePorts.next(), etcd.endpoint()));
+    assertThat(Cluster.run(second).success()).contains("saved");
     var nowhere = run("snapshot", "save", "/nowhere/at/all");
     assertThat(nowhere.exit()).isEqualTo(2);
     assertThat(nowhere.err()).contains("directory /nowhere/at does not exist").hasLineCount(1);

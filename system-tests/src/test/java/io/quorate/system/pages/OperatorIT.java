@@ -129,6 +129,31 @@ class OperatorIT {
         .containsPattern("leader.* \\d\\.\\d ");
   }
 
+  @Test
+  void commandsNameTheGroupThatIsDown() throws Exception {
+    var endpoints = "--endpoints=" + layout.endpoints();
+    try (var client = QuorateClient.connect(layout.endpoints())) {
+      Cluster.run(Cluster.quorate("group", "create", "solo", "--replicas=1", endpoints)).success();
+      for (int i = 0; i < 2; i++) {
+        assertThat(Cluster.run(Cluster.quorate("status", "--group=solo", endpoints)).success())
+            .as("a question for the status is no load")
+            .doesNotContain("busiest");
+      }
+      var placement = client.membership().placement();
+      long holder = placement.group("solo").orElseThrow().voters().getFirst();
+      var name = placement.changes().node(holder).orElseThrow().member().name();
+      nodes.get(Integer.parseInt(name.substring(1)) - 1).close();
+    }
+
+    assertThat(Cluster.run(Cluster.quorate("group", "list", endpoints)).success())
+        .containsPattern("solo .* \\(none\\) +\\? +\\? ");
+    assertThat(Cluster.run(Cluster.quorate("group", "describe", "solo", endpoints)).err())
+        .contains("no node with a replica of the group solo answers");
+    var machines = Cluster.run(Cluster.quorate("machine", "status", endpoints));
+    assertThat(machines.exit()).isOne();
+    assertThat(machines.err()).contains("The group solo is left out").doesNotContain("--force");
+  }
+
   private static void changeSettings(ConsolePage page) {
     var browser = page.browser();
     browser.click("#groups button", "Settings… of stock");

@@ -141,6 +141,9 @@ record QuorumCheck(
     var largest = Collections.max(needs.entrySet(), Map.Entry.comparingByValue());
     var others = plan.undrainedVoters();
     others.remove(node);
+    if (others.isEmpty()) {
+      return unhealthy("no other node could take the replicas: add a node first, or undo a drain");
+    }
     return unhealthy(
         "group %s needs %s nodes, and %s would remain without %s: add a node first, or lower its replicas with quorate group set"
             .formatted(

@@ -66,19 +66,26 @@ public final class GroupRouting {
         boolean hidesTerm = hasTerm && metadata.caller().home() != User.NO_HOME;
         ofDefault.call(metadata, request, hidesTerm ? new WithoutTerm(reply) : reply);
       } else if (isDefault(metadata)) {
-        groups.ofDefault().load().onCall(node.now());
+        count(method, groups.ofDefault());
         ofDefault.call(metadata, request, reply);
       } else {
         find(
             metadata,
             reply::fail,
             services -> {
-              services.load().onCall(node.now());
+              count(method, services);
               var rpc = services.served().rpcs().unary().get(method.name());
               Objects.requireNonNull(rpc).call(metadata, request, reply);
             });
       }
     };
+  }
+
+  /// A question for the status is no load. Otherwise an idle group would be busy to whoever looks.
+  private void count(ApiMethod<?> method, GroupServices services) {
+    if (method.scope() != Scope.DIAGNOSTIC) {
+      services.load().onCall(node.now());
+    }
   }
 
   /// Finds a group beside `default`. The name may have passed to a new group since the check.
