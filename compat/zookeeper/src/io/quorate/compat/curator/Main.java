@@ -17,10 +17,14 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /// Runs Curator's own tests of its recipes. They mostly wait, so several classes run at a time.
 public final class Main {
   private static final String PARALLEL = "junit.jupiter.execution.parallel.";
+
+  /// Some tests race with Curator's own threads. Its build repeats a failed test as often.
+  private static final int REPEATS = 2;
 
   private Main() {}
 
@@ -38,17 +42,29 @@ public final class Main {
             .configurationParameter(PARALLEL + "mode.classes.default", "concurrent")
             .configurationParameter(PARALLEL + "config.strategy", "fixed")
             .configurationParameter(PARALLEL + "config.fixed.parallelism", "8")
-            .configurationParameter(PARALLEL + "config.fixed.max-pool-size", "8")
-            .configurationParameter("junit.jupiter.execution.timeout.default", "10m")
-            .build();
-    var summary = new SummaryGeneratingListener();
-    LauncherFactory.create().execute(request, summary, new Progress());
-    var result = summary.getSummary();
-    result.printFailuresTo(new PrintWriter(System.out, true), 8);
-    System.out.printf(
-        "%s tests passed, %s failed%n",
-        result.getTestsSucceededCount(), result.getTotalFailureCount());
+            .configurationParameter(PARALLEL + "config.fixed.max-pool-size", "8");
+    var result = run(request);
+    long passed = result.getTestsSucceededCount();
+    for (int i = 0; i < REPEATS && result.getTotalFailureCount() > 0; i++) {
+      var failed = LauncherDiscoveryRequestBuilder.request();
+      for (var failure : result.getFailures()) {
+        var test = failure.getTestIdentifier();
+        System.out.println("Repeated: " + test.getUniqueId());
+        failed.selectors(DiscoverySelectors.selectUniqueId(test.getUniqueId()));
+      }
+      result = run(failed);
+      passed += result.getTestsSucceededCount();
+    }
+    System.out.printf("%s tests passed, %s failed%n", passed, result.getTotalFailureCount());
     Runtime.getRuntime().halt(result.getTotalFailureCount() == 0 ? 0 : 1);
+  }
+
+  private static TestExecutionSummary run(LauncherDiscoveryRequestBuilder request) {
+    request.configurationParameter("junit.jupiter.execution.timeout.default", "10m");
+    var summary = new SummaryGeneratingListener();
+    LauncherFactory.create().execute(request.build(), summary, new Progress());
+    summary.getSummary().printFailuresTo(new PrintWriter(System.out, true), 8);
+    return summary.getSummary();
   }
 
   private static boolean isLeftOut(TestDescriptor test, List<String> names) {

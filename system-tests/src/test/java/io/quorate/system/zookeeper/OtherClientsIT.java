@@ -51,9 +51,9 @@ class OtherClientsIT {
         OutsideProgram.command(
             "curator", "-Dtree.port=" + cluster.port(cluster.awaitLeader() % 3 + 1));
     command.addAll(List.of("curator-left-out.txt", System.getProperty("curator.classes", ".*")));
-    var summary =
-        Pattern.compile("([1-9]\\d*) tests passed, 0 failed")
-            .matcher(run("", command.toArray(String[]::new)));
+    var printed = run("", command.toArray(String[]::new));
+    printed.lines().filter(line -> line.startsWith("Repeated: ")).forEach(System.out::println);
+    var summary = Pattern.compile("([1-9]\\d*) tests passed, 0 failed").matcher(printed);
     assertThat(summary.find()).isTrue();
     System.out.println("Curator: " + summary.group());
   }
