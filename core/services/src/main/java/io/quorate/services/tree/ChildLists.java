@@ -5,10 +5,10 @@ import io.quorate.store.tree.ChildList;
 import io.quorate.store.tree.TreeRead;
 import io.quorate.store.tree.wire.Operation;
 import io.quorate.store.tree.wire.Packet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The lists of children that a tree has read last. With them, the loop answers a repeated list
 /// without the storage engine. A list may be outdated, so each read compares its `pzxid`.
@@ -26,7 +26,7 @@ final class ChildLists {
 
   /// Those that the requests ask for. A worker may read the result.
   Map<Bytes, ChildList> askedFor(List<Packet> packets) {
-    var found = new HashMap<Bytes, ChildList>();
+    var found = new TreeMap<Bytes, ChildList>();
     for (var packet : packets) {
       if (packet.operation() instanceof Operation.GetChildren get) {
         var list = lists.get(get.path());
