@@ -375,7 +375,11 @@ class MaintenanceIT {
       assertThat(cluster.log(1)).contains("group big: storage takes up ");
       var status = run(cluster, "status");
       assertThat(status.exit()).isEqualTo(1);
-      assertThat(status.err()).contains("alarm NOSPACE of n1 in group big: ", advice);
+      assertThat(status.err())
+          .contains(
+              "alarm NOSPACE of n1 in group big: ",
+              "quorate compact REVISION --group big",
+              "quorate alarm disarm --group big");
       assertThat(run(cluster, "status", "--group=default").exit()).isZero();
       assertThat(run(cluster, "alarm", "list", "-o=json").out())
           .contains("\"type\":\"NOSPACE\",\"group\":\"big\"");
