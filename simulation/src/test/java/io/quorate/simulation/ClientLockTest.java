@@ -220,6 +220,20 @@ class ClientLockTest extends ClientScenario {
   }
 
   @Test
+  void closeWaitsForTheDeletionOfAKeyThatIsJustReturning() {
+    var registration = register();
+    var store = scenario.store(scenario.leader());
+    client.network().cutOff(20 * SECOND);
+    run(19 * SECOND);
+    long withoutKey = store.revision();
+    scenario.world.runUntil(() -> store.revision() > withoutKey, MILLISECOND / 50, 10 * SECOND);
+
+    result(registration.close());
+
+    assertThat(store.revision()).as("the put and the deletion").isEqualTo(withoutKey + 2);
+  }
+
+  @Test
   void closeTellsHoldersAndWaitersFirst() {
     hold(client);
     result(acquire(other, new Permits("jobs", 1), 0));

@@ -50,7 +50,7 @@ final class Narrator {
   private boolean hasOwnMessage;
 
   /// @param replica its state after the step
-  /// @param hasProposersOnly whether Paxos is told as for one value, which has no leader
+  /// @param hasProposersOnly whether the scene shows Paxos for one value, which has no leader
   Narrator(Names names, ReplicaView replica, Facts facts, boolean hasProposersOnly) {
     this.names = names;
     this.replica = replica;

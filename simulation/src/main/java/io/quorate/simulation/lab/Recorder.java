@@ -355,7 +355,7 @@ final class Recorder implements Onlooker {
         calls);
   }
 
-  /// The steps of Paxos then speak of no leader.
+  /// The steps of Paxos then mention no leader.
   void tellOfProposersOnly() {
     hasProposersOnly = true;
   }

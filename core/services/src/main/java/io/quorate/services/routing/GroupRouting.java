@@ -81,7 +81,7 @@ public final class GroupRouting {
     };
   }
 
-  /// A question for the status is no load. Otherwise an idle group would be busy to whoever looks.
+  /// A question for the status is no load. Otherwise `status` would show an idle group as busy.
   private void count(ApiMethod<?> method, GroupServices services) {
     if (method.scope() != Scope.DIAGNOSTIC) {
       services.load().onCall(node.now());

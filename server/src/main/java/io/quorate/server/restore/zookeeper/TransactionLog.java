@@ -51,7 +51,7 @@ final class TransactionLog {
   }
 
   /// Damage can span the end of one record and the start of the last one. No intact record follows
-  /// then, but the length of the first tells that it was not the last.
+  /// then, but the length of the first shows that it was not the last.
   private static void requireNoRemainsAfter(MappedFile file, long record)
       throws MalformedException {
     int length = record + HEAD_BYTES > file.size() ? 0 : file.intAt(record + Long.BYTES);

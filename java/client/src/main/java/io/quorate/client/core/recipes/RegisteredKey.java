@@ -26,6 +26,10 @@ public final class RegisteredKey implements TrustedLease.User {
   private ByteString value;
   private @Nullable Stored stored;
 
+  /// The deletion after the last put that failed or was cancelled. Such a put may have been
+  /// applied.
+  private Promise<Done> undoing = Promise.done();
+
   /// What happens to the key when the JVM begins to shut down.
   public enum AtExit {
     /// A service that shuts down should get no new requests.
@@ -85,7 +89,7 @@ public final class RegisteredKey implements TrustedLease.User {
                   },
                   why -> {
                     boolean isLeaseLost = !lease.isTrusted();
-                    own.release();
+                    undoing = own.release();
                     return isLeaseLost && !task.isCancelled() ? store(task) : Promise.failed(why);
                   });
         });
@@ -131,7 +135,8 @@ public final class RegisteredKey implements TrustedLease.User {
   /// Deletes the key, unless another program has stored it since. The result never fails.
   public Promise<Done> close() {
     life.cancel();
-
-    return release();
+    var undone = undoing;
+    undoing = Promise.done();
+    return stored == null ? undone : release();
   }
 }
