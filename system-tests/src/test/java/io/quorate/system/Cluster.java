@@ -363,6 +363,9 @@ public final class Cluster implements AutoCloseable {
   @Override
   public void close() {
     nodes.close();
+    nodes
+        .machines()
+        .forEach(each -> Leftovers.add(nodes.directory().resolve(each.member().name())));
   }
 
   /// The result of a finished command.

@@ -96,5 +96,6 @@ public final class Etcd implements AutoCloseable {
   @Override
   public void close() {
     kill();
+    Leftovers.add(directory.resolve("data"));
   }
 }
