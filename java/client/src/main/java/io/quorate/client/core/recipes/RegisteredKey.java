@@ -135,8 +135,6 @@ public final class RegisteredKey implements TrustedLease.User {
   /// Deletes the key, unless another program has stored it since. The result never fails.
   public Promise<Done> close() {
     life.cancel();
-    var undone = undoing;
-    undoing = Promise.done();
-    return stored == null ? undone : release();
+    return stored == null ? undoing : release();
   }
 }
