@@ -45,7 +45,7 @@ final class EachNode {
         }
         rows.add(new Row(endpoint, isDone, (System.nanoTime() - start) / 1_000_000));
       }
-      problems.addAll(missing.problems(client));
+      problems.addAll(missing.problems(client, rows.stream().anyMatch(Row::isDone)));
     }
     if (output.isJson()) {
       output.json(json(rows, done, problems));

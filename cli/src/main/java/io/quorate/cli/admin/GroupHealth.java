@@ -89,7 +89,7 @@ final class GroupHealth {
           case "NOSPACE" ->
               ("storage has reached its quota, and writes are refused. Raise the quota with quorate"
                       + " group set, or delete keys and run quorate compact REVISION%s. Then run"
-                      + " quorate alarm disarm%s")
+                      + " quorate alarm disarm%s. The log of a machine needs a higher quota")
                   .formatted(option, option);
           case "CORRUPT" ->
               ("%s, and writes are refused. Stop %s, and start it with an empty data directory."

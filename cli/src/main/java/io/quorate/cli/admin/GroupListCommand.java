@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
     name = "list",
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
-      "SIZE is what the quota limits. CALLS/S HERE is the load at the node that answers; quorate"
+      "SIZE is what the quota limits. CALLS/S is the load at the node that answers; quorate"
           + " status adds up all nodes. REPLICAS appears if a group has a number of them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
@@ -57,7 +57,7 @@ final class GroupListCommand extends ClusterCommand {
                 "SIZE",
                 "QUOTA",
                 "HISTORY",
-                "CALLS/S HERE",
+                "CALLS/S",
                 "OWNER",
                 "ALARM"));
     if (showsReplicas) {

@@ -90,7 +90,7 @@ public final class HashKvCommand extends ClusterCommand {
           }
         }
       }
-      problems.addAll(missing.problems(client));
+      problems.addAll(missing.problems(client, !rows.isEmpty()));
     }
     var verdict = Verdict.of(rows);
     if (output.isJson()) {

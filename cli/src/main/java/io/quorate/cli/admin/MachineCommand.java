@@ -85,12 +85,13 @@ public final class MachineCommand extends CommandGroup {
         try {
           read(client.inGroup(name), name).ifPresent(machine -> machines.put(name, machine));
         } catch (QuorateException e) {
-          if (!e.code().equals("PERMISSION_DENIED") && !e.code().equals("NOT_FOUND")) {
-            isComplete = false;
+          boolean isExpected = e.code().equals("PERMISSION_DENIED") || e.code().equals("NOT_FOUND");
+          isComplete &= isExpected;
+          if (e.code().equals("UNAVAILABLE") || e.code().equals("DEADLINE_EXCEEDED")) {
             output.note(
                 "The group %s is left out, because it does not answer. See quorate group describe %s."
                     .formatted(name, name));
-          } else if (!name.equals(GroupEntry.DEFAULT)) {
+          } else if (!isExpected || !name.equals(GroupEntry.DEFAULT)) {
             output.note("The group %s is left out: %s".formatted(name, e.getMessage()));
           }
         }

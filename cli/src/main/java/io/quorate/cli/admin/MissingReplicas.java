@@ -43,18 +43,19 @@ final class MissingReplicas {
     }
   }
 
-  /// Has a message if all endpoints were excused, so that the command has done nothing.
-  List<String> problems(QuorateClient all) {
-    return excused < all.addresses().size()
-        ? List.of()
-        : List.of(
-            ("no endpoint has a replica of the group %s: name all nodes in --endpoints or"
-                    + " QUORATE_ENDPOINTS. quorate member list shows them")
-                .formatted(group));
-  }
-
-  /// Whether some endpoints were excused, but not all.
-  boolean isPartly(QuorateClient all) {
-    return excused > 0 && excused < all.addresses().size();
+  /// Has a message if the command has reached only nodes without a replica.
+  ///
+  /// @param hasReachedReplica whether a node with a replica has answered
+  List<String> problems(QuorateClient all, boolean hasReachedReplica) {
+    if (hasReachedReplica || excused == 0) {
+      return List.of();
+    }
+    var problem =
+        excused == all.addresses().size()
+            ? "no endpoint has a replica of the group %s: name all nodes in --endpoints or"
+                + " QUORATE_ENDPOINTS. quorate member list shows them"
+            : "no node with a replica of the group %s answers: start these nodes, or see \"A group"
+                + " without a quorum\" in docs/operations.md";
+    return List.of(problem.formatted(group));
   }
 }

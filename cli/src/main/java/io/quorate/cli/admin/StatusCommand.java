@@ -187,12 +187,7 @@ public final class StatusCommand extends ClusterCommand {
       view.problems.addAll(view.groups.add(answer.endpoint, firstHand(answer, asked, placement)));
       view.problems.addAll(answer.problems);
     }
-    view.problems.addAll(missing.problems(client));
-    if (rows.isEmpty() && missing.isPartly(client)) {
-      view.problems.add(
-          "no node with a replica of the group %s answers: start these nodes, or see \"A group without a quorum\" in docs/operations.md"
-              .formatted(cluster.groupName()));
-    }
+    view.problems.addAll(missing.problems(client, !rows.isEmpty()));
     view.problems.addAll(
         view.groups.describeAlarms(
             id -> nameOf(id, view.rows), trees.stream().map(TreeStatus::name).toList()));
@@ -374,7 +369,6 @@ public final class StatusCommand extends ClusterCommand {
   }
 
   private static Table table(View view) {
-
     var table =
         new Table(
             "ENDPOINT",

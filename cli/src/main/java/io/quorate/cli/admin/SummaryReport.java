@@ -88,7 +88,6 @@ final class SummaryReport {
   }
 
   private String describe(Changes.Node node, ClusterSummary.Node state) {
-
     var since = state.downFor().isZero() ? "" : " for " + Text.duration(state.downFor());
     var then =
         state

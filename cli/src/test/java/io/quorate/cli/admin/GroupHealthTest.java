@@ -35,10 +35,11 @@ class GroupHealthTest {
         .containsExactly(
             "alarm NOSPACE of n1 in group big: storage has reached its quota, and writes are"
                 + " refused. Raise the quota with quorate group set, or delete keys and run quorate"
-                + " compact REVISION --group big. Then run quorate alarm disarm --group big",
+                + " compact REVISION --group big. Then run quorate alarm disarm --group big."
+                + " The log of a machine needs a higher quota",
             "alarm NOSPACE of n1: storage has reached its quota, and writes are refused. Raise the"
                 + " quota with quorate group set, or delete keys and run quorate compact REVISION."
-                + " Then run quorate alarm disarm");
+                + " Then run quorate alarm disarm. The log of a machine needs a higher quota");
   }
 
   @Test

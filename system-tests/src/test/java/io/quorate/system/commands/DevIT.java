@@ -38,7 +38,7 @@ class DevIT {
           .isEqualTo("OK, revision 2");
       assertThat(Cluster.run(launch("get", "greeting", endpoints)).out()).isEqualTo("hello");
       var status = Cluster.run(launch("status", endpoints)).out();
-      // The line of the busiest groups is there only if the calls have been counted by now.
+      // The line of the busiest groups appears only if the calls have been counted by now.
       assertThat(status.lines().filter(line -> !line.startsWith("busiest"))).hasSize(5);
       assertThat(status)
           .contains("3 of 3 nodes up, 1 group with all replicas")

@@ -147,8 +147,11 @@ class OperatorIT {
 
     assertThat(Cluster.run(Cluster.quorate("group", "list", endpoints)).success())
         .containsPattern("solo .* \\(none\\) +\\? +\\? ");
-    assertThat(Cluster.run(Cluster.quorate("group", "describe", "solo", endpoints)).err())
-        .contains("no node with a replica of the group solo answers");
+    for (var command : List.of("group describe solo", "hashkv --group=solo")) {
+      assertThat(Cluster.run(Cluster.quorate((command + " " + endpoints).split(" "))).err())
+          .as(command)
+          .contains("no node with a replica of the group solo answers");
+    }
     var machines = Cluster.run(Cluster.quorate("machine", "status", endpoints));
     assertThat(machines.exit()).isOne();
     assertThat(machines.err()).contains("The group solo is left out").doesNotContain("--force");
