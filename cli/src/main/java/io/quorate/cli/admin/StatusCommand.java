@@ -34,7 +34,8 @@ import picocli.CommandLine.Option;
       "Shows the role, progress and version of each node, the changes under way, and the problems"
           + " of all groups. Asks all members unless --endpoints is given.",
       "The table is about the replicas of one group, which is default unless --group names another."
-          + " Only ALL DATA and DISK USED cover all groups.",
+          + " Only ALL DATA and DISK USED cover all groups. SIZE is that on disk; quorate group"
+          + " list shows the size that the quota limits.",
       "For root, it also shows which groups lack a replica or a quorum, which are busy, how full"
           + " each node is, and the moves of the last hour.",
       "If the cluster uses placement or zones, a map shows which groups are on which nodes. It"

@@ -42,7 +42,7 @@ function roleOf({ groups }, { id }) {
 function stateOf(node, report, member, inDev) {
   const absence = [member?.down_millis && `for ${duration(Number(member.down_millis) / 1000)}`, fateOf(member)].filter(Boolean).join('; ');
   if (inDev && inDev.state !== 'RUNNING') return twoLines(badge(inDev.state === 'STOPPED' ? 'bad' : 'warn', inDev.state.toLowerCase()), absence);
-  if (!node.is_connected) return twoLines(badge('bad', 'no answer'), absence);
+  if (!node.is_connected) return twoLines(badge('bad', 'down'), absence);
   return twoLines(badge('good', 'up'), report && `for ${duration(Number(report.uptime_millis ?? 0) / 1000)}`);
 }
 

@@ -290,7 +290,7 @@ class ConsoleIT {
     browser.awaitText("#problems", third + " does not answer");
     browser.awaitText("#problems", "quorate member replace " + third);
     browser.awaitText("#problems", "One more failure stops the cluster");
-    page.awaitRow("#nodes", third, "no answer", "unknown");
+    page.awaitRow("#nodes", third, "down", "unknown");
     page.looksRight("one-down");
 
     cluster.stop(2);

@@ -171,7 +171,7 @@ class OperatorIT {
     var browser = page.browser();
     browser.awaitText("#summary", "down: n6");
     browser.awaitText("#problems", "n6 does not answer: its replicas move in 9 min");
-    page.awaitRow("#nodes", "n6", "no answer", "Replace");
+    page.awaitRow("#nodes", "n6", "down", "Replace");
     page.awaitRow("#groups", "default", "5 of 6");
     assertThat(browser.text("#summary li:nth-child(3)")).contains("lacking a replica", "default");
 
