@@ -82,6 +82,24 @@ class BackupTest extends TransactionScenario {
     }
   }
 
+  /// The node has the second write and lacks the first one. It sees no change while it takes the
+  /// snapshots, so only a barrier can tell.
+  @Test
+  void laterWriteIsNotSavedWithoutAnEarlierOne() {
+    scenario.lead(world.host(0), PAXOS);
+    scenario.lead(world.host(1), ZAB);
+    scenario.lead(world.host(1), Node.DEFAULT_GROUP);
+    world.network().slow(world.host(0).id(), world.host(2).id(), SECOND / 5);
+    world.run(SECOND);
+    start(2);
+    world.run(SECOND / 10);
+    done(put(1, "a", "k", "1"));
+    done(put(1, "b", "k", "1"));
+    await();
+    assertThat(errors).isEmpty();
+    assertThat(values("a")).containsExactly(1).isEqualTo(values("b"));
+  }
+
   @Test
   void halfCommittedTransactionIsAwaited() throws Exception {
     decide(prepare(writing("b", "k", "1")), writing("a", "k", "1"));
