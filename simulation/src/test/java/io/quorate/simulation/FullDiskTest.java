@@ -30,6 +30,10 @@ class FullDiskTest {
     scenario.fill(spare, "a", 40);
   }
 
+  private long revisionOfA(Site site) {
+    return scenario.cluster.machines.of(site.host, GROUP_A).revision();
+  }
+
   private List<String> waitingReasons(Site at) {
     return scenario.calls.await(scenario.calls.changes(at)).getWaitingList().stream()
         .filter(each -> each.getGroup().equals("a"))
@@ -75,6 +79,25 @@ class FullDiskTest {
     scenario.world.run(3 * SECOND);
     assertThat(waitingReasons(spare)).containsExactly("no_room");
     scenario.write(spare);
+  }
+
+  /// Its group may need the replica for a quorum.
+  @Test
+  void replicaTakesItsImageSoonAfterTheDiskHasRoom() {
+    var lagging = scenario.followerOf(GROUP_A);
+    scenario.withhold(lagging, GROUP_A);
+    scenario.fill(spare, "a", 60);
+    var endCrowding = lagging.host.disk().crowd(NO_ROOM);
+    long revision =
+        scenario.with(GROUP_A).stream().mapToLong(this::revisionOfA).max().orElseThrow();
+    scenario.restart(lagging);
+    scenario.world.run(3 * SECOND / 2);
+    assertThat(revisionOfA(lagging)).isLessThan(revision);
+
+    endCrowding.run();
+    scenario.world.run(2 * SECOND);
+
+    assertThat(revisionOfA(lagging)).isEqualTo(revision);
   }
 
   @Test

@@ -98,7 +98,8 @@ final class CatchUp implements ImageLimits.Receiver {
   /// started, so the links to and from the source may not be open yet.
   private static final int FIRST_ATTEMPTS = 10;
 
-  /// An image that does not fit is asked for again after this many timeouts.
+  /// An image that does not fit is asked for again after this many timeouts, because it may have
+  /// shrunk. The replica looks for new room after each timeout.
   private static final int TIMEOUTS_FOR_ROOM = 5;
 
   private final Target replica;
@@ -136,6 +137,9 @@ final class CatchUp implements ImageLimits.Receiver {
   private long deadline = Long.MAX_VALUE;
 
   private State state = Waiting.IDLE;
+
+  /// The room on the disk that ends [Waiting#FOR_ROOM] early.
+  private long neededBytes;
 
   /// The replica has lacked the entries up to [#oldTarget] since this time.
   private long behindSince;
@@ -263,12 +267,22 @@ final class CatchUp implements ImageLimits.Receiver {
     if (state instanceof Download download && download.step == Step.PACE) {
       awaitPiece(download);
     } else if (state == Waiting.FOR_ROOM) {
-      askElsewhere();
+      lookForRoom(now);
     } else if (replica.isReceivingFrom(source())) {
       deadline = now + timeoutNanos / 4; // the answer may be in this frame, or after it
     } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
       retries++;
       repeat();
+    } else {
+      askElsewhere();
+    }
+  }
+
+  private void lookForRoom(long now) {
+    if (limits.hasRoomFor(neededBytes)) {
+      pullFrom(source);
+    } else if (++retries < TIMEOUTS_FOR_ROOM) {
+      deadline = now + timeoutNanos;
     } else {
       askElsewhere();
     }
@@ -410,17 +424,19 @@ final class CatchUp implements ImageLimits.Receiver {
     long now = clock.getAsLong();
     boolean fits = limits.fits(this, replica.group(), offer.bytes(), storedBytes, now);
     if (!fits) {
-      pauseImages();
+      pauseImages(ImageLimits.neededBytes(offer.bytes(), storedBytes));
     }
     return fits;
   }
 
-  private void pauseImages() {
+  private void pauseImages(long neededBytes) {
+    this.neededBytes = neededBytes;
     dropInstallation();
     limits.endReceiving(this);
     request++; // a repeated offer is ignored
     hasAnswered = false;
-    await(Waiting.FOR_ROOM, clock.getAsLong() + TIMEOUTS_FOR_ROOM * timeoutNanos);
+    retries = 0;
+    await(Waiting.FOR_ROOM, clock.getAsLong() + timeoutNanos);
   }
 
   private void askPiece(Download download) {
@@ -521,7 +537,7 @@ final class CatchUp implements ImageLimits.Receiver {
     if (isStopped) {
       dropInstallation();
     } else if (result.state != null && replica.isOfSuccessor(result.state)) {
-      pauseImages(); // the node replaces this replica when it learns about that era
+      pauseImages(Long.MAX_VALUE); // the node replaces this replica when it learns about that era
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;
       replica.onInstalled(download.installation, result.state);

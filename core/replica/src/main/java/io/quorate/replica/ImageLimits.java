@@ -109,13 +109,27 @@ public final class ImageLimits {
   boolean fits(Receiver receiver, int group, long bytes, long storedBytes, long now) {
     // An image may be larger than its sender says, so it always needs some room.
     expected.put(receiver, Math.max(1, bytes - storedBytes));
-    boolean fits = expected.values().stream().mapToLong(Long::longValue).sum() <= space.roomBytes();
+    boolean fits = expectedBytes() <= space.roomBytes();
     if (fits) {
       shortages.remove(group);
     } else if (expected.size() == 1) {
-      shortages.put(group, new Shortage(Math.max(bytes, 2 * storedBytes), now));
+      shortages.put(group, new Shortage(neededBytes(bytes, storedBytes), now));
     }
     return fits;
+  }
+
+  /// The estimated room for an image that has not fitted. It may be larger than its sender says.
+  static long neededBytes(long bytes, long storedBytes) {
+    return Math.max(bytes, 2 * storedBytes);
+  }
+
+  /// Whether one more image would fit beside those that arrive.
+  boolean hasRoomFor(long bytes) {
+    return bytes < space.roomBytes() - expectedBytes();
+  }
+
+  private long expectedBytes() {
+    return expected.values().stream().mapToLong(Long::longValue).sum();
   }
 
   /// The groups whose image has not fitted, and still would not, with the bytes that each needs.

@@ -183,8 +183,10 @@ class CatchUpTest {
     catchUp.onPiece(FIRST, new ReplicaMessage.Piece(7, 0, true, Bytes.EMPTY));
 
     assertThat(done).containsExactly("begins", "abandons");
-    assertThat(asked()).isEmpty();
-    assertThat(catchUp.nextDeadline() - now).isGreaterThan(TIMEOUT);
+    while (asked.isEmpty()) {
+      waitInVain();
+    }
+    assertThat(now).as("the time of the next request").isEqualTo(5 * TIMEOUT);
   }
 
   @Test
