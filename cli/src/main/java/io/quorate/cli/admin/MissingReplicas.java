@@ -50,12 +50,15 @@ final class MissingReplicas {
     if (hasReachedReplica || excused == 0) {
       return List.of();
     }
-    var problem =
-        excused == all.addresses().size()
-            ? "no endpoint has a replica of the group %s: name all nodes in --endpoints or"
-                + " QUORATE_ENDPOINTS. quorate member list shows them"
-            : "no node with a replica of the group %s answers: start these nodes, or see \"A group"
-                + " without a quorum\" in docs/operations.md";
-    return List.of(problem.formatted(group));
+    if (excused == all.addresses().size()) {
+      return List.of(
+          ("no endpoint has a replica of the group %s: name all nodes in --endpoints or"
+                  + " QUORATE_ENDPOINTS. quorate member list shows them")
+              .formatted(group));
+    }
+    return List.of(
+        ("no node with a replica of the group %s answers: start these nodes, or see \"A group"
+                + " without a quorum\" in docs/operations.md")
+            .formatted(group));
   }
 }
