@@ -12,7 +12,7 @@
 {{- fail (printf "image.repository is %s: move its version to image.tag" .Values.image.repository) }}
 {{- end }}
 {{- if not (regexMatch "^([A-Za-z0-9_][A-Za-z0-9_.-]*(@sha256:[0-9a-f]{64})?)?$" (.Values.image.tag | default "")) }}
-{{- fail (printf "image.tag is %s: write it as 0.5.0, or with a digest as 0.5.0@sha256:DIGEST" .Values.image.tag) }}
+{{- fail (printf "image.tag is %s: write it as %s, or with a digest as %s@sha256:DIGEST" .Values.image.tag .Chart.AppVersion .Chart.AppVersion) }}
 {{- end }}
 {{- if and .Values.tls.clientSecret (not .Values.tls.serverSecret) }}
 {{- fail "tls.clientSecret needs TLS on the client port: set tls.serverSecret too" }}

@@ -128,8 +128,8 @@ class ChartIT {
           zookeeper[0].port=2181,zookeeper[0].group=a,zookeeper[0].tls=true | needs tls.serverSecret
           backup.keep=null           | missing property 'keep'
           shrink=null                | missing property 'shrink'
-          image.repository=r/q:0.5.0 | move its version to image.tag
-          image.tag=sha256:abc       | write it as 0.5.0
+          image.repository=r/q:1.2.3 | move its version to image.tag
+          image.tag=sha256:abc       | or with a digest as
           storage.size=10GB          | /storage/size
           flags.initial-cluster=a    | remove it from flags
           flags.--protocol=zab       | leave out the dashes
