@@ -82,7 +82,7 @@ class TagsTest {
 
   @Test
   void fullRunHasEachPart() throws IOException {
-    assertThat(Files.readString(Built.ROOT.resolve(".ci/full")))
+    assertThat(Files.readString(Built.ROOT.resolve(".ci/parts")))
         .contains("tagged='%s'".formatted(String.join(" ", PARTS)));
   }
 }
