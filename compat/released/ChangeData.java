@@ -75,8 +75,8 @@ public final class ChangeData {
     auth.enable();
   }
 
-  /// Stops the nodes while they write the slices of a delete. After SIGKILL, they would only have
-  /// the command in their journals.
+  /// Stops the nodes while they write the slices of a delete, which a put of a deleted key has
+  /// followed. After SIGKILL, they would only have the commands in their journals.
   private static void stop(QuorateClient client, List<String> pids) {
     var nodes =
         pids.stream().map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow()).toList();
@@ -89,6 +89,7 @@ public final class ChangeData {
       }
     }
     client.delete(Delete.of(prefix("large/")));
+    client.put("large/" + (KEYS - 1) + PADDING, "again");
     nodes.forEach(ProcessHandle::destroy);
   }
 

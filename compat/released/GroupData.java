@@ -97,7 +97,7 @@ public final class GroupData {
                 transaction.in(name).put(key, "round " + round);
               }
               // Otherwise all transactions are in the same phase.
-              LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(20_000_000));
+              LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(400_000_000));
               transaction.commit();
               commits.countDown();
             }

@@ -34,6 +34,7 @@ public final class Cluster implements AutoCloseable {
   private static final class Launch {
     List<String> runner = List.of();
     List<String> program = server();
+    final List<String> flags = new ArrayList<>();
 
     /// The length of the log before the last start.
     int logged;
@@ -237,7 +238,13 @@ public final class Cluster implements AutoCloseable {
     var all = nodes.flags(node - 1);
     all.add("--warm-up=0s");
     all.addAll(flags);
+    all.addAll(launch(node).flags);
     return all;
+  }
+
+  /// Gives one node a flag for all its later starts.
+  public void addFlag(int node, String flag) {
+    launch(node).flags.add(flag);
   }
 
   /// @param more additional flags for this start

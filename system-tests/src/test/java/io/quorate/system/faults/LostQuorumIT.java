@@ -9,6 +9,7 @@ import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Trees;
 import io.quorate.system.Cluster;
+import io.quorate.system.Releases;
 import io.quorate.system.Suite;
 import java.net.URI;
 import java.nio.file.Files;
@@ -147,7 +148,7 @@ class LostQuorumIT {
   @Test
   void dataOfVersion020AreRecovered() throws Exception {
     try (var cluster = Cluster.of(1, "lost-quorum-released")) {
-      var archive = "src/test/resources/released/adb7fa1/groups-1-prepared.tar.gz";
+      var archive = Releases.data("0.2.0").resolve("groups-1-prepared.tar.gz").toString();
       var directory = cluster.data(1).resolveSibling("unpacked");
       Files.createDirectories(directory);
       var tar = Cluster.run(List.of("tar", "-xzf", archive, "-C", directory.toString()));

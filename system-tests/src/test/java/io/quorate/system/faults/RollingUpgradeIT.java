@@ -3,43 +3,59 @@ package io.quorate.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
+import io.quorate.node.Protocols;
 import io.quorate.server.config.Version;
+import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
 import io.quorate.system.ByteCounter;
 import io.quorate.system.Cluster;
-import io.quorate.system.Programs;
+import io.quorate.system.Releases;
 import io.quorate.system.Suite;
+import io.quorate.system.zookeeper.TreeCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.ConnectionLossException;
+import org.apache.zookeeper.ZooDefs.Ids;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Upgrades the nodes of a release one by one, under a [CheckedLoad]. It builds the releases.
 @Tag(Suite.FULL)
 @Tag(Suite.UPGRADE)
 class RollingUpgradeIT {
-  private static final String VERSION_2 = "adb7fa1e";
-  private static final String VERSION_3 = "3f816535";
-  private static final String VERSION_4 = "96639163";
   private static final String LARGE = "x".repeat(600_000);
 
-  private static Path build(String commit) throws Exception {
-    var script = Built.ROOT.resolve("compat/released/build").toString();
-    return Path.of(
-        Cluster.run(new ProcessBuilder(script, commit), Programs.INSTALL_TIME).success());
+  static List<String> upgradable() {
+    return Releases.since("0.2.0");
   }
 
-  private static Cluster released(String name, String commit, String... flags) throws Exception {
-    return released(Cluster.of(3, name, flags), commit);
+  static Stream<Arguments> withPlacement() {
+    return withEachProtocol(Releases.since("0.4.0"));
   }
 
-  private static Cluster released(Cluster cluster, String commit) throws Exception {
-    var checkout = build(commit);
+  static Stream<Arguments> withTrees() {
+    return withEachProtocol(Releases.since("0.5.0"));
+  }
+
+  private static Stream<Arguments> withEachProtocol(List<String> versions) {
+    return versions.stream()
+        .flatMap(version -> Protocols.names().stream().map(name -> Arguments.of(version, name)));
+  }
+
+  private static Cluster released(String name, String version, String... flags) throws Exception {
+    return released(Cluster.of(3, name, flags), version);
+  }
+
+  private static Cluster released(Cluster cluster, String version) throws Exception {
+    var checkout = Releases.build(version);
     for (int node = 1; node <= cluster.size(); node++) {
       cluster.useBuild(node, checkout);
     }
@@ -61,7 +77,7 @@ class RollingUpgradeIT {
 
   @Test
   void protocolIsSwitchedAfterTheUpgrade() throws Exception {
-    try (var cluster = released("upgrade", VERSION_2);
+    try (var cluster = released("upgrade", "0.2.0");
         var load = new CheckedLoad(cluster, 4, 1)) {
       cluster.command("group", "create", "orders", "--protocol=paxos").success();
       cluster.command("put", "color", "blue", "--group=orders").success();
@@ -86,7 +102,7 @@ class RollingUpgradeIT {
   @ParameterizedTest
   @MethodSource("io.quorate.node.Protocols#names")
   void version3IsUpgradedWhileALockIsHeld(String protocol) throws Exception {
-    try (var cluster = released("upgrade-lock", VERSION_3, "--protocol=" + protocol);
+    try (var cluster = released("upgrade-lock", "0.3.0", "--protocol=" + protocol);
         var load = new CheckedLoad(cluster, 4, 3);
         var client = cluster.connect()) {
       client.groups().create("orders", "paxos");
@@ -98,7 +114,7 @@ class RollingUpgradeIT {
         client.inGroup("orders").put("large", LARGE);
         cluster.command("defrag", "--group=orders").success();
         assertThat(cluster.valueFiles(1)).isEmpty();
-        restart(cluster, 1, build(VERSION_3), load);
+        restart(cluster, 1, Releases.build("0.3.0"), load);
         upgrade(cluster, 3, load);
         upgrade(cluster, 1, load);
         Awaitility.await("large values reach files after the upgrade")
@@ -116,9 +132,9 @@ class RollingUpgradeIT {
   /// While versions are mixed, nodes forward calls to each other, a drain moves replicas in both
   /// directions, and one node goes back to the release.
   @ParameterizedTest
-  @MethodSource("io.quorate.node.Protocols#names")
-  void version4IsUpgradedWithPlacedGroups(String protocol) throws Exception {
-    try (var cluster = released(Cluster.of(4, "upgrade-placed"), VERSION_4);
+  @MethodSource("withPlacement")
+  void placedGroupsAreUpgraded(String version, String protocol) throws Exception {
+    try (var cluster = released(Cluster.of(4, "upgrade-placed"), version);
         var client = cluster.connect()) {
       for (var group : List.of("orders", "files", "sums")) {
         client.groups().create(group, protocol, GroupOptions.NONE.replicas(3));
@@ -130,13 +146,13 @@ class RollingUpgradeIT {
         ByteCounter.causeSnapshot(sums);
         upgrade(cluster, 1, load);
         upgrade(cluster, 2, load);
-        assertThat(cluster.command("status").success()).contains("0.4.0", Version.QUORATE);
+        assertThat(cluster.command("status").success()).contains(version, Version.QUORATE);
         for (var drained : List.of("n1", "n4")) {
           cluster.command("member", "drain", drained).success();
           load.awaitProgress();
           cluster.command("member", "drain", drained, "--undo").success();
         }
-        restart(cluster, 1, build(VERSION_4), load);
+        restart(cluster, 1, Releases.build(version), load);
         for (int node : List.of(3, 4, 1)) {
           upgrade(cluster, node, load);
         }
@@ -152,10 +168,45 @@ class RollingUpgradeIT {
     }
   }
 
+  /// One session of ZooKeeper's client lasts through all restarts, with its ephemeral znode.
   @ParameterizedTest
-  @ValueSource(strings = {VERSION_2, VERSION_3, VERSION_4})
-  void diskThatWasLostBeforeTheUpgradeIsReplaced(String commit) throws Exception {
-    try (var cluster = released("upgrade-repair", commit);
+  @MethodSource("withTrees")
+  void treeIsUpgradedUnderASession(String version, String protocol) throws Exception {
+    var checkout = Releases.build(version);
+    try (var cluster = Cluster.of(3, "upgrade-tree")) {
+      var addresses = new ArrayList<String>();
+      for (int node = 1; node <= 3; node++) {
+        addresses.add("127.0.0.1:" + FreePorts.next());
+        cluster.addFlag(
+            node, "--listen-zookeeper-urls=tcp://%s/tree".formatted(addresses.getLast()));
+        cluster.useBuild(node, checkout);
+      }
+      cluster.startAll().command("group", "create", "tree", "--protocol=" + protocol).success();
+      try (var load = new CheckedLoad(cluster, 2, 5);
+          var client = TreeCluster.connect(String.join(",", addresses))) {
+        client.create("/held", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        client.create("/queue", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        for (int node = 1; node <= 3; node++) {
+          upgrade(cluster, node, load);
+          Awaitility.await("the session is served again")
+              .ignoreException(ConnectionLossException.class)
+              .until(() -> client.exists("/queue", false) != null);
+          assertThat(
+                  client.create(
+                      "/queue/", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL))
+              .isEqualTo("/queue/000000000" + (node - 1));
+        }
+        assertThat(client.exists("/held", false).getEphemeralOwner())
+            .isEqualTo(client.getSessionId());
+        load.judge(1, 2, 3);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("upgradable")
+  void diskThatWasLostBeforeTheUpgradeIsReplaced(String version) throws Exception {
+    try (var cluster = released("upgrade-repair", version);
         var load = new CheckedLoad(cluster, 4, 2)) {
       cluster.command("group", "create", "orders", "--protocol=zab").success();
       cluster.command("put", "color", "blue", "--group=orders").success();

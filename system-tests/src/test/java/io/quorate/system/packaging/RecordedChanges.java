@@ -54,19 +54,21 @@ final class RecordedChanges {
         .containsExactlyInAnyOrder("n1", "n2", "n3");
   }
 
-  /// The delete was the last write. Each node finishes it, and keeps the revision before it.
-  static void checkLargeDelete(QuorateClient root) {
+  /// Each node finishes the delete, and keeps the revision before it.
+  ///
+  /// @param isKeyPutAgain whether the last write has put one of the deleted keys. Otherwise the
+  ///   delete was the last write
+  static void checkLargeDelete(QuorateClient root, boolean isKeyPutAgain) {
     var large = Query.of(KeyRange.prefix(ByteSequence.of("large/")));
-    long revision = root.get(large).revision();
+    long last = root.get(large).revision();
+    long revision = isKeyPutAgain ? last - 1 : last;
     var nodes = IntStream.range(0, 3).mapToObj(root::only).toList();
     for (var node : nodes) {
-      assertThat(node.get(large).count()).isZero();
+      assertThat(node.get(large).count()).isEqualTo(isKeyPutAgain ? 1 : 0);
+      assertThat(node.get(large.at(revision)).count()).isZero();
       assertThat(node.get(large.at(revision - 1).limit(1)).count()).isEqualTo(DELETED_KEYS);
     }
-    assertThat(
-            nodes.stream()
-                .map(node -> node.maintenance().hashKeyValues(revision).hash())
-                .distinct())
+    assertThat(nodes.stream().map(node -> node.maintenance().hashKeyValues(last).hash()).distinct())
         .hasSize(1);
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
+import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.Releases;
 import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,15 +32,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// client. `compat/released/write` created the files.
 @Tag(Suite.VARIANTS)
 class ReleasedDataIT {
-  private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
-  private static final String LAST_RELEASE = "9663916";
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final Path SCRIPTS = Path.of("../compat/released").toAbsolutePath();
 
   /// The files of the last release, or of all in a full run.
   private static List<Path> files(String ending) throws IOException {
-    return files(Suite.isFull() ? RELEASED : RELEASED.resolve(LAST_RELEASE), ending);
+    return files(Suite.isFull() ? Releases.DATA : Releases.data(Releases.last()), ending);
   }
 
   private static List<Path> files(Path directory, String ending) throws IOException {
@@ -106,6 +106,10 @@ class ReleasedDataIT {
       if (Files.exists(directory.resolve("zone"))) {
         flags.add("--zone=" + Files.readString(directory.resolve("zone")).strip() + node);
       }
+      if (Files.exists(directory.resolve("tree"))) {
+        flags.add(
+            RecordedTree.listenFlag(RecordedTree.addressAt(members.get(node - 1).endpoint())));
+      }
       cluster.startWith(node, flags.toArray(String[]::new));
     }
     return members.stream().map(LocalMember::endpoint).toList();
@@ -124,7 +128,7 @@ class ReleasedDataIT {
   @Test
   @Tag(Suite.FULL)
   void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
-    var directory = unpack(Path.of("src/test/resources/released/adb7fa1/raft-3-TERM.tar.gz"));
+    var directory = unpack(Releases.data("0.2.0").resolve("raft-3-TERM.tar.gz"));
     var expected = Files.readAllLines(directory.resolve("expected"));
     Trees.delete(directory.resolve("n3"));
     try (var cluster = Cluster.of(3, "released/nodes")) {
@@ -171,7 +175,7 @@ class ReleasedDataIT {
   @Test
   @Tag(Suite.FULL)
   void defragmentationMovesOldValuesToFiles() throws Exception {
-    var directory = unpack(RELEASED.resolve("3f81653/raft-1-KILL.tar.gz"));
+    var directory = unpack(Releases.data("0.3.0").resolve("raft-1-KILL.tar.gz"));
     var expected = new ArrayList<>(strip(Files.readAllLines(directory.resolve("expected"))));
     expected.set(expected.size() - 1, "alarms:");
     try (var cluster = Cluster.of(1, "released/values")) {
@@ -222,7 +226,8 @@ class ReleasedDataIT {
       try (var cluster = Cluster.of(3, "released/changed")) {
         var endpoints = start(cluster, unpack(archive));
         try (var root = RecordedChanges.connect(endpoints, "root")) {
-          RecordedChanges.checkLargeDelete(root);
+          var version = archive.getParent().getFileName().toString();
+          RecordedChanges.checkLargeDelete(root, Releases.since("0.5.0").contains(version));
           RecordedChanges.checkEras(root);
         }
         cluster.kill(1); // the quorum now needs the successor of the first n3
@@ -264,6 +269,49 @@ class ReleasedDataIT {
         RecordedPlacement.checkGroups(List.of(cluster.endpoint(1)));
       }
     }
+  }
+
+  /// The nodes were killed.
+  @Test
+  void treeKeepsItsZnodesAndALongLeaseItsUsedTime() throws Exception {
+    for (var archive : files("tree-3-killed.tar.gz")) {
+      var directory = unpack(archive);
+      try (var cluster = Cluster.of(3, "released/tree")) {
+        var endpoints = start(cluster, directory);
+        RecordedTree.checkLongLease(endpoints.getFirst());
+        var addresses = endpoints.stream().map(RecordedTree::addressAt).toList();
+        for (var address : addresses) {
+          RecordedTree.checkZnodes(address, directory.resolve("expected"));
+        }
+        RecordedTree.checkRightsAndSequence(addresses.getFirst());
+      }
+    }
+  }
+
+  @Test
+  @Tag(Suite.FULL)
+  void backupOfATreeIsRestored() throws Exception {
+    for (var archive : files("tree-backup.tar.gz")) {
+      var address = "127.0.0.1:" + FreePorts.next();
+      try (var cluster =
+          Cluster.of(1, "released/restored-tree", RecordedTree.listenFlag(address))) {
+        restore(cluster, unpack(archive));
+        RecordedTree.checkZnodes(address, archive.resolveSibling("tree-backup.txt"));
+        RecordedTree.checkRightsAndSequence(address);
+      }
+    }
+  }
+
+  /// Each release of the list has its data, and the manual names its commit.
+  @Test
+  void eachReleaseIsRecorded() throws Exception {
+    try (var recorded = Files.list(Releases.DATA)) {
+      assertThat(recorded.map(each -> each.getFileName().toString()))
+          .containsExactlyInAnyOrderElementsOf(Releases.COMMITS.keySet());
+    }
+    var manual = Files.readString(Built.ROOT.resolve("docs/reliability.md"));
+    Releases.COMMITS.forEach((version, commit) ->
+        assertThat(manual).contains("| %s (commit `%s`) |".formatted(version, commit)));
   }
 
   private static List<String> strip(List<String> lines) {
@@ -329,7 +377,7 @@ class ReleasedDataIT {
             Built.jar("java/testing/target", "testing").toString(),
             springTest.toString(),
             starter.toString());
-    for (var released : files(RELEASED, "public-api.txt")) {
+    for (var released : files(Releases.DATA, "public-api.txt")) {
       var missing = new ArrayList<>(Files.readAllLines(released));
       assertThat(missing).isNotEmpty();
       missing.removeAll(today.lines().toList());

@@ -17,7 +17,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 
 /// A cluster whose nodes serve the group [#GROUP] to ZooKeeper's clients.
-final class TreeCluster implements AutoCloseable {
+public final class TreeCluster implements AutoCloseable {
   static final String GROUP = "tree";
 
   final Cluster nodes;
@@ -29,6 +29,7 @@ final class TreeCluster implements AutoCloseable {
     try {
       for (int node = 1; node <= size; node++) {
         ports.add(FreePorts.next());
+        nodes.addFlag(node, "--listen-zookeeper-urls=tcp://%s/%s".formatted(address(node), GROUP));
         start(node);
       }
       IntStream.rangeClosed(1, size).forEach(nodes::awaitReady);
@@ -52,7 +53,7 @@ final class TreeCluster implements AutoCloseable {
   }
 
   void start(int node) throws IOException {
-    nodes.start(node, "--listen-zookeeper-urls=tcp://%s/%s".formatted(address(node), GROUP));
+    nodes.start(node);
   }
 
   void awaitServing(int node) {
@@ -125,7 +126,7 @@ final class TreeCluster implements AutoCloseable {
     return client;
   }
 
-  static ZooKeeper connect(String addresses) throws IOException {
+  public static ZooKeeper connect(String addresses) throws IOException {
     return connect(addresses, 30_000, _ -> {});
   }
 
