@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>test-support</module>
     <module>api</module>
     <module>core/base</module>
     <module>core/journal</module>
@@ -92,6 +93,9 @@
     <errorprone.options></errorprone.options>
     <!-- The number of processes that run the test classes of a module. -->
     <test.forks>1</test.forks>
+    <!-- Ends a test that hangs, unless it has a @Timeout of its own. -->
+    <test.timeout>10m</test.timeout>
+    <test.process-seconds>3600</test.process-seconds>
     <!-- Most tests end before the optimizing compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- JUnit's tag expressions for the unit tests and the system tests that run. Surefire reads `groups`. -->
@@ -239,6 +243,12 @@
             <forkCount>${test.forks}</forkCount>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            </systemPropertyVariables>
+            <!-- JUnit's timeout only interrupts a thread, which does not end an endless loop. -->
+            <forkedProcessTimeoutInSeconds>${test.process-seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -248,6 +258,12 @@
           <configuration>
             <argLine>-XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            </systemPropertyVariables>
+            <!-- JUnit's timeout only interrupts a thread, which does not end an endless loop. -->
+            <forkedProcessTimeoutInSeconds>${test.process-seconds}</forkedProcessTimeoutInSeconds>
             <!-- Failsafe itself ignores -DskipTests. -->
             <skipTests>${skipTests}</skipTests>
           </configuration>
@@ -501,6 +517,8 @@
         </property>
       </activation>
       <properties>
+        <test.timeout>1h</test.timeout>
+        <test.process-seconds>14400</test.process-seconds>
         <test.jit></test.jit>
       </properties>
     </profile>
@@ -513,6 +531,8 @@
         <skipUnitTests>true</skipUnitTests>
         <system.tags>consumers</system.tags>
         <system.forks>1</system.forks>
+        <test.timeout>1h</test.timeout>
+        <test.process-seconds>14400</test.process-seconds>
       </properties>
     </profile>
     <profile>
@@ -526,6 +546,9 @@
       <properties>
         <groups>any() | none()</groups>
         <system.tags>any() &amp; none()</system.tags>
+        <!-- Options can make such a test run for any time. -->
+        <test.timeout>1000d</test.timeout>
+        <test.process-seconds>0</test.process-seconds>
         <test.jit></test.jit>
       </properties>
     </profile>
@@ -540,6 +563,9 @@
       <properties>
         <skipUnitTests>true</skipUnitTests>
         <system.tags>any() | none()</system.tags>
+        <!-- Options can make such a test run for any time. -->
+        <test.timeout>1000d</test.timeout>
+        <test.process-seconds>0</test.process-seconds>
       </properties>
     </profile>
     <profile>

@@ -76,6 +76,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -144,8 +150,20 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <groups>${system.tags}</groups>
+              <groups>(${system.tags}) &amp; !timing</groups>
               <forkCount>${system.forks}</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests that race against a lease or a timeout have the host for themselves. -->
+            <id>timing</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>(${system.tags}) &amp; timing</groups>
+              <forkCount>1</forkCount>
+              <reportNameSuffix>timing</reportNameSuffix>
             </configuration>
           </execution>
         </executions>

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +61,7 @@ class ClaimTest {
     var failures = new ArrayList<Throwable>();
     var server = Server.start(config, failures::add);
     try {
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       assertThatThrownBy(() -> Claim.take(config))
           .isInstanceOf(DiskException.class)
           .hasMessageContaining("is in use by another Quorate process");
@@ -96,7 +97,7 @@ class ClaimTest {
     Claim.take(config).close();
     var server = Server.start(config, failure -> {});
     try {
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } finally {
       server.stop();
     }

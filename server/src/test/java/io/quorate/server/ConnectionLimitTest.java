@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -67,12 +68,12 @@ class ConnectionLimitTest {
     var listener = bootstrap.bind("127.0.0.1", 0).sync().channel();
     int port = ((InetSocketAddress) listener.localAddress()).getPort();
     try (var clients = new Clients(port)) {
-      assertThat(nodeClientWorks(clients.connect(), 10_000)).isTrue();
-      assertThat(nodeClientWorks(clients.connect(), 10_000)).isTrue();
+      assertThat(nodeClientWorks(clients.connect(), PATIENCE_MILLIS)).isTrue();
+      assertThat(nodeClientWorks(clients.connect(), PATIENCE_MILLIS)).isTrue();
       var third = clients.connect();
       assertThat(nodeClientWorks(third, 300)).isFalse();
       clients.disconnectFirst();
-      assertThat(nodeClientWorks(third, 10_000)).isTrue();
+      assertThat(nodeClientWorks(third, PATIENCE_MILLIS)).isTrue();
     } finally {
       listener.close().sync();
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();

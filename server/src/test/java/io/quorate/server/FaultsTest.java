@@ -1,5 +1,7 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -82,7 +84,8 @@ class FaultsTest {
   }
 
   private void theNodeEnds() throws InterruptedException {
-    assertThat(failures.poll(10, TimeUnit.SECONDS)).isInstanceOf(InvariantException.class);
+    assertThat(failures.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        .isInstanceOf(InvariantException.class);
   }
 
   // Other nodes
@@ -245,7 +248,7 @@ class FaultsTest {
 
   private static String page(InetSocketAddress at, String url) throws Exception {
     try (var socket = new Socket(at.getAddress(), at.getPort())) {
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout(PATIENCE_MILLIS);
       socket
           .getOutputStream()
           .write(

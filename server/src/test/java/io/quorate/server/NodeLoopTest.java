@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -90,7 +91,7 @@ class NodeLoopTest {
     void allTurnsCome() throws InterruptedException {
       var nodeLoop = new NodeLoop(loop, this, failure -> fail(failure));
       loop.execute(nodeLoop::start);
-      assertThat(turned.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(turned.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
   }
 
@@ -156,7 +157,7 @@ class NodeLoopTest {
         talking.to = other;
         var nodeLoop = new NodeLoop(one, talking, failure -> fail(failure));
         one.execute(nodeLoop::start);
-        assertThat(turnsUntilRead.get(10, TimeUnit.SECONDS)).isLessThan(5);
+        assertThat(turnsUntilRead.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isLessThan(5);
         one.submit(nodeLoop::stop).get();
       }
     } finally {
@@ -185,7 +186,7 @@ class NodeLoopTest {
           nodeLoop.start();
           loop.execute(nodeLoop::onInput);
         });
-        assertThat(turned.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(turned.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       }
     }.allTurnsCome();
   }

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,7 +81,7 @@ class OutOfServiceTest {
     start(0, false);
     start(1, false);
     for (var server : servers) {
-      server.ready().get(30, SECONDS);
+      server.ready().get(PATIENCE_SECONDS, SECONDS);
     }
     for (var server : servers) {
       server.stop();
@@ -100,7 +101,7 @@ class OutOfServiceTest {
       throws InterruptedException {
     var changed = new CountDownLatch(1);
     channel.notifyWhenStateChanged(left, changed::countDown);
-    assertThat(changed.await(30, SECONDS)).isTrue();
+    assertThat(changed.await(PATIENCE_SECONDS, SECONDS)).isTrue();
     return channel.getState(false);
   }
 
@@ -145,7 +146,7 @@ class OutOfServiceTest {
     assertThat(send(post("/v3/maintenance/status"))).startsWith("200");
 
     start(1, false);
-    first.ready().get(30, SECONDS);
+    first.ready().get(PATIENCE_SECONDS, SECONDS);
     assertThat(connect(channel(false))).isEqualTo(ConnectivityState.READY);
   }
 
@@ -162,7 +163,7 @@ class OutOfServiceTest {
     }
     start(1, false);
     var latest = start(0, false);
-    latest.ready().get(30, SECONDS);
+    latest.ready().get(PATIENCE_SECONDS, SECONDS);
     latest.stop();
     Trees.delete(data);
     Files.move(copy, data);
@@ -175,7 +176,7 @@ class OutOfServiceTest {
   void openConnectionEndsWithTheService() throws Exception {
     foundAndStop();
     Trees.delete(directory.resolve("n0"));
-    start(0, true).ready().get(30, SECONDS);
+    start(0, true).ready().get(PATIENCE_SECONDS, SECONDS);
     var open = channel(false);
     assertThat(connect(open)).isEqualTo(ConnectivityState.READY);
 

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -128,7 +129,7 @@ class ServerStartTest {
   void filesAreReadableOnlyByTheirOwner() throws Exception {
     var server = Server.start(config(freeUrl(), freeUrl()), failures::add);
     try {
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } finally {
       server.stop();
     }
@@ -160,7 +161,7 @@ class ServerStartTest {
       for (int port : ports) {
         new Socket(InetAddress.getLoopbackAddress(), port).close();
       }
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } finally {
       server.stop();
     }
@@ -171,13 +172,13 @@ class ServerStartTest {
   void newLifeUsesTheSameDirectoryAndAddresses() throws Exception {
     var server = Server.start(config(freeUrl(), freeUrl()), failures::add);
     try {
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       var ports = server.clientPorts();
       long term = Long.parseLong(server.summary().term());
       server.restart();
       assertThat(server.isSafe()).isFalse();
       assertThat(server.clientPorts()).isEqualTo(ports);
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
       while (Long.parseLong(server.summary().term()) <= term && System.nanoTime() < end) {
         Thread.sleep(10);
       }
@@ -202,7 +203,7 @@ class ServerStartTest {
     Thread.sleep(delayMillis);
     server.stop();
     assertThat(server.isSafe()).isTrue();
-    restart.get(30, TimeUnit.SECONDS);
+    restart.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     Claim.take(config).close();
     assertThat(failures).isEmpty();
   }
@@ -211,7 +212,7 @@ class ServerStartTest {
   void portZeroChoosesAFreePort() throws Exception {
     var server = Server.start(config("http://127.0.0.1:0", freeUrl()), failures::add);
     try {
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       int port = server.clientPorts().getFirst();
       assertThat(port).isPositive();
       new Socket(InetAddress.getLoopbackAddress(), port).close();

@@ -1,5 +1,7 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
@@ -84,7 +87,7 @@ class ServerTest {
 
     Scrapes(int port) throws IOException {
       socket = new Socket(InetAddress.getLoopbackAddress(), port);
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout(PATIENCE_MILLIS);
       in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
     }
 
@@ -135,7 +138,7 @@ class ServerTest {
   void alarmsRaisedByClientsAreDistinguished() throws Exception {
     nodes(1);
     var server = start(0);
-    server.ready().get(30, TimeUnit.SECONDS);
+    server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", clients.getFirst()).usePlaintext().build();
     var maintenance = MaintenanceGrpc.newBlockingStub(channel);
@@ -165,7 +168,7 @@ class ServerTest {
   void fullGroupShowsInTheMetricsButNotInTheHealthOfTheNode() throws Exception {
     nodes(1);
     var server = start(0);
-    server.ready().get(30, TimeUnit.SECONDS);
+    server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", clients.getFirst()).usePlaintext().build();
     try (var scrapes = new Scrapes(clients.getFirst())) {
@@ -211,7 +214,7 @@ class ServerTest {
     nodes(1);
     int metrics = FreePorts.next();
     var server = start(0, "--listen-metrics-urls=" + url(metrics));
-    server.ready().get(30, TimeUnit.SECONDS);
+    server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     var scraping = new ArrayList<CompletableFuture<String>>();
     var begun = new ArrayList<CountDownLatch>();
     for (int port : new int[] {clients.getFirst(), metrics}) {
@@ -223,11 +226,11 @@ class ServerTest {
               () -> scrapeToTheEnd(scrapes, first), task -> new Thread(task).start()));
     }
     for (var each : begun) {
-      assertThat(each.await(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(each.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
     server.stop();
     for (var each : scraping) {
-      assertThat(each.get(10, TimeUnit.SECONDS)).startsWith("HTTP/1.1 200 ");
+      assertThat(each.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).startsWith("HTTP/1.1 200 ");
     }
     assertThat(failures).isEmpty();
   }
@@ -237,7 +240,7 @@ class ServerTest {
     nodes(1);
     var server = start(0, "--cache-size=32MiB");
     try (var scrapes = new Scrapes(clients.getFirst())) {
-      server.ready().get(30, TimeUnit.SECONDS);
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       var samples = scrapes.next().lines().toList();
 
       assertThat(sum(samples, "quorate_cache_limit_bytes{")).isEqualTo(32 << 20);
@@ -268,19 +271,25 @@ class ServerTest {
     }
   }
 
+  /// The leader has the longest possible election timeout. Its follower has the default, so that
+  /// the first election is soon over. It hands over at its stop if it has won.
   @Test
-  void leaderWithoutFollowersStopsSoon() throws Exception {
+  void leaderWithoutFollowersStopsBeforeItsElectionTimeout() throws Exception {
     nodes(2);
-    var servers = List.of(start(0, "--election-timeout=6000"), start(1, "--election-timeout=6000"));
-    for (var server : servers) {
-      server.ready().get(60, TimeUnit.SECONDS);
+    var timeout = Duration.ofSeconds(50);
+    var leader = start(0, "--election-timeout=" + timeout.toMillis());
+    var follower = start(1);
+    for (var server : List.of(leader, follower)) {
+      server.ready().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
-    boolean first = servers.get(0).summary().leader().equals("n0");
-    servers.get(first ? 1 : 0).stop();
-    long start = System.nanoTime();
-    servers.get(first ? 0 : 1).stop();
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
-    assertThat(servers.get(first ? 0 : 1).isSafe()).isTrue();
+    follower.stop();
+    var stopped =
+        new FutureTask<>(() -> {
+          leader.stop();
+          return leader.isSafe();
+        });
+    new Thread(stopped).start();
+    assertThat(stopped).succeedsWithin(timeout.minusSeconds(1)).isEqualTo(true);
     assertThat(failures).isEmpty();
   }
 }

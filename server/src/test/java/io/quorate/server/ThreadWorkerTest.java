@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.disk.DiskThread;
@@ -16,14 +17,14 @@ class ThreadWorkerTest {
     var thread = new DiskThread("test", failure -> done.add(failure.toString()));
     var worker = new ThreadWorker(thread, Runnable::run);
     worker.runGently(() -> LockSupport.parkNanos(150_000_000), () -> done.add("slice"));
-    assertThat(done.poll(10, TimeUnit.SECONDS)).isEqualTo("slice");
+    assertThat(done.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("slice");
 
     worker.run(() -> {}, () -> done.add("flush"));
     worker.runGently(() -> {}, () -> done.add("slice"));
     worker.run(() -> {}, () -> done.add("flush"));
 
     for (var expected : List.of("flush", "flush", "slice")) {
-      assertThat(done.poll(10, TimeUnit.SECONDS)).isEqualTo(expected);
+      assertThat(done.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(expected);
     }
     thread.finish();
   }

@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.StatusResponse;
@@ -25,10 +27,14 @@ import org.awaitility.core.ConditionTimeoutException;
 /// A cluster of server processes on loopback with data below `target/`. Nodes are numbered from 1.
 /// Closing it ends all processes.
 public final class Cluster implements AutoCloseable {
-  public static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /// How long a JVM may need until its first line. An overloaded host takes half a minute.
-  private static final Duration START_TIME = Duration.ofMinutes(3);
+  private static final Duration START_TIME = PATIENCE.multipliedBy(3);
+
+  private static final String ELECTION_TIMEOUT = "--election-timeout=";
+
+  /// A cold node on a busy host can be silent for longer than the product's default of a second.
+  private static final String PATIENT_ELECTIONS = ELECTION_TIMEOUT + 2_000;
 
   /// How a node starts.
   private static final class Launch {
@@ -51,11 +57,16 @@ public final class Cluster implements AutoCloseable {
     this.flags = flags;
   }
 
-  /// Prepares a cluster without starting it.
+  /// Prepares a cluster without starting it. Several nodes get an election timeout of two seconds,
+  /// unless the flags have another one. A lease then lasts at least three seconds.
   ///
   /// @param name the name of its directory below `target/`
   public static Cluster of(int size, String name, String... flags) throws IOException {
-    return new Cluster(Path.of("target", "it", name).toAbsolutePath(), size, List.of(flags));
+    var all = new ArrayList<>(List.of(flags));
+    if (size > 1 && all.stream().noneMatch(flag -> flag.startsWith(ELECTION_TIMEOUT))) {
+      all.add(PATIENT_ELECTIONS);
+    }
+    return new Cluster(Path.of("target", "it", name).toAbsolutePath(), size, all);
   }
 
   /// The command line of `quorate` with the launcher script, as users run it.
@@ -169,7 +180,7 @@ public final class Cluster implements AutoCloseable {
   public Ran restore(int node, Path file, String... more) throws IOException, InterruptedException {
     var command = quorate("snapshot", "restore", file.toString());
     flags(node).stream().filter(flag -> !flag.contains("-client-")).forEach(command::add);
-    command.removeIf(flag -> flag.startsWith("--listen-") || flag.startsWith("--warm-up"));
+    command.removeIf(flag -> flag.matches("--(listen-|warm-up|election-timeout).*"));
     command.addAll(List.of(more));
     return run(command);
   }
@@ -178,6 +189,9 @@ public final class Cluster implements AutoCloseable {
   public List<String> commandLine(String... arguments) {
     var command = quorate(arguments);
     command.add("--endpoints=" + String.join(",", runningEndpoints()));
+    if (command.stream().noneMatch(word -> word.startsWith("--timeout"))) {
+      command.add("--timeout=" + PATIENCE_SECONDS);
+    }
     return command;
   }
 
@@ -187,7 +201,11 @@ public final class Cluster implements AutoCloseable {
 
   /// A client of the nodes that are up, which repeats calls while the cluster is unavailable.
   public QuorateClient connect() {
-    return QuorateClient.builder().endpoints(runningEndpoints()).retryFor(PATIENCE).build();
+    return QuorateClient.builder()
+        .endpoints(runningEndpoints())
+        .timeout(PATIENCE)
+        .retryFor(PATIENCE)
+        .build();
   }
 
   /// Waits until no change is under way, and the members have these names.
@@ -283,8 +301,8 @@ public final class Cluster implements AutoCloseable {
     awaitLog(node, "ready to serve client requests");
   }
 
-  /// Waits until the node has logged a text since its last start. [#PATIENCE] begins with its first
-  /// line, because the time before that depends only on the load of the host.
+  /// Waits until the node has logged a text since its last start. The patience begins with its
+  /// first line, because the time before that depends only on the load of the host.
   public void awaitLog(int node, String text) {
     var launch = launch(node);
     try {
@@ -354,7 +372,7 @@ public final class Cluster implements AutoCloseable {
   /// @param index from 0
   private StatusResponse status(int index) {
     try (var client = Node.at(endpoint(index + 1))) {
-      return client.status();
+      return client.probe();
     }
   }
 
@@ -389,7 +407,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   public static Ran run(ProcessBuilder builder) throws IOException, InterruptedException {
-    return run(builder, Duration.ofMinutes(1));
+    return run(builder, PATIENCE.multipliedBy(2));
   }
 
   public static Ran run(ProcessBuilder builder, Duration atMost)

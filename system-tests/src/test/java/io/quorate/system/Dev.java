@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -36,7 +38,7 @@ public final class Dev implements AutoCloseable {
 
   public void awaitReady() {
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .pollInterval(20, TimeUnit.MILLISECONDS)
         .until(() -> Files.readString(output).contains("Press Ctrl-C to stop."));
   }
@@ -48,7 +50,7 @@ public final class Dev implements AutoCloseable {
   /// Stops it like Ctrl-C, and checks for a clean end.
   public void interrupt() throws Exception {
     Cluster.run(List.of("kill", "-INT", String.valueOf(process.pid())));
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(process.exitValue()).as(output()).isZero();
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+
 import io.grpc.StatusRuntimeException;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
@@ -63,7 +65,7 @@ public final class Etcd implements AutoCloseable {
     var flags = flags();
     flags.addAll(more);
     process.start(List.of(program.toString()), flags);
-    Awaitility.await().atMost(Cluster.PATIENCE).ignoreExceptions().until(this::answers);
+    Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(this::answers);
   }
 
   private boolean answers() {

@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,6 +32,8 @@ public final class EtcdTools {
   /// The command line of `etcdctl`.
   public static ProcessBuilder etcdctl(String endpoints, String... arguments) {
     var command = new ArrayList<>(List.of(etcdctl().toString(), "--endpoints=" + endpoints));
+    command.add("--dial-timeout=%ss".formatted(PATIENCE_SECONDS));
+    command.add("--command-timeout=%ss".formatted(PATIENCE_SECONDS));
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command);
     builder.environment().put("ETCDCTL_API", "3");

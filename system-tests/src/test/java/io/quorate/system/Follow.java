@@ -1,5 +1,8 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +35,7 @@ public final class Follow implements AutoCloseable {
   public void await(String text) throws IOException {
     try {
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> lines().stream().anyMatch(line -> line.contains(text)));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("no \"%s\" in %s".formatted(text, lines()), e);
@@ -48,7 +51,7 @@ public final class Follow implements AutoCloseable {
   }
 
   public int exit() throws InterruptedException {
-    if (!process.waitFor(30, TimeUnit.SECONDS)) {
+    if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError("it does not end");
     }
     return process.exitValue();

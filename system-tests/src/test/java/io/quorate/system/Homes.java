@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+
 import io.quorate.client.GroupOptions;
 import io.quorate.client.QuorateClient;
 
@@ -28,7 +30,7 @@ public final class Homes {
     return QuorateClient.builder()
         .endpoints(cluster.runningEndpoints())
         .user(user, PASSWORD)
-        .retryFor(Cluster.PATIENCE)
+        .retryFor(PATIENCE)
         .build();
   }
 }

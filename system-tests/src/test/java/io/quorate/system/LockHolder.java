@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+
 import io.quorate.client.LockListener;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -13,7 +15,8 @@ public final class LockHolder {
   private LockHolder() {}
 
   /// Starts the program as a process.
-  public static Process start(String endpoint, String lock, String key) throws IOException {
+  public static Process start(String endpoint, String lock, String key, Duration lease)
+      throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
@@ -22,14 +25,16 @@ public final class LockHolder {
             LockHolder.class.getName(),
             endpoint,
             lock,
-            key)
+            key,
+            lease.toString())
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }
 
   public static void main(String[] arguments) throws Exception {
-    try (var client = QuorateClient.connect(arguments[0])) {
-      var held = client.lock(arguments[1], Duration.ofSeconds(3), new LockListener() {}).acquire();
+    try (var client = QuorateClient.connect(arguments[0]).within(PATIENCE)) {
+      var held =
+          client.lock(arguments[1], Duration.parse(arguments[3]), new LockListener() {}).acquire();
       System.out.println("held");
       while (true) {
         held.guarded().put(arguments[2], "holder");

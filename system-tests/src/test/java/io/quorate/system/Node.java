@@ -1,5 +1,7 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
+
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -23,7 +25,7 @@ public final class Node implements AutoCloseable {
   /// In place of a group: calls name none, like those of etcd's clients.
   public static final String UNNAMED = "";
 
-  private static final int SECONDS = 5;
+  private static final int PROBE_SECONDS = 5;
 
   private final ManagedChannel channel;
 
@@ -57,11 +59,12 @@ public final class Node implements AutoCloseable {
   }
 
   private KVGrpc.KVBlockingStub kv() {
-    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
-    return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+    return MaintenanceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   /// @return the revision of the write
@@ -83,9 +86,8 @@ public final class Node implements AutoCloseable {
   /// All keys of this node's own state.
   public List<KeyValue> everything() {
     var all = ByteString.copyFrom(new byte[1]);
-    return KVGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(30, TimeUnit.SECONDS)
-        .range(RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setSerializable(true).build())
+    return kv().range(
+            RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setSerializable(true).build())
         .getKvsList();
   }
 
@@ -100,6 +102,13 @@ public final class Node implements AutoCloseable {
 
   public StatusResponse status() {
     return maintenance().status(StatusRequest.getDefaultInstance());
+  }
+
+  /// The status, for a caller that asks again. It fails soon if the node is paused or cut off.
+  public StatusResponse probe() {
+    return maintenance()
+        .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+        .status(StatusRequest.getDefaultInstance());
   }
 
   @Override

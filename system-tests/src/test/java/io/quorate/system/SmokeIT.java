@@ -1,5 +1,6 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
@@ -30,7 +31,7 @@ class SmokeIT {
     try (var cluster = Cluster.of(3, "smoke").startAll();
         var patient = cluster.connect();
         var rival = cluster.connect()) {
-      var client = patient.within(Cluster.PATIENCE);
+      var client = patient.within(PATIENCE);
       Protocols.names().forEach(protocol -> client.groups().create(protocol, protocol));
       writeToAllGroups(client, "before");
       try (var held = client.lock("job").acquire()) {

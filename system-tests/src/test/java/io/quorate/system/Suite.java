@@ -15,6 +15,10 @@ public final class Suite {
   /// Runs with some of its variants in `.ci/run`, and with all in `.ci/full`.
   public static final String VARIANTS = "variants";
 
+  /// Races against a lease or a timeout of a few seconds, so no other class runs beside it. It goes
+  /// with any of the other tags.
+  public static final String TIMING = "timing";
+
   // The parts of `.ci/full` with these names select these tags.
   public static final String FAULTS = "faults";
   public static final String JUDGE = "judge";
@@ -29,6 +33,9 @@ public final class Suite {
 
   /// Runs a node as on a large machine.
   public static final String CLIENT_LOOPS = "--client-loops=2";
+
+  /// The product's default, for a test of how fast nodes notice a fault. See [Cluster#of].
+  public static final String DEFAULT_TIMEOUT = "--election-timeout=1000";
 
   private Suite() {}
 

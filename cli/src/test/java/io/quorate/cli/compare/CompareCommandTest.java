@@ -80,9 +80,10 @@ class CompareCommandTest {
     "--seeds many, --seeds"
   })
   void wrongUsageGetsASentenceBeforeAnythingIsDone(String arguments, String sentence) {
-    long start = System.nanoTime();
     assertThat(run(arguments.split(" ", -1))).isEqualTo(2);
-    assertThat(err.toString()).contains(sentence);
-    assertThat(System.nanoTime() - start).isLessThan(5_000_000_000L);
+    assertThat(err.toString().lines().findFirst())
+        .as("a measurement would have printed its progress first")
+        .hasValueSatisfying(first -> assertThat(first).contains(sentence));
+    assertThat(out.toString()).isEmpty();
   }
 }

@@ -1,10 +1,11 @@
 package io.quorate.client;
 
+import static io.quorate.test.Patience.PATIENCE;
+
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +21,7 @@ final class Fake implements AutoCloseable {
     server = ServerBuilder.forPort(0).addService(service).build().start();
     var addresses = new ArrayList<>(List.of(before));
     addresses.add("127.0.0.1:" + server.getPort());
-    client = QuorateClient.connect(addresses).within(Duration.ofSeconds(5));
+    client = QuorateClient.connect(addresses).within(PATIENCE);
   }
 
   @Override

@@ -10,11 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters as a program on Java 17 gets them.
-@Timeout(180)
 @Tag("slow")
 class ChildNodesTest {
   private static EmbeddedCluster start(String protocol, @Nullable Path directory)

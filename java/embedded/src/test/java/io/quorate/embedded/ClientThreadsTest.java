@@ -1,5 +1,7 @@
 package io.quorate.embedded;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,10 +33,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// The part of the Java client that the simulator does not run: threads, listeners and sockets.
-@Timeout(120)
 @SuppressWarnings("LockNotBeforeTry") // the locks themselves are tested
 @Tag("slow")
 class ClientThreadsTest {
@@ -57,7 +57,7 @@ class ClientThreadsTest {
 
   private void hears(String... expected) throws InterruptedException {
     for (var each : expected) {
-      assertThat(heard.poll(20, TimeUnit.SECONDS)).contains(each);
+      assertThat(heard.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).contains(each);
     }
   }
 
@@ -259,7 +259,7 @@ class ClientThreadsTest {
   void asynchronousWritesNeedNoThreadEach() {
     var threads = ManagementFactory.getThreadMXBean();
     long before = threads.getTotalStartedThreadCount();
-    var async = client.writingOnce().within(Duration.ofMinutes(1)).async();
+    var async = client.writingOnce().within(PATIENCE).async();
     IntStream.range(0, 1_000)
         .mapToObj(i -> async.put("async", "1"))
         .toList()

@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,10 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(180)
 @Tag("slow")
 class EmbeddedNodeTest {
   @TempDir Path directory;
@@ -68,7 +67,7 @@ class EmbeddedNodeTest {
     var host = HostCommand.of(HostCommand.findJava(), System.getProperty("java.class.path"));
     host.command().add(1, "-XX:TieredStopAtLevel=1");
     try (var node = new EmbeddedNode(new ChildMember(host, flags))) {
-      assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
+      assertThat(node.awaitReady(PATIENCE)).isTrue();
       try (var client = node.connect()) {
         client.put("key", "value");
       }
@@ -109,7 +108,7 @@ class EmbeddedNodeTest {
     var resume = new CompletableFuture<Void>();
     var seen = new LinkedBlockingQueue<Long>();
     try (var cluster = EmbeddedCluster.start();
-        var client = cluster.inProcessClient().retryFor(Duration.ofSeconds(10)).build()) {
+        var client = cluster.inProcessClient().retryFor(PATIENCE).build()) {
       client.watch(
           KeyRange.single("key"),
           event -> {

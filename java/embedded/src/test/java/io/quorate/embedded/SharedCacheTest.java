@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -22,13 +23,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 
 /// The public side of a shared cache, with real threads and a real node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(60)
 class SharedCacheTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final EmbeddedCluster cluster = EmbeddedCluster.start();
   private final QuorateClient first = cluster.connect();

@@ -1,5 +1,7 @@
 package io.quorate.junit;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupStatus;
@@ -19,7 +21,7 @@ class QuorateExtensionTest {
   private final QuorateClient ofTheClass;
 
   QuorateExtensionTest(QuorateClient ofTheClass) {
-    this.ofTheClass = ofTheClass.within(Duration.ofSeconds(30));
+    this.ofTheClass = ofTheClass.within(PATIENCE);
   }
 
   @BeforeEach
@@ -54,7 +56,7 @@ class QuorateExtensionTest {
 
   @RepeatedTest(2)
   void heldLock(QuorateClient client) throws InterruptedException {
-    assertThat(client.lock("orders").tryLock(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(client.lock("orders").tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(client.locks()).hasSize(1);
   }
 
@@ -97,7 +99,7 @@ class QuorateExtensionTest {
     for (var client : new QuorateClient[] {ofTheClass, ofTheClass.inGroup("orders")}) {
       client.writingOnce().put("key", "value");
       var lock = client.lock("orders");
-      assertThat(lock.tryLock(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(lock.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       lock.unlock();
     }
   }

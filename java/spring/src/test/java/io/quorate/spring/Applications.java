@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import static io.quorate.test.Patience.PATIENCE;
+
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import java.time.Duration;
@@ -10,7 +12,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -19,9 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /// A node, and real applications that use it. The tests use no type that differs between Spring
 /// Boot 3.5 and 4, so that they run on both.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(120)
 abstract class Applications {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
 
   final EmbeddedCluster cluster = EmbeddedCluster.start();
 

@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,7 +97,7 @@ class LockRegistryTest extends Applications {
     thread.start();
     soon().until(() -> other.locks().stream().anyMatch(each -> each.waiters() == 1));
     thread.interrupt();
-    assertThatThrownBy(() -> waiting.get(30, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> waiting.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .hasCauseInstanceOf(InterruptedException.class);
     rival.obtain("wait").unlock();

@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
@@ -133,7 +135,7 @@ class ShutdownTest extends Applications {
     try {
       awaitRunningLeader("exit");
       process.destroy();
-      assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(state("exit")).isEqualTo("done, leader: true");
       soon().until(() -> other.locks().isEmpty() && other.election("exit").leader().isEmpty());
     } finally {

@@ -2,34 +2,77 @@ package io.quorate.server.net;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/// Chooses ports for nodes that will start on this machine.
+/// Chooses ports for nodes that will start on this host.
 ///
 /// The ports are below Linux's ephemeral ports, which an outgoing connection could take before the
-/// node does. A process gets each port only once until it has had all of them.
+/// node does. A port stays free until its node binds it, so another process could choose it too.
+/// Each process therefore takes its ports from blocks of its own. It claims a block by binding the
+/// block's first port, and keeps that port until it ends.
 public final class FreePorts {
+  static final int BLOCK_SIZE = 100;
+
   private static final int FIRST = 16_000;
-  private static final int COUNT = 16_000;
+  private static final int BLOCKS = 160;
 
-  /// Random, because other processes may choose ports at the same time.
-  private static final AtomicInteger NEXT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
+  /// A process that has used this many blocks begins with its first one again.
+  private static final int MAX_CLAIMS = 20;
 
-  private FreePorts() {}
+  private static final FreePorts OF_THIS_PROCESS = new FreePorts();
 
-  /// A port on which nothing listens.
+  /// The sockets on the first ports of the claimed blocks. They neither listen nor connect.
+  private final List<Socket> claims = new ArrayList<>();
+
+  /// The position of the next port among the ports of all claimed blocks.
+  private int position;
+
+  FreePorts() {}
+
+  /// A port on which nothing listens, and that no other process gets from this class.
   public static int next() throws IOException {
-    for (int tried = 0; tried < COUNT; tried++) {
-      int port = FIRST + NEXT.getAndUpdate(next -> (next + 1) % COUNT);
-      if (isFree(port)) {
+    return OF_THIS_PROCESS.take();
+  }
+
+  synchronized int take() throws IOException {
+    for (int tried = 0; tried < MAX_CLAIMS * BLOCK_SIZE; tried++) {
+      if (position == claims.size() * BLOCK_SIZE && !claimBlock()) {
+        position = 0;
+      }
+      if (claims.isEmpty()) {
+        break;
+      }
+      int port = claims.get(position / BLOCK_SIZE).getLocalPort() + position % BLOCK_SIZE;
+      if (position++ % BLOCK_SIZE != 0 && isFree(port)) {
         return port;
       }
     }
     throw new IOException(
-        "no port from %s to %s is free on this machine".formatted(FIRST, FIRST + COUNT - 1));
+        "no port from %s to %s is free on this machine"
+            .formatted(FIRST, FIRST + BLOCKS * BLOCK_SIZE - 1));
+  }
+
+  /// The search begins at a random block, because nodes of an ended process may still want theirs.
+  private boolean claimBlock() throws IOException {
+    int start = ThreadLocalRandom.current().nextInt(BLOCKS);
+    for (int tried = 0; tried < BLOCKS && claims.size() < MAX_CLAIMS; tried++) {
+      int port = FIRST + (start + tried) % BLOCKS * BLOCK_SIZE;
+      var claim = new Socket();
+      try {
+        claim.setReuseAddress(false);
+        claim.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        claims.add(claim);
+        return true;
+      } catch (IOException taken) {
+        claim.close();
+      }
+    }
+    return false;
   }
 
   private static boolean isFree(int port) {

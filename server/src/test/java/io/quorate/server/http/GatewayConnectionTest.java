@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -161,21 +163,21 @@ class GatewayConnectionTest {
   }
 
   private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-    return Objects.requireNonNull(queue.poll(20, SECONDS), "nothing arrived");
+    return Objects.requireNonNull(queue.poll(PATIENCE_SECONDS, SECONDS), "nothing arrived");
   }
 
   private void onLoop(Runnable task) throws Exception {
-    loops.node().submit(task).get(20, SECONDS);
+    loops.node().submit(task).get(PATIENCE_SECONDS, SECONDS);
   }
 
   private <T> T ask(Callable<T> question) throws Exception {
-    return loops.node().submit(question).get(20, SECONDS);
+    return loops.node().submit(question).get(PATIENCE_SECONDS, SECONDS);
   }
 
   private Socket send(String text) throws IOException {
     var socket = new Socket(address.getAddress(), address.getPort());
     sockets.add(socket);
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout(PATIENCE_MILLIS);
     return send(socket, text);
   }
 
@@ -334,7 +336,7 @@ class GatewayConnectionTest {
     for (int i = 0; i < 10; i++) {
       send(head("/v3/kv/range", "Content-Length: " + 2 * MEBIBYTE) + start);
     }
-    long end = System.nanoTime() + SECONDS.toNanos(20);
+    long end = System.nanoTime() + SECONDS.toNanos(PATIENCE_SECONDS);
     while (System.nanoTime() < end) {
       for (var socket : sockets) {
         if (socket.getInputStream().available() > 0) {
@@ -364,13 +366,13 @@ class GatewayConnectionTest {
     var call = next(calls);
     onLoop(() -> call.reply.whenCancelled(cancelled::countDown));
     socket.close();
-    assertThat(cancelled.await(20, SECONDS)).isTrue();
+    assertThat(cancelled.await(PATIENCE_SECONDS, SECONDS)).isTrue();
     assertThat(ask(counters::unanswered)).isZero();
   }
 
   @Test
   void timeoutEndsAStream() throws Exception {
-    var response = call("/v3/watch", "{}", "Grpc-Timeout", "50m").get(20, SECONDS);
+    var response = call("/v3/watch", "{}", "Grpc-Timeout", "50m").get(PATIENCE_SECONDS, SECONDS);
     assertThat(response.statusCode()).isEqualTo(504);
     assertThat(response.body()).startsWith("{\"error\":{\"code\":4,").endsWith("}}\n");
     assertThat(next(streams).events).contains("cancel");
@@ -401,7 +403,9 @@ class GatewayConnectionTest {
     var idle = IdleStateEvent.FIRST_ALL_IDLE_STATE_EVENT;
     // On each connection's own loop, so that the end of the stream cannot overtake the event.
     for (var each : connections) {
-      each.eventLoop().submit(() -> each.pipeline().fireUserEventTriggered(idle)).get(20, SECONDS);
+      each.eventLoop()
+          .submit(() -> each.pipeline().fireUserEventTriggered(idle))
+          .get(PATIENCE_SECONDS, SECONDS);
     }
     assertThat(unfinished.getInputStream().read()).isNegative();
     onLoop(stream.responses::complete);
@@ -466,7 +470,7 @@ class GatewayConnectionTest {
     onLoop(() -> call.reply.complete(keys(100_000)));
     assertThat(new String(busy.getInputStream().readAllBytes(), US_ASCII))
         .endsWith("]}" + LAST_CHUNK);
-    assertThat(stop.get(10, SECONDS)).isTrue();
+    assertThat(stop.get(PATIENCE_SECONDS, SECONDS)).isTrue();
   }
 
   /// Collects whole messages, and the close code.
@@ -495,7 +499,10 @@ class GatewayConnectionTest {
   @Test
   void webSocketAtAnUnknownPathGetsTheError() throws Exception {
     var messages = new Messages();
-    client.newWebSocketBuilder().buildAsync(uri("ws", "/v3/wacth"), messages).get(20, SECONDS);
+    client
+        .newWebSocketBuilder()
+        .buildAsync(uri("ws", "/v3/wacth"), messages)
+        .get(PATIENCE_SECONDS, SECONDS);
     assertThat(next(messages.all)).contains("\"code\":5");
     assertThat(next(messages.all)).isEqualTo("closed 1000");
   }
@@ -508,7 +515,7 @@ class GatewayConnectionTest {
             .newWebSocketBuilder()
             .subprotocols("Bearer", "secret")
             .buildAsync(uri("ws", "/v3/watch"), messages)
-            .get(20, SECONDS);
+            .get(PATIENCE_SECONDS, SECONDS);
     assertThat(socket.getSubprotocol()).isEqualTo("Bearer");
     var stream = next(streams);
     assertThat(stream.metadata.credentials().token()).isEqualTo("secret");
@@ -558,7 +565,7 @@ class GatewayConnectionTest {
       var one = valid.get(random.nextInt(valid.size())).getBytes(ISO_8859_1);
       var other = valid.get(random.nextInt(valid.size())).getBytes(ISO_8859_1);
       try (var socket = new Socket(address.getAddress(), address.getPort())) {
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(PATIENCE_MILLIS);
         socket.getOutputStream().write(DrawnRequests.mutated(random, one, other));
         socket.shutdownOutput();
         var answer = new String(socket.getInputStream().readAllBytes(), US_ASCII);

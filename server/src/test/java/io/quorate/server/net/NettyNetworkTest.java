@@ -1,5 +1,7 @@
 package io.quorate.server.net;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -122,11 +124,11 @@ class NettyNetworkTest {
   }
 
   private Channel link() throws InterruptedException {
-    return requireNonNull(links.poll(10, TimeUnit.SECONDS));
+    return requireNonNull(links.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
   }
 
   private static void expectClosed(Socket socket) throws Exception {
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(PATIENCE_MILLIS);
     assertThat(socket.getInputStream().readAllBytes().length).isLessThan(10);
   }
 
@@ -142,7 +144,7 @@ class NettyNetworkTest {
       try (var first = silent.accept()) {
         expectClosed(first);
       }
-      silent.setSoTimeout(10_000);
+      silent.setSoTimeout(PATIENCE_MILLIS);
       silent.accept().close();
     }
   }
@@ -155,10 +157,10 @@ class NettyNetworkTest {
       start(
           network,
           List.of(refusing(), silent.getLocalSocketAddress(), other.getLocalSocketAddress()));
-      other.setSoTimeout(10_000);
+      other.setSoTimeout(PATIENCE_MILLIS);
       try (var link = other.accept()) {
         link.getOutputStream().write(new byte[] {0, 0, 0, 0});
-        assertThat(owner.log.poll(10, TimeUnit.SECONDS))
+        assertThat(owner.log.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
             .as("no refusal, because the node exists")
             .isEqualTo("answered");
         loop.submit(network::close).get();
@@ -170,7 +172,7 @@ class NettyNetworkTest {
   void nodeIsUnreachableWhenAllItsAddressesRefuse() throws Exception {
     var network = network(100);
     start(network, List.of(refusing(), refusing()));
-    assertThat(owner.log.poll(10, TimeUnit.SECONDS)).isEqualTo("refused");
+    assertThat(owner.log.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("refused");
     loop.submit(network::close).get();
   }
 
@@ -182,7 +184,7 @@ class NettyNetworkTest {
       var network = network(100);
       var named = InetSocketAddress.createUnresolved(silent.text(), other.getLocalPort());
       start(network, List.of(named, other.getLocalSocketAddress()));
-      other.setSoTimeout(10_000);
+      other.setSoTimeout(PATIENCE_MILLIS);
       // The loop does not wait for the lookup, and does not repeat it while it is running.
       other.accept().close();
       other.accept().close();
@@ -200,7 +202,7 @@ class NettyNetworkTest {
       var network = network(10_000);
       start(
           network, List.of(InetSocketAddress.createUnresolved(late.text(), other.getLocalPort())));
-      other.setSoTimeout(10_000);
+      other.setSoTimeout(PATIENCE_MILLIS);
       other.accept().close();
       other.accept().close();
       assertThat(late.answers()).isEmpty();
@@ -216,7 +218,7 @@ class NettyNetworkTest {
       var network = network(10_000);
       start(
           network, List.of(InetSocketAddress.createUnresolved(name.text(), other.getLocalPort())));
-      other.setSoTimeout(10_000);
+      other.setSoTimeout(PATIENCE_MILLIS);
       try (var link = other.accept()) {
         assertThat(link.getLocalAddress().getHostAddress()).isEqualTo("127.0.0.1");
       }
@@ -258,7 +260,7 @@ class NettyNetworkTest {
     try (var caller = connect(at)) {
       new DataOutputStream(caller.getOutputStream()).write(new byte[] {0, 0, 0, 1, 'h'});
     }
-    var greeting = requireNonNull(owner.greetings.poll(10, TimeUnit.SECONDS));
+    var greeting = requireNonNull(owner.greetings.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
     link().closeFuture().sync();
     loop.submit(() -> greeting.accept(OTHER, Bytes.EMPTY)).get();
     loop.submit(network::close).get();

@@ -1,5 +1,6 @@
 package io.quorate.server.rocksdb;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
@@ -54,7 +55,7 @@ class RocksDefragmentTest {
       assertThat(failure).isEmpty();
       bytesAtTheEnd.complete(engine.bytesOnDisk());
     });
-    assertThat(bytesAtTheEnd.get(30, TimeUnit.SECONDS)).isLessThan(1_000_000);
+    assertThat(bytesAtTheEnd.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isLessThan(1_000_000);
     for (int i = 0; i < 3_000 && engine.times().defragmenting() > 0; i++) {
       Thread.sleep(10);
     }

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -165,11 +166,11 @@ class ClientLoopsTest {
   @Test
   void callsOfAConnectionKeepTheirOrder() throws Exception {
     var sent = IntStream.range(0, 500).mapToObj(Integer::toString).toList();
-    new Call(ECHO, List.of()).end.get(10, SECONDS); // connects
+    new Call(ECHO, List.of()).end.get(PATIENCE_SECONDS, SECONDS); // connects
     sent.forEach(each -> new Call(PUT, List.of(Bytes.utf8(each))));
 
     for (var each : sent) {
-      assertThat(puts.poll(10, SECONDS)).isEqualTo(each);
+      assertThat(puts.poll(PATIENCE_SECONDS, SECONDS)).isEqualTo(each);
     }
   }
 
@@ -183,25 +184,25 @@ class ClientLoopsTest {
             .toList();
     var call = new Call(ECHO, sent);
 
-    assertThat(call.end.get(20, SECONDS).getCode()).isEqualTo(Status.Code.OK);
+    assertThat(call.end.get(PATIENCE_SECONDS, SECONDS).getCode()).isEqualTo(Status.Code.OK);
     assertThat(List.copyOf(call.received).equals(sent)).isTrue();
   }
 
   @Test
   void cancellationReachesTheHandler() throws Exception {
     var call = new Call(PUT, List.of(Bytes.utf8("waits")));
-    assertThat(puts.poll(10, SECONDS)).isEqualTo("waits");
+    assertThat(puts.poll(PATIENCE_SECONDS, SECONDS)).isEqualTo("waits");
 
     call.call.cancel("gone", null);
 
-    assertThat(cancelled.await(10, SECONDS)).isTrue();
+    assertThat(cancelled.await(PATIENCE_SECONDS, SECONDS)).isTrue();
   }
 
   @Test
   void callEndsIfItsHandlerThrows() throws Exception {
     var call = new Call(PUT, List.of(Bytes.EMPTY));
 
-    assertThat(call.end.get(10, SECONDS).getCode()).isEqualTo(Status.Code.UNKNOWN);
+    assertThat(call.end.get(PATIENCE_SECONDS, SECONDS).getCode()).isEqualTo(Status.Code.UNKNOWN);
   }
 
   @Test
@@ -210,7 +211,9 @@ class ClientLoopsTest {
     var ends = IntStream.range(0, 3).mapToObj(_ -> new Call(DEAF, large).end).toList();
 
     var first =
-        (Status) CompletableFuture.anyOf(ends.get(0), ends.get(1), ends.get(2)).get(10, SECONDS);
+        (Status)
+            CompletableFuture.anyOf(ends.get(0), ends.get(1), ends.get(2))
+                .get(PATIENCE_SECONDS, SECONDS);
 
     assertThat(first.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
   }
@@ -232,7 +235,7 @@ class ClientLoopsTest {
 
     assertThat(later.await(300, MILLISECONDS)).isFalse();
     isFree.complete(null);
-    assertThat(later.await(10, SECONDS)).isTrue();
+    assertThat(later.await(PATIENCE_SECONDS, SECONDS)).isTrue();
     assertThat(loops.node().submit(ran::get).get()).isEqualTo(1);
   }
 }

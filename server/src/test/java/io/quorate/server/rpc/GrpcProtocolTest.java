@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -147,11 +148,11 @@ class GrpcProtocolTest {
   void streamGetsNoEventWhileItAsksForARequest() throws Exception {
     var stream = new Call(KEEP_ALIVE, 1, 2);
     stream.call.halfClose();
-    var reader = lateReader.get(20, SECONDS);
+    var reader = lateReader.get(PATIENCE_SECONDS, SECONDS);
     new Call(PUT, 1).finish(); // on the same connection, so the stream's requests have arrived
     loops.node().execute(reader::ask);
 
-    assertThat(stream.end.get(20, SECONDS).getCode()).isEqualTo(Status.Code.OK);
+    assertThat(stream.end.get(PATIENCE_SECONDS, SECONDS).getCode()).isEqualTo(Status.Code.OK);
     assertThat(lateEvents).containsExactly("request of 1", "request of 2", "end");
   }
 
@@ -217,7 +218,7 @@ class GrpcProtocolTest {
 
     Status finish() throws Exception {
       call.halfClose();
-      return end.get(20, SECONDS);
+      return end.get(PATIENCE_SECONDS, SECONDS);
     }
 
     @Override
@@ -280,7 +281,7 @@ class GrpcProtocolTest {
     var first =
         CompletableFuture.anyOf(
             calls.stream().map(call -> call.end).toArray(CompletableFuture<?>[]::new));
-    assertThat(((Status) first.get(20, SECONDS)).getCode())
+    assertThat(((Status) first.get(PATIENCE_SECONDS, SECONDS)).getCode())
         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 
     for (var call : calls) {
@@ -372,6 +373,6 @@ class GrpcProtocolTest {
 
   @Test
   void acceptedStreamSendsHeadersBeforeTheFirstRequest() {
-    assertThat(new Call(WATCH).responseHeaders).succeedsWithin(20, SECONDS);
+    assertThat(new Call(WATCH).responseHeaders).succeedsWithin(PATIENCE_SECONDS, SECONDS);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -39,13 +40,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass(name = "{0} client loops")
 @ValueSource(ints = {0, 2})
-@Timeout(60)
 @SuppressWarnings("NullAway.Init") // each test opens its own port
 class MultiplexedCallsTest {
   private static final int UNREAD_LIMIT = 8 << 20;
@@ -112,12 +111,12 @@ class MultiplexedCallsTest {
 
   private CallResponse next() throws InterruptedException {
     stream.request(1);
-    return responses.poll(10, TimeUnit.SECONDS);
+    return responses.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private Status ended() throws Exception {
     stream.request(Integer.MAX_VALUE);
-    return end.get(10, TimeUnit.SECONDS);
+    return end.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private static CallRequest.Builder get(long id) {
@@ -127,15 +126,15 @@ class MultiplexedCallsTest {
 
   private Asked ask(CallRequest.Builder request) throws InterruptedException {
     stream.sendMessage(request.build());
-    return asked.poll(10, TimeUnit.SECONDS);
+    return asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private <T> T onLoop(Callable<T> task) throws Exception {
-    return loops.node().submit(task).get(10, TimeUnit.SECONDS);
+    return loops.node().submit(task).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private void run(Runnable task) throws Exception {
-    loops.node().submit(task).get(10, TimeUnit.SECONDS);
+    loops.node().submit(task).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
@@ -173,11 +172,11 @@ class MultiplexedCallsTest {
     }
 
     stream.sendMessage(CallRequest.newBuilder().setId(1).build());
-    assertThat(told.getFirst().await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(told.getFirst().await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(told.getLast().getCount()).isOne();
 
     stream.cancel("the client is gone", null);
-    assertThat(told.getLast().await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(told.getLast().await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(onLoop(counters::unanswered)).isZero();
   }
 

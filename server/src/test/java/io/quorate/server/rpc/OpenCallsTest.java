@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
@@ -128,7 +129,7 @@ class OpenCallsTest {
   }
 
   private static Status ended(CompletableFuture<Status> call) throws Exception {
-    return call.get(10, TimeUnit.SECONDS);
+    return call.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private static void wasStopped(CompletableFuture<Status> call) throws Exception {
@@ -137,13 +138,13 @@ class OpenCallsTest {
   }
 
   private void onLoop(Runnable task) throws Exception {
-    loops.node().submit(task).get(10, TimeUnit.SECONDS);
+    loops.node().submit(task).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
   void openCallsAreAnswered() throws Exception {
     var call = call(KVGrpc.getRangeMethod());
-    var reply = asked.poll(10, TimeUnit.SECONDS);
+    var reply = asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     onLoop(() -> assertThat(counters.unanswered()).isEqualTo(1));
     port.shutDown();
     onLoop(() -> reply.complete(Bytes.of(RangeResponse.getDefaultInstance().toByteArray())));
@@ -154,7 +155,7 @@ class OpenCallsTest {
   private Rpc.Reply waitingCall(CompletableFuture<Status> end, CountDownLatch told)
       throws Exception {
     assertThat(end).isNotDone();
-    var reply = asked.poll(10, TimeUnit.SECONDS);
+    var reply = asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     onLoop(() -> reply.whenCancelled(told::countDown));
     return reply;
   }
@@ -185,18 +186,20 @@ class OpenCallsTest {
     var reply = waitingCall(call(KVGrpc.getRangeMethod()), answered);
     onLoop(() -> reply.complete(Bytes.EMPTY));
     channel.shutdownNow();
-    assertThat(cancelled.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(cancelled.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(answered.getCount()).as("a call that was answered is not cancelled").isEqualTo(1);
   }
 
   @Test
   void openStreamsEnd() throws Exception {
     var stream = call(KVGrpc.getRangeStreamMethod());
-    assertThat(streams.poll(10, TimeUnit.SECONDS)).isNotNull();
+    assertThat(streams.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isNotNull();
     port.shutDown();
     onLoop(port::endCalls);
     wasStopped(stream);
-    assertThat(cancelled.await(10, TimeUnit.SECONDS)).as("what it held is let go").isTrue();
+    assertThat(cancelled.await(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        .as("what it held is let go")
+        .isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -88,8 +89,8 @@ class OutputTurnsTest {
         call.halfClose();
       }
 
-      assertThat(keys.poll(10, TimeUnit.SECONDS)).isZero();
-      assertThat(keys.poll(10, TimeUnit.SECONDS)).isOne();
+      assertThat(keys.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isZero();
+      assertThat(keys.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isOne();
     } finally {
       channel.shutdownNow();
       port.stop();

@@ -1,5 +1,6 @@
 package io.quorate.server.rpc;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -122,7 +123,7 @@ class UnreadTest {
     }
 
     Status.Code code() throws Exception {
-      return status.get(10, TimeUnit.SECONDS).getCode();
+      return status.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getCode();
     }
   }
 
@@ -141,7 +142,7 @@ class UnreadTest {
   void onlyLargeResponsesAreRefusedWhenTooManyWait() throws Exception {
     var unread = new Asked();
     var first = ask(2 * MEBIBYTE, unread, false);
-    unread.answered.get(10, TimeUnit.SECONDS);
+    unread.answered.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     var refused = new Asked();
     ask(2 * MEBIBYTE, refused, true);
     assertThat(refused.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);

@@ -1,10 +1,12 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Consistency;
 import io.quorate.client.Event;
 import io.quorate.client.KeyRange;
+import io.quorate.client.LockListener;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.Watch;
@@ -22,13 +24,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Java client whose program ends, or whose cluster is replaced.
-@Timeout(180)
 @Tag(Suite.FULL)
 class ClientLifeIT {
+  /// No wait of a test outlasts it, so a lock that becomes free was released.
+  private static final Duration LONG_LEASE = Duration.ofHours(1);
+
+  private static final LockListener NOBODY = new LockListener() {};
+
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
 
   private void watch(QuorateClient client) {
@@ -55,7 +60,7 @@ class ClientLifeIT {
     var backup = directory.resolve("backup").toString();
     try (var cluster = Cluster.of(1, "client-restored").startAll();
         var client = QuorateClient.connect(cluster.endpoint(1))) {
-      var held = client.lock("orders").acquire();
+      var held = client.lock("orders", LONG_LEASE, NOBODY).acquire();
       quorate(List.of("snapshot", "save", backup, "--endpoints", cluster.endpoint(1)));
       held.close();
       client.put("color", "red");
@@ -77,7 +82,7 @@ class ClientLifeIT {
 
       assertThat(heard.take()).contains("has replaced cluster");
       assertThat(client.get("color", Consistency.sequential())).isEmpty();
-      assertThat(client.lock("orders").tryAcquire(Duration.ofSeconds(20))).isPresent();
+      assertThat(client.lock("orders").tryAcquire(PATIENCE)).isPresent();
     }
   }
 
@@ -85,10 +90,7 @@ class ClientLifeIT {
   void wipedClusterIsAnotherHistory(@TempDir Path directory) throws Exception {
     try (var cluster = Cluster.of(1, "client-wiped").startAll();
         var client =
-            QuorateClient.builder()
-                .endpoints(cluster.endpoint(1))
-                .retryFor(Cluster.PATIENCE)
-                .build()) {
+            QuorateClient.builder().endpoints(cluster.endpoint(1)).retryFor(PATIENCE).build()) {
       client.groups().create("first");
       client.groups().create("orders");
       client.inGroup("orders").put("color", "red");
@@ -123,7 +125,7 @@ class ClientLifeIT {
                   "shop_store_1:" + cluster.clientPort(1)));
 
       assertThat(ran.out().lines()).as(ran.err()).containsExactly("elected", "job done");
-      assertThat(client.lock("job").tryAcquire(Duration.ofSeconds(10))).isPresent();
+      assertThat(client.lock("job").tryAcquire(PATIENCE)).isPresent();
       assertThat(client.election("scheduler").leader()).isEmpty();
     }
   }
@@ -134,7 +136,7 @@ class ClientLifeIT {
 
     public static void main(String[] arguments) throws InterruptedException {
       var client = QuorateClient.connect(arguments);
-      var held = client.lock("job").acquire();
+      var held = client.lock("job", LONG_LEASE, NOBODY).acquire();
       var elected = new CountDownLatch(1);
       client
           .election("scheduler")

@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.KeyRange;
@@ -7,7 +8,6 @@ import io.quorate.client.LockListener;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +28,8 @@ class ContinuityIT {
   private static QuorateClient connect(List<String> addresses) {
     return QuorateClient.builder()
         .endpoints(addresses)
-        .timeout(Cluster.PATIENCE)
-        .retryFor(Cluster.PATIENCE)
+        .timeout(PATIENCE)
+        .retryFor(PATIENCE)
         .followingMembers(Duration.ofMillis(200))
         .build();
   }
@@ -72,7 +72,7 @@ class ContinuityIT {
       assertThat(open.commit()).isTrue();
       assertThat(client.inGroup("other").get("moved")).isPresent();
       assertThat(client.get("counted").orElseThrow().version()).isEqualTo(writes.get());
-      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> versions.size() >= writes.get());
+      Awaitility.await().atMost(PATIENCE).until(() -> versions.size() >= writes.get());
       assertThat(versions).isEqualTo(LongStream.rangeClosed(1, writes.get()).boxed().toList());
     }
   }
@@ -114,7 +114,7 @@ class ContinuityIT {
 
   private static void awaitAddresses(QuorateClient client, EmbeddedCluster cluster) {
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .untilAsserted(
             () -> assertThat(client.currentAddresses()).hasSameElementsAs(cluster.addresses()));
   }

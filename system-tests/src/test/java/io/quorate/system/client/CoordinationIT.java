@@ -1,5 +1,7 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -36,11 +37,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Read-write locks, semaphores, elections, counters, software transactions and registrations of
 /// the Java client, with three of our nodes and with an etcd server.
-@Timeout(120)
 @ParameterizedClass
 @EnumSource(Product.class)
 class CoordinationIT {
-  private static final Duration LEASE = Duration.ofSeconds(3);
+  private static final Duration LEASE = Duration.ofHours(1);
   private static final LockListener NOBODY = new LockListener() {};
 
   private static Product.Running cluster;
@@ -52,8 +52,8 @@ class CoordinationIT {
   @BeforeParameterizedClassInvocation
   static void start(Product product) throws Exception {
     cluster = product.start("coordination");
-    first = QuorateClient.connect(cluster.addresses());
-    second = QuorateClient.connect(cluster.addresses());
+    first = QuorateClient.connect(cluster.addresses()).within(PATIENCE);
+    second = QuorateClient.connect(cluster.addresses()).within(PATIENCE);
   }
 
   @AfterParameterizedClassInvocation
@@ -168,25 +168,26 @@ class CoordinationIT {
     var observer =
         second.election("scheduler").observe(leader -> leaders.add(leader.map(Leader::value)));
     try (observer) {
-      assertThat(leaders.poll(10, TimeUnit.SECONDS)).isEmpty();
+      assertThat(leaders.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEmpty();
       var one = election.stand("one", new Speaker("one", said));
-      assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("one leads");
-      assertThat(leaders.poll(10, TimeUnit.SECONDS)).contains("one");
+      assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("one leads");
+      assertThat(leaders.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).contains("one");
       var two = second.election("scheduler", LEASE).stand("two", new Speaker("two", said));
       try (two) {
         var broken = election.leader().orElseThrow();
         assertThat(broken.value()).isEqualTo("one");
         one.close();
-        assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("two leads");
-        var next = leaders.poll(10, TimeUnit.SECONDS);
+        assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("two leads");
+        var next = leaders.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         // The observer may see that there was no leader for a moment.
-        assertThat(next.isEmpty() ? leaders.poll(10, TimeUnit.SECONDS) : next).contains("two");
+        assertThat(next.isEmpty() ? leaders.poll(PATIENCE_SECONDS, TimeUnit.SECONDS) : next)
+            .contains("two");
         assertThat(election.leader().orElseThrow().token()).isGreaterThan(broken.token());
         // Somebody deletes the leader's key.
         var keys = KeyRange.prefix(ByteSequence.of("quorate/election/scheduler/"));
         assertThat(first.delete(Delete.of(keys)).deleted()).isEqualTo(1);
-        assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("two lost");
-        assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("two leads");
+        assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("two lost");
+        assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("two leads");
       }
     }
     assertThat(election.leader()).isEmpty();
@@ -216,9 +217,9 @@ class CoordinationIT {
           }
         };
     var candidacy = first.election("writer").stand(listener);
-    assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("leads");
-    assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("lost");
-    assertThat(said.poll(10, TimeUnit.SECONDS)).isEqualTo("leads");
+    assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("leads");
+    assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("lost");
+    assertThat(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("leads");
     candidacy.close();
     assertThat(said).isEmpty();
   }

@@ -1,5 +1,7 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,10 +33,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Tests groups beside `default` on real processes.
-@Timeout(180)
 class GroupIT {
   private static Cluster cluster;
   private static QuorateClient quorate;
@@ -136,7 +136,7 @@ class GroupIT {
     }
     assertThat(leaders()).as("the last node leads no group").hasSizeLessThan(3);
     Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(PATIENCE.multipliedBy(2))
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(() -> {
           var led = leaders().values();
@@ -184,7 +184,7 @@ class GroupIT {
         assertThat(sameClient.isHeld()).isTrue();
         quorate.put("key", "of the group default");
         lock.guarded().put("key", "of the group locks");
-        assertThat(seen.get(30, TimeUnit.SECONDS)).isEqualTo("of the group locks");
+        assertThat(seen.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("of the group locks");
         assertThat(watcher).isNotNull();
       }
     }
@@ -226,8 +226,9 @@ class GroupIT {
 
       quorate.groups().delete("doomed");
 
-      assertThat(end.get(30, TimeUnit.SECONDS)).hasMessageContaining("there is no group");
-      assertThatThrownBy(() -> waiter.get(30, TimeUnit.SECONDS))
+      assertThat(end.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+          .hasMessageContaining("there is no group");
+      assertThatThrownBy(() -> waiter.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("there is no group");
     }
   }
@@ -241,8 +242,9 @@ class GroupIT {
             .endpoints("http://" + cluster.endpoint(1).replace("http://", ""))
             .header("quorate-group", "jetcd")
             .build()) {
-      client.getKVClient().put(key, key).get(30, TimeUnit.SECONDS);
-      assertThat(client.getKVClient().get(key).get(30, TimeUnit.SECONDS).getCount()).isEqualTo(1);
+      client.getKVClient().put(key, key).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      assertThat(client.getKVClient().get(key).get(PATIENCE_SECONDS, TimeUnit.SECONDS).getCount())
+          .isEqualTo(1);
     }
     assertThat(quorate.get("jetcd-key")).isEmpty();
     try (var client = inGroup("jetcd")) {

@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Namespaces, asynchronous calls and retries of the Java client, with three of our nodes and with
 /// an etcd server.
-@Timeout(120)
 @ParameterizedClass
 @EnumSource(Product.class)
 class JavaClientIT {
@@ -110,8 +109,8 @@ class JavaClientIT {
         assertThat(((Found) results.results().get(0)).keyValues().get(0).key()).isEqualTo(x);
         assertThat(((DeleteResult) results.results().get(1)).previous().get(0).key()).isEqualTo(x);
 
-        assertThat(key(events.poll(10, TimeUnit.SECONDS))).isEqualTo("x");
-        var deleted = events.poll(10, TimeUnit.SECONDS);
+        assertThat(key(events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))).isEqualTo("x");
+        var deleted = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertThat(deleted.previous().key()).isEqualTo(x);
       }
       try (var mine = one.lock("job").acquire();

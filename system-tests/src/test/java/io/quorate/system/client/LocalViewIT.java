@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +11,6 @@ import io.quorate.client.LocalViewListener;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateException;
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.system.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +79,7 @@ class LocalViewIT {
       quorate.delete("flags/a");
       quorate.put("flags/b", "1");
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> heard.size() == 3 && uncaught.get() > 0 && view.isCurrent());
       assertThat(heard).containsExactly("PUT flags/a", "DELETE flags/a", "PUT flags/b");
       assertThatThrownBy(() -> view.get("b")).hasMessageContaining("with its prefix");
@@ -102,7 +102,7 @@ class LocalViewIT {
         assertThat(view.isLoaded()).isFalse();
         assertThat(view.isCurrent()).isFalse();
         cluster.restart(1);
-        await().atMost(Cluster.PATIENCE).until(view::isCurrent);
+        await().atMost(PATIENCE).until(view::isCurrent);
         assertThat(view.isLoaded()).isTrue();
         assertThat(view.get("flags/a").orElseThrow().value()).hasToString("1");
       }

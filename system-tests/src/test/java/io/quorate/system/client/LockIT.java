@@ -1,5 +1,7 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +16,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.system.Cluster;
 import io.quorate.system.LockHolder;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,13 +29,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// The locks of the Java client, on three processes.
-@Timeout(120)
 class LockIT {
-  private static final Duration LEASE = Duration.ofSeconds(3);
+  /// No wait of a test outlasts it, so a lock that becomes free was released.
+  private static final Duration LEASE = Duration.ofHours(1);
+
+  private static final Duration SHORT_LEASE = Duration.ofSeconds(3);
   private static final LockListener NOBODY = new LockListener() {};
 
   private static Cluster cluster;
@@ -47,7 +52,7 @@ class LockIT {
   }
 
   private static QuorateClient connect() {
-    return QuorateClient.connect(Arrays.asList(cluster.endpoints().split(",")));
+    return QuorateClient.connect(Arrays.asList(cluster.endpoints().split(","))).within(PATIENCE);
   }
 
   @AfterAll
@@ -97,7 +102,7 @@ class LockIT {
           new DistributedLock[] {shared, shared, second.lock("count/er", LEASE, NOBODY)}) {
         counting.add(threads.submit(() -> count(lock, 20)));
       }
-      await().atMost(Cluster.PATIENCE).until(() -> first.get("counter").isPresent());
+      await().atMost(PATIENCE).until(() -> first.get("counter").isPresent());
       int leader = cluster.awaitLeader();
       cluster.kill(leader);
       for (var each : counting) {
@@ -129,14 +134,14 @@ class LockIT {
     try (var thread = Executors.newSingleThreadExecutor()) {
       var waits = thread.submit(waiting);
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() ->
               first.locks().stream()
                   .anyMatch(each -> each.name().equals("twice") && each.waiters() > 0));
       waits.cancel(true);
     }
     lock.unlock();
-    assertThat(other.tryLock(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(other.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     other.unlock();
     assertThatThrownBy(other::unlock).isInstanceOf(IllegalMonitorStateException.class);
   }
@@ -157,7 +162,7 @@ class LockIT {
     lock.guarded().put("guarded", "before");
     var locks = KeyRange.prefix(ByteSequence.of("quorate/lock/broken/"));
     assertThat(second.delete(Delete.of(locks)).deleted()).isEqualTo(1);
-    assertThat(lost.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(lost.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(lock.held().isHeld()).isFalse();
     assertThatThrownBy(() -> lock.guarded().put("guarded", "after"))
         .isInstanceOf(QuorateException.LockLost.class)
@@ -172,10 +177,10 @@ class LockIT {
   @Test
   void closedClientReleasesItsLocks() throws Exception {
     var closed = connect();
-    assertThat(closed.lock("left").tryLock()).isTrue();
+    assertThat(closed.lock("left", LEASE, NOBODY).tryLock()).isTrue();
     closed.close();
     var next = second.lock("left");
-    assertThat(next.tryLock(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(next.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     next.unlock();
   }
 
@@ -185,13 +190,14 @@ class LockIT {
 
   /// The holder is paused for longer than its lease, in the middle of its writes.
   @Test
+  @Tag(Suite.TIMING)
   void pausedHolderChangesNothingAfterItsLease() throws Exception {
-    var holder = LockHolder.start(cluster.endpoint(1), "paused", "paused");
+    var holder = LockHolder.start(cluster.endpoint(1), "paused", "paused", SHORT_LEASE);
     try (var out = holder.inputReader()) {
       assertThat(out.readLine()).isEqualTo("held");
       signal("STOP", holder);
       var next = second.lock("paused", LEASE, NOBODY);
-      assertThat(next.tryLock(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(next.tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       next.guarded().put("paused", "next");
       signal("CONT", holder);
       assertThat(out.readLine()).isEqualTo("lost");
@@ -205,13 +211,12 @@ class LockIT {
 
   @Test
   void terminatedHolderReleasesAtOnce() throws Exception {
-    var holder = LockHolder.start(cluster.endpoint(1), "terminated", "terminated");
+    var holder = LockHolder.start(cluster.endpoint(1), "terminated", "terminated", LEASE);
     try (var out = holder.inputReader()) {
       assertThat(out.readLine()).isEqualTo("held");
-      // If the holder did not release it, its lease would expire after 3 seconds and more.
       signal("TERM", holder);
       holder.waitFor();
-      assertThat(second.lock("terminated").tryLock(1_500, TimeUnit.MILLISECONDS)).isTrue();
+      assertThat(second.lock("terminated").tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
       holder.destroyForcibly();
     }

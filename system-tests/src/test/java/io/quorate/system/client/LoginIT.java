@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,6 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchListener;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.server.tls.CertificateDirectory;
-import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,8 +84,8 @@ class LoginIT {
       assertThat(held.isHeld()).isTrue();
       assertThat(next).isNotDone();
       held.close();
-      assertThat(next).succeedsWithin(Cluster.PATIENCE);
-      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> events.revisions.equals(written));
+      assertThat(next).succeedsWithin(PATIENCE);
+      Awaitility.await().atMost(PATIENCE).until(() -> events.revisions.equals(written));
       assertThat(root.get("app/count").orElseThrow().version()).isEqualTo(written.size());
 
       var connected = new CompletableFuture<Boolean>();
@@ -102,8 +102,8 @@ class LoginIT {
             }
           });
       auth.revokeRole("ann", "app");
-      assertThat(connected).succeedsWithin(Cluster.PATIENCE);
-      assertThat(events.end).succeedsWithin(Cluster.PATIENCE);
+      assertThat(connected).succeedsWithin(PATIENCE);
+      assertThat(events.end).succeedsWithin(PATIENCE);
       assertThat(events.end.get().code()).isEqualTo("PERMISSION_DENIED");
       assertThatThrownBy(() -> holder.put("count", "denied"))
           .isInstanceOf(QuorateException.Refused.class);

@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -133,7 +134,7 @@ class MachineIT {
         restored.wipe(1);
         restored.restore(1, backup).success();
         restored.start(1);
-        assertThatThrownBy(() -> ahead.ended().get(60, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> ahead.ended().get(PATIENCE_SECONDS, TimeUnit.SECONDS))
             .hasCauseInstanceOf(QuorateException.Refused.class);
       }
       assertThat(stateOfANewCopy(restored)).isEqualTo(saved);

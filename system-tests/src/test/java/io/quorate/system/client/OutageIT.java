@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,12 +19,12 @@ class OutageIT {
   @Test
   void errorsNameTheCause() throws Exception {
     try (var cluster = Cluster.of(3, "outage").startAll();
-        var quorate = QuorateClient.connect(cluster.endpoints()).within(Cluster.PATIENCE);
+        var quorate = QuorateClient.connect(cluster.endpoints()).within(PATIENCE);
         var survivor = QuorateClient.connect(cluster.endpoint(3))) {
       cluster.kill(1);
       cluster.kill(2);
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> survivor.status().replicas().getFirst().leaderNodeId() == 0);
 
       var write = quorate.async().put("k", "v");

@@ -1,5 +1,6 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,7 +84,7 @@ class SessionIT {
       // A new cluster supports sessions once all nodes have met.
       var session =
           Awaitility.await()
-              .atMost(Cluster.PATIENCE)
+              .atMost(PATIENCE)
               .ignoreException(StatusRuntimeException.class)
               .until(() -> sessions(1).open(open).getSession(), id -> true);
 

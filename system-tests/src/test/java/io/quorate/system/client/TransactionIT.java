@@ -1,5 +1,7 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +16,6 @@ import io.quorate.client.SoftwareTransaction;
 import io.quorate.client.TransactionStatus;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Tests transactions across groups on real processes.
-@Timeout(240)
 class TransactionIT {
   private static final KeyRange ALL = KeyRange.prefix(ByteSequence.of(""));
 
@@ -41,7 +40,7 @@ class TransactionIT {
   @BeforeAll
   static void start() throws Exception {
     cluster = Cluster.of(3, "transaction").startAll();
-    quorate = QuorateClient.connect(cluster.endpoints().split(",")).within(Duration.ofSeconds(30));
+    quorate = QuorateClient.connect(cluster.endpoints().split(",")).within(PATIENCE);
     quorate.groups().create("orders", "paxos");
     quorate.groups().create("stock", "zab");
   }
@@ -146,7 +145,7 @@ class TransactionIT {
       assertThat(seen).isPresent();
     } finally {
       threads.shutdownNow();
-      threads.awaitTermination(20, TimeUnit.SECONDS);
+      threads.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS);
       fast.close();
     }
   }
@@ -388,12 +387,12 @@ class TransactionIT {
       }
       bank.stopWork();
       threads.shutdown();
-      assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(threads.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
       check(bank, seed);
       assertThat(bank.transfers()).isPositive();
       try (var client = QuorateClient.connect(killed.endpoints().split(","))) {
         Awaitility.await()
-            .atMost(Duration.ofSeconds(20))
+            .atMost(PATIENCE)
             .untilAsserted(() -> assertThat(client.transactions().list()).isEmpty());
       }
     }

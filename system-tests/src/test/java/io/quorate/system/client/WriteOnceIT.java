@@ -1,12 +1,12 @@
 package io.quorate.system.client;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.Suite;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
@@ -14,10 +14,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Writes that take effect once, by the Java client.
-@Timeout(180)
 @Tag(Suite.FULL)
 class WriteOnceIT {
   private static final int THREADS = 4;
@@ -42,7 +40,7 @@ class WriteOnceIT {
     try (var cluster = Cluster.of(3, "write-once").startAll();
         var plain = QuorateClient.connect(Arrays.asList(cluster.endpoints().split(",")));
         var threads = Executors.newFixedThreadPool(THREADS)) {
-      var client = plain.within(Duration.ofSeconds(30)).writingOnce();
+      var client = plain.within(PATIENCE).writingOnce();
       var counts = new ArrayList<Future<Long>>();
       for (int i = 0; i < THREADS; i++) {
         var key = "key" + i;

@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
@@ -86,7 +87,7 @@ class ChangeCommandsIT {
       cluster.kill(3);
       try (var client = cluster.connect()) {
         Awaitility.await()
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .until(() ->
                 client.membership().changes().nodes().stream().anyMatch(each -> !each.isUp()));
         client.put("a quorum", "remains");

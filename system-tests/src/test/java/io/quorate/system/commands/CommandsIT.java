@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -233,7 +234,7 @@ class CommandsIT {
     out("lease", "grant", "9", "--id=7c");
     try (var keepAlive = new Follow(command("lease", "keep-alive", "7c"))) {
       // Four renewals at a third of the TTL take longer than the TTL.
-      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> keepAlive.lines().size() >= 4);
+      Awaitility.await().atMost(PATIENCE).until(() -> keepAlive.lines().size() >= 4);
       assertThat(keepAlive.terminate()).isZero();
       assertThat(keepAlive.lines()).allMatch(line -> line.startsWith("lease 7c kept alive"));
     }

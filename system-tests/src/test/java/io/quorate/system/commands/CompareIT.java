@@ -1,5 +1,7 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -54,7 +56,7 @@ class CompareIT {
   /// Ends a running comparison with a signal, so that it ends its nodes.
   private static void end(Process process) throws Exception {
     process.destroy();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
@@ -85,9 +87,9 @@ class CompareIT {
   void ctrlCStopsEveryProcess() throws Exception {
     var process = start("--quick", "--real-only");
     try {
-      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> process.descendants().count() == 3);
+      Awaitility.await().atMost(PATIENCE).until(() -> process.descendants().count() == 3);
       Cluster.run(List.of("kill", "-INT", String.valueOf(process.pid())));
-      assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
       end(process);
     }

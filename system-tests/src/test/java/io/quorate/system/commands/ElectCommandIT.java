@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -11,9 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class ElectCommandIT {
   private static EmbeddedCluster cluster;
 
@@ -29,7 +28,7 @@ class ElectCommandIT {
 
   private static List<String> elect(String... arguments) {
     var all = new ArrayList<>(List.of("elect", "--endpoints=" + cluster.addresses().getFirst()));
-    all.add("--timeout=30"); // several JVMs start at once
+    all.add("--timeout=" + PATIENCE_SECONDS); // several JVMs start at once
     all.addAll(List.of(arguments));
     return Cluster.quorate(all.toArray(String[]::new));
   }

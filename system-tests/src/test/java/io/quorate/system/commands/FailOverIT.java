@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.EmbeddedCluster;
@@ -46,7 +47,7 @@ class FailOverIT {
 
   private static List<String> command(String typed) {
     var endpoints = String.join(",", silent.endpoint(), dead, cluster.addresses().getFirst());
-    var words = Cluster.quorate("--endpoints=" + endpoints);
+    var words = Cluster.quorate("--endpoints=" + endpoints, "--timeout=" + PATIENCE_SECONDS);
     words.addAll(
         List.of(typed.split(" ", typed.startsWith("txn") ? 2 : 0))); // an operation is one word
     return words;
@@ -60,7 +61,7 @@ class FailOverIT {
         "del a",
         "txn --then=put a b",
         "txn list",
-        "lease grant 60",
+        "lease grant 600",
         "lease timetolive 1",
         "lease keep-alive 1 --once",
         "lease revoke 2",

@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -90,7 +91,9 @@ class GroupRestoreIT {
       try (var ann = Homes.connect(cluster, "ann")) {
         assertThat(ann.get("later")).isPresent();
       }
-      await().atMost(Duration.ofMinutes(2)).until(() -> files.containsAll(cluster.valueFiles(1)));
+      await()
+          .atMost(PATIENCE.multipliedBy(2))
+          .until(() -> files.containsAll(cluster.valueFiles(1)));
 
       var upload = startUpload(cluster, file);
       cluster.kill(1);

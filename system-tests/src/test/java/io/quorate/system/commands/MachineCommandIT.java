@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,7 +47,7 @@ class MachineCommandIT {
                 "sums +\\w+ +\\S+ %s +2 +0 +0".formatted(ProcessHandle.current().pid()));
 
         old.close();
-        await().atMost(Cluster.PATIENCE).until(() -> upgraded.version() == 2);
+        await().atMost(PATIENCE).until(() -> upgraded.version() == 2);
         var machine = json();
         assertThat(machine.get("version").getAsInt()).isEqualTo(2);
         assertThat(machine.getAsJsonObject("snapshot").get("version").getAsInt()).isEqualTo(1);

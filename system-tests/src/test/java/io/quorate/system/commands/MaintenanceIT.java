@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -75,7 +75,7 @@ class MaintenanceIT {
     var open = OpenSessionRequest.newBuilder().setLeaseId(lease).build();
     // A new cluster supports sessions once all nodes have met.
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .ignoreException(StatusRuntimeException.class)
         .until(() -> sessions.open(open), opened -> true);
     KVGrpc.newBlockingStub(node.channel())
@@ -299,7 +299,7 @@ class MaintenanceIT {
       pair.kill(2);
       // Of two voters, the leader alone confirms a read until it steps down.
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> quorate.status().replicas().getFirst().leaderNodeId() == 0);
       var from = "--endpoints=" + pair.endpoint(1);
       var all =
@@ -436,7 +436,7 @@ class MaintenanceIT {
               .build();
       assertThatThrownBy(() -> maintenance.downgrade(downgrade))
           .hasMessage("INVALID_ARGUMENT: etcdserver: invalid downgrade target version");
-      Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> node.compacted() == 502);
+      Awaitility.await().atMost(PATIENCE).until(() -> node.compacted() == 502);
       int hash = maintenance.hash(HashRequest.getDefaultInstance()).getHash();
       assertThat(hash).isNotZero();
       cluster.kill(1);

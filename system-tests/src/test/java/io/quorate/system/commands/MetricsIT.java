@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +21,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -73,7 +75,7 @@ class MetricsIT {
     get(endpoint, "/health");
     get(endpoint, "/readyz");
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .until(() -> {
           metrics = metrics(get(endpoint, "/metrics"));
           return sum("etcd_network_peer_round_trip_time_seconds_count") >= 2
@@ -238,7 +240,7 @@ class MetricsIT {
   @Test
   void locksAreCountedByEachNode() throws Exception {
     var nodes = requireNonNull(cluster);
-    var holder = LockHolder.start(nodes.endpoint(1), "counted", "counted");
+    var holder = LockHolder.start(nodes.endpoint(1), "counted", "counted", Duration.ofSeconds(3));
     try (var out = holder.inputReader();
         var client = QuorateClient.connect(nodes.endpoint(1));
         var thread = Executors.newSingleThreadExecutor()) {
@@ -260,7 +262,7 @@ class MetricsIT {
     for (int node = 1; node <= nodes.size(); node++) {
       var endpoint = nodes.endpoint(node);
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .untilAsserted(() ->
               assertThat(metrics(get(endpoint, "/metrics")))
                   .containsEntry("quorate_locks_held", held)

@@ -1,5 +1,6 @@
 package io.quorate.system.commands;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.ByteSequence;
@@ -10,28 +11,28 @@ import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
+import io.quorate.system.Suite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how `lock` and `elect` stop the command that they run.
-@Timeout(120)
 @ParameterizedClass
 @ValueSource(strings = {"lock job", "elect job me"})
 class SupervisedCommandIT {
   /// Starts a child and a daemon that ignore SIGTERM. The script itself ends on SIGTERM.
   private static final String STUBBORN =
       """
-      (trap '' TERM; setsid env -i sleep 100 & echo pid $!)
-      sh -c 'trap "" TERM; echo pid $$; echo started; exec sleep 100'
+      (trap '' TERM; setsid env -i sleep 600 & echo pid $!)
+      sh -c 'trap "" TERM; echo pid $$; echo started; exec sleep 600'
       echo next step
       """;
 
@@ -71,7 +72,7 @@ class SupervisedCommandIT {
   }
 
   private void awaitFree() {
-    Awaitility.await().atMost(Cluster.PATIENCE).until(this::isFree);
+    Awaitility.await().atMost(PATIENCE).until(this::isFree);
   }
 
   private boolean isFree() {
@@ -80,6 +81,7 @@ class SupervisedCommandIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag(Suite.TIMING)
   void lossEndsAllDescendants() throws Exception {
     try (var command = start(endpoint, 10, STUBBORN)) {
       client.delete(Delete.of(KeyRange.prefix(ByteSequence.EMPTY)));
@@ -93,6 +95,7 @@ class SupervisedCommandIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag(Suite.TIMING)
   void cutOffCommandEndsBeforeTheLeaseExpires() throws Exception {
     try (var relay = new Relay(endpoint);
         var command = start(relay.endpoint(), 10, STUBBORN)) {
@@ -107,6 +110,7 @@ class SupervisedCommandIT {
   /// The command takes longer to end than the lease lasts, so renewals must continue.
   @Test
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag(Suite.TIMING)
   void signalEndsAllDescendantsBeforeTheRelease() throws Exception {
     try (var command = start(endpoint, 8, STUBBORN)) {
       ProcessHandle.of(command.pid()).orElseThrow().destroy();
@@ -120,19 +124,19 @@ class SupervisedCommandIT {
   @Test
   void interruptedWaiterLeavesTheQueue() throws Exception {
     var keys = Query.of(KeyRange.prefix(ByteSequence.EMPTY));
-    try (var first = start(endpoint, 600, "echo started; sleep 100");
+    try (var first = start(endpoint, 600, "echo started; sleep 600");
         var waiter = launch(endpoint, 600, "echo started")) {
-      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> client.get(keys).count() == 2);
+      Awaitility.await().atMost(PATIENCE).until(() -> client.get(keys).count() == 2);
       waiter.terminate();
       first.terminate();
       // The node revokes a lease shortly after its process has ended, long before its expiry.
-      Awaitility.await().atMost(Cluster.PATIENCE).until(() -> client.get(keys).count() == 0);
+      Awaitility.await().atMost(PATIENCE).until(() -> client.get(keys).count() == 0);
     }
   }
 
   @Test
   void finishedCommandKeepsItsExitCodeAndItsDaemon() throws Exception {
-    try (var command = start(endpoint, 30, "sleep 100 & echo pid $!; echo started; exit 7")) {
+    try (var command = start(endpoint, 30, "sleep 600 & echo pid $!; echo started; exit 7")) {
       assertThat(command.exit()).isEqualTo(7);
       assertThat(isFree()).isTrue();
       assertThat(processes).hasSize(1).allMatch(ProcessHandle::isAlive);
@@ -141,7 +145,7 @@ class SupervisedCommandIT {
 
   @Test
   void endedOrphanLeavesNoZombie() throws Exception {
-    try (var command = start(endpoint, 30, "(sleep 100 & echo pid $!); echo started; sleep 100")) {
+    try (var command = start(endpoint, 30, "(sleep 600 & echo pid $!); echo started; sleep 600")) {
       processes.getFirst().destroy();
       Awaitility.await().until(() -> !processes.getFirst().isAlive());
       command.terminate();

@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.net.FreePorts;
@@ -17,7 +18,7 @@ import org.awaitility.Awaitility;
 /// A Patroni process with its PostgreSQL. It logs in as `patroni` with the password `secret`, and
 /// has the certificate `client`.
 public final class Database {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PROGRAM_TIME = PATIENCE.multipliedBy(3);
 
   private final Path patroni = Programs.fromPyPi("patroni[etcd3]==4.1.5", "psycopg2-binary");
   private final Path postgres = Programs.fromCondaForge("postgresql=18");
@@ -98,7 +99,7 @@ public final class Database {
 
   public void await(String query, String result) {
     Awaitility.await(name + ": " + query + "; see " + directory)
-        .atMost(PATIENCE)
+        .atMost(PROGRAM_TIME)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() -> assertThat(sql(query)).isEqualTo(result));
   }

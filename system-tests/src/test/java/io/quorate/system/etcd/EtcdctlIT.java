@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,7 +69,7 @@ class EtcdctlIT {
             .redirectErrorStream(true)
             .redirectOutput(out)
             .start();
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     return Files.readString(out.toPath()).strip();
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Cluster;
@@ -14,7 +15,7 @@ class EtcdctlMembersIT {
   private static final Pattern ADDED = Pattern.compile("Member +(\\w+) added to cluster +\\w+");
 
   private static Cluster.Ran member(Cluster cluster, String... arguments) throws Exception {
-    var etcdctl = EtcdTools.etcdctl(cluster.endpoint(1), "--command-timeout=30s", "member");
+    var etcdctl = EtcdTools.etcdctl(cluster.endpoint(1), "member");
     etcdctl.command().addAll(List.of(arguments));
     return Cluster.run(etcdctl);
   }
@@ -59,7 +60,7 @@ class EtcdctlMembersIT {
 
       cluster.start(2);
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .untilAsserted(
               () -> assertThat(member(cluster, "promote", id).success()).contains("promoted"));
       cluster.awaitMembers("n1", "n2");

@@ -1,5 +1,7 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,7 +78,7 @@ class JetcdIT {
   }
 
   private static <T> T await(CompletableFuture<T> answer) throws Exception {
-    return answer.get(20, TimeUnit.SECONDS);
+    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private static List<String> values(List<KeyValue> found) {
@@ -186,6 +188,6 @@ class JetcdIT {
     try (var toLeader = Client.builder().endpoints(url(three, leader)).build()) {
       await(toLeader.getMaintenanceClient().moveLeader(id));
     }
-    Awaitility.await().atMost(Cluster.PATIENCE).until(() -> three.leader() == other);
+    Awaitility.await().atMost(PATIENCE).until(() -> three.leader() == other);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +22,6 @@ import io.quorate.api.lock.LockRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.Suite;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +90,7 @@ class JetcdLocksIT {
   }
 
   private static <T> T await(CompletableFuture<T> answer) throws Exception {
-    return answer.get(20, TimeUnit.SECONDS);
+    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private static long grant(long ttl) throws Exception {
@@ -120,7 +121,7 @@ class JetcdLocksIT {
 
   @Test
   void lockPassesOnWhenItIsReleased() throws Exception {
-    long lease = grant(60);
+    long lease = grant(600);
     var first = await(lock(client(), "released", lease));
     assertThat(first.getKey()).isEqualTo(bytes("released/" + Long.toHexString(lease)));
     var second = lock(client(), "released", 0);
@@ -214,7 +215,7 @@ class JetcdLocksIT {
 
   /// Waits until a client waits for a lock.
   private static void awaitWaiting(String queue) {
-    Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> keys(queue).size() == 2);
+    Awaitility.await().atMost(PATIENCE).until(() -> keys(queue).size() == 2);
   }
 
   /// Waits until the queue of a lock has no key except that of its holder.
@@ -222,7 +223,7 @@ class JetcdLocksIT {
     var key = holder.getKey().toString(UTF_8);
     var queue = key.substring(0, key.indexOf('/') + 1);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(PATIENCE)
         .untilAsserted(() -> assertThat(keys(queue)).containsExactly(key));
   }
 
@@ -254,7 +255,7 @@ class JetcdLocksIT {
   @Test
   void leaderProclaimsAndResigns() throws Exception {
     assertThatThrownBy(() -> leader("led")).hasCauseInstanceOf(NoLeaderException.class);
-    long lease = grant(60);
+    long lease = grant(600);
     var leadership = campaign("led", lease, "a");
     assertThat(leadership.getName()).isEqualTo(bytes("led"));
     assertThat(leadership.getLease()).isEqualTo(lease);
@@ -290,7 +291,7 @@ class JetcdLocksIT {
 
     void awaitSeen(String... values) {
       Awaitility.await()
-          .atMost(Duration.ofSeconds(10))
+          .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(seen).containsExactly(values));
     }
   }
@@ -299,12 +300,12 @@ class JetcdLocksIT {
   void observerSeesTheLeaders() throws Exception {
     var early = new Observer();
     elections().observe(bytes("observed"), early);
-    var first = campaign("observed", grant(60), "a");
+    var first = campaign("observed", grant(600), "a");
     early.awaitSeen("a");
     var late = new Observer();
     elections().observe(bytes("observed"), late);
     late.awaitSeen("a");
-    var second = elections().campaign(bytes("observed"), grant(60), bytes("b"));
+    var second = elections().campaign(bytes("observed"), grant(600), bytes("b"));
     waits(second);
     await(elections().proclaim(first, bytes("c")));
     early.awaitSeen("a", "c");

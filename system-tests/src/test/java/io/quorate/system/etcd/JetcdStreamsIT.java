@@ -1,5 +1,7 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,6 +41,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource(Suite.PROTOCOLS)
 @Tag(Suite.VARIANTS)
 class JetcdStreamsIT {
+  /// After this time, a put counts as lost with the node that was killed.
+  private static final int ATTEMPT_SECONDS = 5;
+
   @Parameter String protocol = "";
 
   private static @Nullable Cluster cluster;
@@ -80,7 +85,7 @@ class JetcdStreamsIT {
   }
 
   private static <T> T await(CompletableFuture<T> answer) throws Exception {
-    return answer.get(20, TimeUnit.SECONDS);
+    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   private long put(String key, String value) throws Exception {
@@ -125,7 +130,7 @@ class JetcdStreamsIT {
 
     void awaitEvents(int number) {
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(events).hasSizeGreaterThanOrEqualTo(number));
     }
   }
@@ -162,12 +167,12 @@ class JetcdStreamsIT {
     // A node refuses old revisions as soon as it has applied the compaction.
     await(kv().get(bytes("compacted")));
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .untilAsserted(() -> {
           var received = new Received();
           var options = WatchOption.builder().withRevision(first).build();
           try (var _ = client().getWatchClient().watch(bytes("compacted"), options, received)) {
-            assertThat(received.failed.get(5, TimeUnit.SECONDS))
+            assertThat(received.failed.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(
                     CompactedException.class,
                     failure -> assertThat(failure.getCompactedRevision()).isEqualTo(second));
@@ -208,7 +213,7 @@ class JetcdStreamsIT {
         putUntilAcknowledged("counter", "with " + node);
       }
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(received.events).contains("PUT counter=with 3"));
       // A put whose response was lost may have taken effect twice, so repetitions are removed.
       assertThat(received.events.stream().distinct())
@@ -224,9 +229,10 @@ class JetcdStreamsIT {
 
   private void putUntilAcknowledged(String key, String value) {
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> kv().put(bytes(key), bytes(value)).get(2, TimeUnit.SECONDS) != null);
+        .until(() ->
+            kv().put(bytes(key), bytes(value)).get(ATTEMPT_SECONDS, TimeUnit.SECONDS) != null);
   }
 
   @Test

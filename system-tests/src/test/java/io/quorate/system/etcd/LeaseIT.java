@@ -1,5 +1,7 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +19,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,6 +39,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource(Suite.PROTOCOLS)
 @Tag(Suite.VARIANTS)
 class LeaseIT {
+  /// The shortest that the nodes grant.
+  private static final int SHORT_TTL = 3;
+
   @Parameter String protocol = "";
 
   private static @Nullable Cluster cluster;
@@ -88,7 +92,7 @@ class LeaseIT {
 
     void awaitSaid(String text) {
       Awaitility.await("\"" + text + "\" of etcdctl")
-          .atMost(Duration.ofSeconds(20))
+          .atMost(PATIENCE)
           .until(() -> said().contains(text));
     }
 
@@ -111,16 +115,16 @@ class LeaseIT {
 
   @Test
   void etcdctlGrantsShowsAndRevokes() throws Exception {
-    var lease = grant(100);
+    var lease = grant(900);
     out("put", "--lease=" + lease, "g/1", "x");
     out("put", "--lease=" + lease, "g/2", "x");
     assertThat(out("lease", "timetolive", lease, "--keys"))
         .matches(
-            "lease %s granted with TTL\\(100s\\), remaining\\(9[0-9]s\\), attached keys\\(\\[g/1 g/2\\]\\)"
+            "lease %s granted with TTL\\(900s\\), remaining\\(8[0-9]{2}s\\), attached keys\\(\\[g/1 g/2\\]\\)"
                 .formatted(lease));
     assertThat(out("lease", "list")).contains(lease);
     assertThat(out("lease", "keep-alive", "--once", lease))
-        .isEqualTo("lease %s keepalived with TTL(100)".formatted(lease));
+        .isEqualTo("lease %s keepalived with TTL(900)".formatted(lease));
     assertThat(out("lease", "revoke", lease)).isEqualTo("lease %s revoked".formatted(lease));
     assertThat(out("get", "--prefix", "g/")).isEmpty();
     assertThat(out("lease", "timetolive", lease))
@@ -132,9 +136,10 @@ class LeaseIT {
   }
 
   @Test
+  @Tag(Suite.TIMING)
   void expiredLeaseDeletesItsKeys() throws Exception {
-    try (var watch = new Lasting("watch", "expires")) {
-      var lease = grant(2);
+    try (var watch = new Lasting("watch", "expires", "--rev=1")) {
+      var lease = grant(SHORT_TTL);
       out("put", "--lease=" + lease, "expires", "x");
       watch.awaitSaid("PUT\nexpires\nx");
       watch.awaitSaid("DELETE\nexpires");
@@ -144,6 +149,7 @@ class LeaseIT {
 
   @Test
   @Tag(Suite.FULL)
+  @Tag(Suite.TIMING)
   void keepAliveSurvivesTheLossOfTheLeader() throws Exception {
     int leader = cluster().awaitLeader();
     var lease = grant(4);
@@ -161,7 +167,7 @@ class LeaseIT {
       }
     }
     Awaitility.await("the end of a lease that is not renewed any more")
-        .atMost(Duration.ofSeconds(20))
+        .atMost(PATIENCE)
         .until(() -> out("get", "kept").isEmpty());
   }
 
@@ -171,8 +177,10 @@ class LeaseIT {
     var script = "echo in >> %s; sleep 1; echo out >> %s".formatted(log, log);
     try (var one = new Lasting("lock", "l", "--", "sh", "-c", script);
         var other = new Lasting("lock", "l", "--", "sh", "-c", script)) {
-      assertThat(one.process.waitFor(20, TimeUnit.SECONDS)).as(one.said()).isTrue();
-      assertThat(other.process.waitFor(20, TimeUnit.SECONDS)).as(other.said()).isTrue();
+      assertThat(one.process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).as(one.said()).isTrue();
+      assertThat(other.process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
+          .as(other.said())
+          .isTrue();
     }
     assertThat(Files.readAllLines(log.toPath())).containsExactly("in", "out", "in", "out");
   }
@@ -193,6 +201,7 @@ class LeaseIT {
   }
 
   @Test
+  @Tag(Suite.TIMING)
   void jetcdKeepsALeaseAlive() throws Exception {
     var urls = new ArrayList<String>();
     for (int node = 1; node <= cluster().size(); node++) {
@@ -200,18 +209,19 @@ class LeaseIT {
     }
     try (var client = Client.builder().endpoints(urls.toArray(String[]::new)).build()) {
       var leases = client.getLeaseClient();
-      long id = await(leases.grant(2)).getID();
+      long id = await(leases.grant(SHORT_TTL)).getID();
       var key = ByteSequence.from("jetcd", UTF_8);
       await(client.getKVClient().put(key, key, PutOption.builder().withLeaseId(id).build()));
       var renewals = new ConcurrentLinkedQueue<Long>();
       try (var _ = leases.keepAlive(id, new Collecting(renewals))) {
-        TimeUnit.SECONDS.sleep(5);
-        assertThat(renewals).hasSizeGreaterThan(2).containsOnly(2L);
+        // jetcd renews after a third of the TTL, so these outlast it.
+        Awaitility.await().until(() -> renewals.size() > 4);
+        assertThat(renewals).containsOnly((long) SHORT_TTL);
         var answer = await(leases.timeToLive(id, LeaseOption.builder().withAttachedKeys().build()));
-        assertThat(answer.getGrantedTTL()).isEqualTo(2);
+        assertThat(answer.getGrantedTTL()).isEqualTo(SHORT_TTL);
         assertThat(answer.getKeys()).containsExactly(key);
       }
-      assertThat(await(leases.keepAliveOnce(id)).getTTL()).isEqualTo(2);
+      assertThat(await(leases.keepAliveOnce(id)).getTTL()).isEqualTo(SHORT_TTL);
       await(leases.revoke(id));
       assertThat(await(client.getKVClient().get(key)).getKvs()).isEmpty();
       assertThat(await(leases.timeToLive(id, LeaseOption.DEFAULT)).getTTL()).isEqualTo(-1);
@@ -235,6 +245,6 @@ class LeaseIT {
   }
 
   private static <T> T await(CompletableFuture<T> answer) throws Exception {
-    return answer.get(20, TimeUnit.SECONDS);
+    return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -99,7 +100,7 @@ class MirrorIT {
       throws Exception {
     try {
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(contents(node)).isEqualTo(expected));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("the mirror said " + mirror.lines(), e);

@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.tls.CertificateDirectory;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /// may use only its prefix.
 @Tag(Programs.TAG)
 class PatroniIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PROGRAM_TIME = PATIENCE.multipliedBy(3);
 
   private final List<Database> databases = new ArrayList<>();
   private Path directory;
@@ -103,7 +104,7 @@ class PatroniIT {
   void replicaTakesOverWhenThePrimaryDies() throws Exception {
     var first = startDatabase("first");
     first.await("select pg_is_in_recovery()", "f");
-    Awaitility.await().atMost(PATIENCE).until(() -> leader().equals("first"));
+    Awaitility.await().atMost(PROGRAM_TIME).until(() -> leader().equals("first"));
     first.sql("create table orders (id int); insert into orders values (1)");
     var second = startDatabase("second");
     second.await("select count(*) from orders", "1");

@@ -1,5 +1,6 @@
 package io.quorate.system.etcd;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,7 +92,11 @@ class SurfaceIT {
                   public void onCompleted() {}
                 });
     requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-    assertThat(answer.get(10, TimeUnit.SECONDS).getListServicesResponse().getServiceList())
+    assertThat(
+            answer
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .getListServicesResponse()
+                .getServiceList())
         .extracting(service -> service.getName())
         .contains("etcdserverpb.KV", "etcdserverpb.Cluster", "etcdserverpb.Maintenance");
     requests.onCompleted();

@@ -1,6 +1,9 @@
 package io.quorate.system.faults;
 
 import static io.quorate.system.Cluster.quorate;
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,7 +89,7 @@ class BadInputIT {
 
   private static void send(int port, byte[]... pieces) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(10_000);
+      socket.setSoTimeout(PATIENCE_MILLIS);
       for (var piece : pieces) {
         socket.getOutputStream().write(piece);
         socket.getOutputStream().flush();
@@ -138,7 +141,7 @@ class BadInputIT {
       var process = new ProcessBuilder(command).start();
       try {
         Awaitility.await()
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .ignoreExceptions()
             .untilAsserted(() -> write(cluster, 1, "before"));
         for (int line = 0; line < 2_500; line++) { // more than the pipe and the queue hold
@@ -150,7 +153,7 @@ class BadInputIT {
             .as("bytes in the pipe")
             .isGreaterThan(60_000);
         process.destroy();
-        assertThat(process.waitFor(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).isZero();
       } finally {
         process.destroyForcibly().waitFor();
@@ -164,11 +167,10 @@ class BadInputIT {
       var command = quorate("server");
       command.addAll(cluster.flags(1));
       command.add("--warm-up=1m");
-      long start = System.nanoTime();
       var ran = Cluster.run(command);
       assertThat(ran.exit()).isEqualTo(2);
-      assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(40));
       assertThat(ran.err())
+          .as("the only line, because a warm-up would log its end")
           .hasLineCount(1)
           .contains("is in use by another Quorate process", "--data-dir");
       write(cluster, 1, "after");
@@ -274,7 +276,7 @@ class BadInputIT {
         client.maintenance().compact(revision, true);
 
         Awaitility.await("the space returns")
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .ignoreException(StatusRuntimeException.class)
             .until(() -> node.put("again", "again") > 0);
       }
@@ -306,7 +308,7 @@ class BadInputIT {
       assertThat(cluster.awaitExit(3)).isEqualTo(1);
       assertThat(cluster.log(3)).contains("No space left on device", "this node stops");
       Awaitility.await("the others forget the full disk")
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .ignoreException(StatusRuntimeException.class)
           .untilAsserted(() -> write(cluster, 2, "without the full one"));
 
@@ -335,7 +337,7 @@ class BadInputIT {
     try (var cluster = Cluster.of(1, "deleted").startAll();
         var client = cluster.connect()) {
       Awaitility.await("the store has written its files")
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> {
             client.put("large", "x".repeat(100_000));
             client.maintenance().defragment();

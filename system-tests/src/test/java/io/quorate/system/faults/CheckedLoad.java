@@ -1,5 +1,7 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
@@ -128,7 +130,7 @@ final class CheckedLoad implements AutoCloseable {
     long writes = ledger.acknowledged() + PROGRESS;
     long reads = ledger.reads() + PROGRESS;
     Awaitility.await("writes and reads succeed")
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .until(() -> ledger.acknowledged() >= writes && ledger.reads() >= reads);
   }
 
@@ -136,7 +138,7 @@ final class CheckedLoad implements AutoCloseable {
   void judge(int... nodes) throws InterruptedException {
     over = true;
     threads.shutdown();
-    assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(threads.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(ledger.violations()).isEmpty();
     var hashes = new ArrayList<Integer>();
     for (int node : nodes) {
@@ -150,7 +152,7 @@ final class CheckedLoad implements AutoCloseable {
   private int checkedHash(int node) {
     try (var client = Node.at(cluster.endpoint(node), group)) {
       Awaitility.await("node " + node + " answers a linearizable read")
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .ignoreException(StatusRuntimeException.class)
           .until(() -> client.get("shared/0").getHeader().getRevision() >= ledger.newest());
       var kept =
@@ -164,10 +166,10 @@ final class CheckedLoad implements AutoCloseable {
   /// Checks that the watch got every acknowledged write once and in order.
   private void judgeWatch() throws InterruptedException {
     Awaitility.await("the watch sees everything")
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .until(() -> watch.ended() != null || watch.seen() >= ledger.newest());
     watching.interrupt();
-    watching.join(Cluster.PATIENCE);
+    watching.join(PATIENCE);
     assertThat(watch.ended()).isNull();
     assertThat(ledger.violations()).isEmpty();
   }

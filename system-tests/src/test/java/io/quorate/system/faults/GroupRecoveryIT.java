@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -63,9 +64,7 @@ class GroupRecoveryIT {
       replicas.forEach(cluster::kill);
       cluster.start(replicas.getFirst()); // it no longer knows that the last put is decided
       cluster.awaitReady(replicas.getFirst());
-      await()
-          .atMost(Cluster.PATIENCE)
-          .until(() -> as("root", cluster, "get", "any").err().isEmpty());
+      await().atMost(PATIENCE).until(() -> as("root", cluster, "get", "any").err().isEmpty());
 
       assertThat(as("root", cluster, "member", "remove", "n" + lost).err())
           .contains("has no quorum", "quorate group recover " + GROUP);

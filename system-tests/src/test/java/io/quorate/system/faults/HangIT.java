@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,7 +11,6 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
 import io.quorate.system.Suite;
-import java.time.Duration;
 import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node whose disk hangs sends its clients elsewhere, and serves again when the disk works.
 @Tag(Suite.FULL)
+@Tag(Suite.TIMING)
 class HangIT {
   /// @param bytes size of a value. The journal's thread writes large values. If flushes take less
   ///   than a millisecond, the node's loop writes small ones itself and then blocks
@@ -27,7 +28,7 @@ class HangIT {
   @ValueSource(ints = {10, 100_000})
   void leaderWithAHangingDiskIsReplaced(int bytes) throws Exception {
     var value = ByteString.copyFrom(new byte[bytes]);
-    try (var cluster = Cluster.of(3, "hang");
+    try (var cluster = Cluster.of(3, "hang", Suite.DEFAULT_TIMEOUT);
         var disk = HangingDisk.mount(cluster.data(1).resolveSibling("hanging"));
         var threads = Executors.newCachedThreadPool()) {
       cluster.data(1, disk.directory().resolve("n1"));
@@ -50,10 +51,10 @@ class HangIT {
             }
           });
           Awaitility.await("another leader")
-              .atMost(Duration.ofSeconds(15))
+              .atMost(PATIENCE)
               .ignoreException(StatusRuntimeException.class)
               .until(() -> {
-                long now = other.status().getLeader();
+                long now = other.probe().getLeader();
                 return now != 0 && now != leader;
               });
           other.put("meanwhile", value);
@@ -61,7 +62,7 @@ class HangIT {
           disk.goOn();
         }
         Awaitility.await("the node follows")
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .ignoreException(StatusRuntimeException.class)
             .until(() -> hanging.get("meanwhile").getCount() == 1);
         assertThat(cluster.isUp(1)).isTrue();
@@ -71,7 +72,7 @@ class HangIT {
 
   @Test
   void followerWithAHangingDiskSendsItsClientsElsewhere() throws Exception {
-    try (var cluster = Cluster.of(3, "hang-follower");
+    try (var cluster = Cluster.of(3, "hang-follower", Suite.DEFAULT_TIMEOUT);
         var disk = HangingDisk.mount(cluster.data(1).resolveSibling("hanging"))) {
       cluster.data(1, disk.directory().resolve("n1"));
       cluster.startAll();
@@ -98,7 +99,7 @@ class HangIT {
           disk.goOn();
         }
         Awaitility.await("the node serves again")
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .ignoreException(StatusRuntimeException.class)
             .until(() -> hanging.get("color").getKvs(0).getValue().toStringUtf8().equals("blue"));
       }
@@ -110,7 +111,7 @@ class HangIT {
     try (var hanging = Node.at(cluster.endpoint(node))) {
       long id = hanging.status().getHeader().getMemberId();
       Awaitility.await("node " + node + " leads")
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .ignoreException(StatusRuntimeException.class)
           .until(() -> {
             int leader = cluster.leader();

@@ -1,6 +1,8 @@
 package io.quorate.system.faults;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -130,7 +132,8 @@ class HeavyCallersIT {
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
             .build();
     var call =
-        node.channel().newCall(descriptor, CallOptions.DEFAULT.withDeadlineAfter(60, SECONDS));
+        node.channel()
+            .newCall(descriptor, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, SECONDS));
     var headers = new Metadata();
     if (!token.isEmpty()) {
       headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
@@ -160,7 +163,7 @@ class HeavyCallersIT {
     var post =
         HttpRequest.newBuilder(
                 URI.create("http://" + cluster.endpoint(1) + Routes.of(method).getFirst()))
-            .timeout(Cluster.PATIENCE)
+            .timeout(PATIENCE)
             .POST(HttpRequest.BodyPublishers.ofString(json));
     if (!token.isEmpty()) {
       post.header("Authorization", token);
@@ -255,7 +258,7 @@ class HeavyCallersIT {
     }
     does(user, "etcdserverpb.KV/DeleteRange", delete);
     for (var count : counts) {
-      assertThat(count.get(60, SECONDS)).isEqualTo(10_000);
+      assertThat(count.get(PATIENCE_SECONDS, SECONDS)).isEqualTo(10_000);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Cluster;
@@ -54,7 +55,7 @@ class JudgeIT {
   private static void awaitWrites(Cluster cluster) {
     try (var node = Node.at(cluster.endpoint(1))) {
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> node.status().getHeader().getRevision() > 150);
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
@@ -10,6 +11,7 @@ import io.quorate.node.Protocols;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
 import io.quorate.system.PrivateNetwork;
+import io.quorate.system.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +103,12 @@ final class JudgeRun {
     var random = new Random(Long.parseLong(arguments[4]) ^ name.hashCode());
     // With this little log, a node that was down often needs an image.
     try (var cluster =
-        Cluster.of(NODES, name, "--protocol=" + protocol, "--snapshot-bytes=1048576")) {
+        Cluster.of(
+            NODES,
+            name,
+            Suite.DEFAULT_TIMEOUT,
+            "--protocol=" + protocol,
+            "--snapshot-bytes=1048576")) {
       var run = new JudgeRun(cluster.onPrivateNetwork().startAll(), subject, protocol, random);
       run.judge(Path.of(arguments[0]), traffic, Integer.parseInt(arguments[5]));
       System.exit(0);
@@ -213,7 +220,7 @@ final class JudgeRun {
   private void awaitProgress() {
     var patient =
         Awaitility.await()
-            .atMost(Cluster.PATIENCE.multipliedBy(2))
+            .atMost(PATIENCE.multipliedBy(2))
             .ignoreExceptionsInstanceOf(QuorateException.class);
     long before = patient.until(this::status, status -> status.revision() > 0).revision();
     patient.untilAsserted(() -> {
@@ -234,7 +241,7 @@ final class JudgeRun {
   private int leader() {
     long id =
         Awaitility.await("a leader")
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .until(() -> status().leaderNodeId(), known -> known != 0);
     var members = root.membership().list();
     var name =

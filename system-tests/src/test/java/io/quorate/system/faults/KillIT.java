@@ -37,7 +37,9 @@ class KillIT {
   void acknowledgedWritesSurvive(String protocol) throws Exception {
     System.out.println("kill test of " + protocol + ": seed " + seed + ", " + SECONDS + " s");
     var flags =
-        Stream.concat(Stream.of("--snapshot-bytes=1048576"), Stream.of(Suite.flagsOf(protocol)))
+        Stream.concat(
+                Stream.of("--snapshot-bytes=1048576", Suite.DEFAULT_TIMEOUT),
+                Stream.of(Suite.flagsOf(protocol)))
             .toArray(String[]::new);
     try (var cluster = Cluster.of(3, "kill", flags);
         var hanging = HangingDisk.mountIfAllowed(cluster.data(1).resolveSibling("hanging"))) {

@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
@@ -57,7 +58,7 @@ final class LockedCounter implements AutoCloseable {
   void awaitProgress() {
     int before = written.size();
     Awaitility.await("the lock is taken")
-        .atMost(Cluster.PATIENCE.multipliedBy(2))
+        .atMost(PATIENCE.multipliedBy(2))
         .until(() -> written.size() > before + 2);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.ByteSequence;
@@ -24,7 +25,7 @@ class LostQuorumIT {
   private static final List<String> GROUPS = List.of("default", "orders", "stock");
 
   private static QuorateClient connect(Cluster cluster, int node) {
-    return QuorateClient.connect(cluster.endpoint(node)).within(Cluster.PATIENCE);
+    return QuorateClient.connect(cluster.endpoint(node)).within(PATIENCE);
   }
 
   /// The keys with a prefix, their values and revisions.
@@ -132,7 +133,7 @@ class LostQuorumIT {
   private static void awaitVotes(Cluster cluster, int node) {
     var page = URI.create("http://" + cluster.endpoint(node) + "/readyz");
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .ignoreExceptions()
         .untilAsserted(() -> page.toURL().openStream().close());
     try (var client = connect(cluster, node)) {

@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Changes;
@@ -121,7 +122,7 @@ class MemberChangesIT {
     try (var client = cluster.connect()) {
       long id = idOf(client, node);
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> client.membership().changes().node(id).filter(Changes.Node::isUp).isEmpty());
     }
   }

@@ -1,5 +1,7 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.demo.Bank;
@@ -7,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.system.Cluster;
 import io.quorate.system.PrivateNetwork;
+import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -49,7 +52,8 @@ final class PartitionRun {
     long seed = Long.parseLong(arguments[0]);
     int seconds = Integer.parseInt(arguments[1]);
     System.out.println("partition test: seed " + seed + ", " + seconds + " s");
-    try (var cluster = Cluster.of(3, "partition").onPrivateNetwork().startAll()) {
+    try (var cluster =
+        Cluster.of(3, "partition", Suite.DEFAULT_TIMEOUT).onPrivateNetwork().startAll()) {
       new PartitionRun(seed, List.of(cluster.endpoints().split(","))).run(seconds);
       System.exit(0);
     } catch (Exception | AssertionError e) {
@@ -89,7 +93,7 @@ final class PartitionRun {
           .ignoreExceptionsInstanceOf(QuorateException.class)
           .untilAsserted(() -> assertThat(unfinished.list()).isEmpty());
       checkSum();
-      lists.verify(client.within(Cluster.PATIENCE));
+      lists.verify(client.within(PATIENCE));
     }
     say("%d transfers, %d audits, %d appends", bank.transfers(), audits, lists.committed());
     assertThat(List.of(bank.transfers(), lists.committed())).doesNotContain(0);
@@ -100,7 +104,7 @@ final class PartitionRun {
     bank.stopWork();
     lists.stop();
     threads.shutdown();
-    assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(threads.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   private long seconds() {

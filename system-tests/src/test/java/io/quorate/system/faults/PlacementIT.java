@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.demo.Bank;
@@ -24,7 +25,7 @@ class PlacementIT {
   private static final List<String> ZONES = List.of("a", "b", "c");
   private static final List<String> NEW_GROUPS = List.of("orders", "stock", "locks", "idle");
   private static final List<String> BANK_GROUPS = List.of("paxos", "raft", "zab");
-  private static final Duration MOVES = Duration.ofMinutes(2);
+  private static final Duration MOVES = PATIENCE.multipliedBy(3);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -34,9 +35,7 @@ class PlacementIT {
       orders.awaitProgress();
       stock.awaitProgress();
       counter.awaitProgress();
-      Awaitility.await("money moves")
-          .atMost(Cluster.PATIENCE)
-          .until(() -> bank.transfers() > transfers);
+      Awaitility.await("money moves").atMost(PATIENCE).until(() -> bank.transfers() > transfers);
     }
   }
 
@@ -102,7 +101,7 @@ class PlacementIT {
     while (cluster.size() < NODES) {
       int node = cluster.extend();
       try (var client = cluster.connect()) {
-        client.within(Cluster.PATIENCE).membership().add(List.of(cluster.peerUrl(node)));
+        client.within(PATIENCE).membership().add(List.of(cluster.peerUrl(node)));
       }
       start(cluster, node);
       await(cluster, now -> assertThat(now.changes().isSettled()).isTrue());
@@ -181,11 +180,9 @@ class PlacementIT {
     assertThat(Cluster.run(elsewhere).err()).contains("no endpoint has a replica");
   }
 
-  /// A command starts slowly beside seven nodes and their load.
+  /// A command may wait for several moves.
   private static Cluster.Ran run(Cluster cluster, String... arguments) throws Exception {
-    var command = cluster.commandLine(arguments);
-    command.add("--timeout=" + Cluster.PATIENCE.toSeconds());
-    return Cluster.run(new ProcessBuilder(command), MOVES);
+    return Cluster.run(new ProcessBuilder(cluster.commandLine(arguments)), MOVES);
   }
 
   private static void await(Cluster cluster, Consumer<Placement> check) {

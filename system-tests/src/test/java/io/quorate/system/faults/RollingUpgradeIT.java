@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
@@ -118,7 +119,7 @@ class RollingUpgradeIT {
         upgrade(cluster, 3, load);
         upgrade(cluster, 1, load);
         Awaitility.await("large values reach files after the upgrade")
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .until(() -> {
               client.inGroup("orders").put("large", LARGE);
               return !cluster.valueFiles(1).isEmpty();

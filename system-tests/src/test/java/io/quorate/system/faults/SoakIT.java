@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
@@ -64,7 +65,7 @@ class SoakIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void nothingIsLostAndUsageIsLevel() throws Exception {
-    var cluster = Cluster.of(NODES, "soak");
+    var cluster = Cluster.of(NODES, "soak", Suite.DEFAULT_TIMEOUT);
     var directory = cluster.data(1).getParent();
     var hanging = startOnSmallDisks(cluster);
     Homes.create(cluster);
@@ -168,7 +169,7 @@ class SoakIT {
       assertThat(cluster.isUp(node)).as("n%d runs:%n%s", node, cluster.log(node)).isTrue();
     }
     Awaitility.await()
-        .atMost(Duration.ofMinutes(3))
+        .atMost(PATIENCE.multipliedBy(3))
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptionsInstanceOf(QuorateException.class)
         .untilAsserted(() -> {

@@ -1,5 +1,6 @@
 package io.quorate.system.faults;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +74,7 @@ class ValueFilesIT {
         assertComplete(cluster, 1);
       }
       Awaitility.await("dead values go without a command")
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .ignoreExceptions()
           .until(() -> bytes(cluster.valueFiles(1)) < 2 * LIVE_BYTES);
 
@@ -135,7 +136,7 @@ class ValueFilesIT {
         var client = cluster.connect()) {
       client.groups().create("orders", "zab");
       Awaitility.await("the group's values reach a file")
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> {
             client.inGroup("orders").put("key", "x".repeat(10 * VALUE_BYTES));
             return !cluster.valueFiles(1).isEmpty();
@@ -144,7 +145,7 @@ class ValueFilesIT {
       client.groups().delete("orders");
 
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .ignoreExceptions()
           .until(() -> cluster.valueFiles(1).isEmpty());
     }

@@ -1,5 +1,6 @@
 package io.quorate.system.kubernetes;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -30,7 +31,7 @@ import org.awaitility.core.ThrowingRunnable;
 final class ControlPlane {
   static final String NAMESPACE = "shop";
 
-  private static final Duration PATIENCE = Duration.ofMinutes(6);
+  private static final Duration PROGRAM_TIME = PATIENCE.multipliedBy(6);
 
   private final Path programs;
   private final Path directory;
@@ -104,7 +105,7 @@ final class ControlPlane {
     var command = isolated(program);
     command.add(config());
     command.addAll(arguments);
-    return Cluster.run(new ProcessBuilder(command), PATIENCE);
+    return Cluster.run(new ProcessBuilder(command), PROGRAM_TIME);
   }
 
   String kubectl(String... arguments) throws IOException, InterruptedException {
@@ -175,7 +176,7 @@ final class ControlPlane {
 
   static void eventually(ThrowingRunnable check) {
     Awaitility.await()
-        .atMost(Duration.ofMinutes(3))
+        .atMost(PATIENCE.multipliedBy(3))
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(check);

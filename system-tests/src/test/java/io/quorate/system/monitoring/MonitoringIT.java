@@ -1,5 +1,6 @@
 package io.quorate.system.monitoring;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -176,7 +177,7 @@ class MonitoringIT {
 
   private static void eventually(ThrowingRunnable check) {
     Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(PATIENCE.multipliedBy(2))
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(check);

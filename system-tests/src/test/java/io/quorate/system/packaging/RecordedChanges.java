@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +8,6 @@ import io.quorate.client.ByteSequence;
 import io.quorate.client.KeyRange;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
-import io.quorate.system.Cluster;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -21,7 +21,7 @@ final class RecordedChanges {
     return QuorateClient.builder()
         .endpoints(endpoints)
         .user(user, user + "'s secret")
-        .timeout(Cluster.PATIENCE)
+        .timeout(PATIENCE)
         .build();
   }
 

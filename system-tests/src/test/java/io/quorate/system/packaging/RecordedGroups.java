@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,7 +13,6 @@ import io.quorate.client.Delete;
 import io.quorate.client.KeyRange;
 import io.quorate.client.LockStatus;
 import io.quorate.client.QuorateClient;
-import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ final class RecordedGroups {
   /// Each prepared transaction takes effect in all groups or in none, and releases its keys.
   static void checkTransactions(QuorateClient client) {
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .ignoreExceptions()
         .until(() -> client.transactions().list().isEmpty());
     var delete = Delete.of(KeyRange.prefix(ByteSequence.of("everywhere/"))).previous(true);

@@ -1,11 +1,11 @@
 package io.quorate.system.packaging;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.system.Cluster;
 import io.quorate.system.zookeeper.TreeCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class RecordedTree {
 
   /// Call this right after the start, because the lease goes on using its time.
   static void checkLongLease(String endpoint) {
-    try (var client = QuorateClient.connect(endpoint).within(Cluster.PATIENCE)) {
+    try (var client = QuorateClient.connect(endpoint).within(PATIENCE)) {
       long lease = client.get("long").orElseThrow().lease();
       assertThat(Duration.ofSeconds(client.leases().status(lease, false).remaining()))
           .isBetween(LEASE_TTL.minusHours(1), LEASE_TTL.minus(USED_AT_LEAST));

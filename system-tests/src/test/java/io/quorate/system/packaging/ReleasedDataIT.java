@@ -1,5 +1,6 @@
 package io.quorate.system.packaging;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
@@ -142,7 +143,7 @@ class ReleasedDataIT {
       cluster.kill(1);
       try (var node = Node.at(endpoints.get(2))) {
         Awaitility.await("n2 and the new node are a quorum")
-            .atMost(Cluster.PATIENCE)
+            .atMost(PATIENCE)
             .ignoreExceptions()
             .until(() -> node.get("x").hasHeader());
       }
@@ -198,8 +199,7 @@ class ReleasedDataIT {
   void groupsKeepLocksAndSessionsAndFinishTheirTransactions() throws Exception {
     for (var archive : files("groups-1-prepared.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/groups");
-          var client =
-              QuorateClient.connect(start(cluster, unpack(archive))).within(Cluster.PATIENCE)) {
+          var client = QuorateClient.connect(start(cluster, unpack(archive))).within(PATIENCE)) {
         RecordedGroups.checkTransactions(client);
         RecordedGroups.checkGroupsAndLocks(client);
         RecordedGroups.checkSessions(client);

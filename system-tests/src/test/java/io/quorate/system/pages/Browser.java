@@ -1,5 +1,6 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.quorate.server.disk.Trees;
-import io.quorate.system.Cluster;
 import io.quorate.system.Tools;
 import java.io.IOException;
 import java.net.URI;
@@ -297,7 +297,7 @@ public final class Browser implements AutoCloseable {
 
   private static ConditionFactory patiently() {
     return await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(50))
         .pollInSameThread();

@@ -1,5 +1,6 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -94,7 +95,7 @@ class ConsoleIT {
 
     try (var other = QuorateClient.connect(cluster.addresses().getLast())) {
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() -> {
             other.put("load", "1");
             other.get("load");
@@ -122,7 +123,7 @@ class ConsoleIT {
               .orElseThrow()
               .nodeId();
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .until(() ->
               GroupsGrpc.newBlockingStub(asked.channel())
                       .activity(ActivityRequest.getDefaultInstance())
@@ -256,7 +257,7 @@ class ConsoleIT {
       var session = SessionsGrpc.newBlockingStub(node.channel()).open(open).getSession();
       var number = new AtomicInteger();
       await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(500))
           .untilAsserted(() -> {
             reserve(node, session, number.incrementAndGet());

@@ -1,8 +1,8 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.Cluster;
 import io.quorate.system.Dev;
 import io.quorate.system.Suite;
 import java.net.URI;
@@ -36,7 +36,7 @@ class DevConsoleIT {
   private String stop(String node, String origin) throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create(originOf(node) + "/quorate/v1/Dev/Stop"))
-            .timeout(Cluster.PATIENCE)
+            .timeout(PATIENCE)
             .header("Origin", origin)
             .POST(HttpRequest.BodyPublishers.ofString("{\"name\": \"%s\"}".formatted(node)));
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();

@@ -1,9 +1,10 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorate.system.Cluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -51,7 +52,7 @@ final class DevTools implements AutoCloseable {
     var answered = new CompletableFuture<JsonObject>();
     waiting.put(lastId, answered);
     socket.sendText(message.toString(), true).join();
-    var answer = answered.orTimeout(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    var answer = answered.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
     if (answer.has("error")) {
       throw new AssertionError(method + " failed: " + answer.get("error"));
     }

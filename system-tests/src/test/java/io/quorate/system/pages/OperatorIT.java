@@ -1,5 +1,6 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +39,7 @@ class OperatorIT {
       flags.addAll(List.of("--zone=" + ZONES.get(node - 1), "--bcrypt-cost=4"));
       nodes.add(EmbeddedNode.launch(flags));
     }
-    assertThat(nodes).allMatch(node -> node.awaitReady(Cluster.PATIENCE));
+    assertThat(nodes).allMatch(node -> node.awaitReady(PATIENCE));
   }
 
   @AfterEach
@@ -72,7 +73,7 @@ class OperatorIT {
         QuorateClient.builder()
             .endpoints(layout.endpoint(1))
             .user("root", Homes.PASSWORD)
-            .retryFor(Cluster.PATIENCE)
+            .retryFor(PATIENCE)
             .build();
     root.auth().addUser("ann", Homes.PASSWORD);
     GROUPS.forEach(name -> root.groups().create(name, "", GroupOptions.NONE.replicas(3)));
@@ -103,11 +104,11 @@ class OperatorIT {
 
   private void seeThatAllIsWell(ConsolePage page, QuorateClient root) throws Exception {
     var browser = page.browser();
-    await().atMost(Cluster.PATIENCE).until(() -> root.membership().changes().isSettled());
+    await().atMost(PATIENCE).until(() -> root.membership().changes().isSettled());
     page.awaitRow("#groups", "visits", "machine");
     var orders = root.inGroup("orders");
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .until(() -> {
           IntStream.range(0, 20).forEach(i -> orders.put("order/" + i, "paid"));
           return browser.text("#summary li:last-child .hint").startsWith("orders ");
@@ -195,7 +196,7 @@ class OperatorIT {
   private void seeOnlyTheHome(ConsolePage page, QuorateClient root) throws Exception {
     var browser = page.browser();
     await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .until(() ->
             root.membership()
                 .placement()

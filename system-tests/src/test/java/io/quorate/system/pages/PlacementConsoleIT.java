@@ -1,5 +1,6 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.GroupOptions;
@@ -54,7 +55,7 @@ class PlacementConsoleIT {
         nodes.add(EmbeddedNode.launch(flags));
       }
     }
-    assertThat(nodes).allMatch(node -> node.awaitReady(Cluster.PATIENCE));
+    assertThat(nodes).allMatch(node -> node.awaitReady(PATIENCE));
   }
 
   @AfterEach

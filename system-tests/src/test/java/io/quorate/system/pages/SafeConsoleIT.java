@@ -1,11 +1,11 @@
 package io.quorate.system.pages;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.server.local.LocalMember;
 import io.quorate.system.Built;
-import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import io.quorate.system.Tools;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ class SafeConsoleIT {
     var shell = builder.start();
     try {
       await()
-          .atMost(Cluster.PATIENCE.multipliedBy(3))
+          .atMost(PATIENCE.multipliedBy(3))
           .untilAsserted(() -> assertThat(home.resolve("done")).as(Files.readString(log)).exists());
       try (var browser = Browser.startWithHome(home)) {
         var page = new ConsolePage(browser, "https://" + members.getFirst().endpoint());

@@ -1,15 +1,11 @@
 package io.quorate.system.sources;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Finds the Markdown pages of a checkout or a package, and checks their links.
@@ -21,28 +17,7 @@ public final class Markdown {
 
   /// The pages below a directory, without those in hidden folders and in the results of builds.
   public static List<Path> pages(Path root) throws IOException {
-    var pages = new ArrayList<Path>();
-    Files.walkFileTree(
-        root,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            var name = folder.getFileName().toString();
-            boolean isSource =
-                folder.equals(root)
-                    || !(name.startsWith(".") || Set.of("target", "node_modules").contains(name));
-            return isSource ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (file.toString().endsWith(".md")) {
-              pages.add(file);
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        });
-    return pages;
+    return Sources.matching(root, ".*\\.md");
   }
 
   /// The relative links whose file or heading is missing, each as `page: target`.

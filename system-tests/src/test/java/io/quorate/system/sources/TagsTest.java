@@ -39,17 +39,10 @@ class TagsTest {
 
   @BeforeAll
   static void read() throws IOException {
-    try (var files = Files.walk(Built.ROOT)) {
-      for (var file : files.filter(TagsTest::isTest).toList()) {
-        SOURCES.put(Built.ROOT.relativize(file), Files.readString(file));
-      }
+    for (var file : Sources.matching(Built.ROOT, ".*/src/test/java/.*(Test|IT|Suite)\\.java")) {
+      SOURCES.put(Built.ROOT.relativize(file), Files.readString(file));
     }
     assertThat(SOURCES).hasSizeGreaterThan(300);
-  }
-
-  private static boolean isTest(Path file) {
-    var name = Built.ROOT.relativize(file).toString();
-    return name.matches(".*/src/test/java/.*(Test|IT|Suite)\\.java") && !name.contains("target/");
   }
 
   /// A constant of `Suite` has the name of its tag.
@@ -65,7 +58,7 @@ class TagsTest {
   @Test
   void eachTagIsKnown() {
     var known = new ArrayList<>(PARTS);
-    known.addAll(List.of(Suite.SMOKE, "slow", Suite.FULL, Suite.VARIANTS));
+    known.addAll(List.of(Suite.SMOKE, "slow", Suite.FULL, Suite.VARIANTS, Suite.TIMING));
     SOURCES.forEach((file, source) -> assertThat(tagsOf(source)).as("%s", file).isSubsetOf(known));
   }
 

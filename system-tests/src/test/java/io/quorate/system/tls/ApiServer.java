@@ -1,5 +1,7 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE;
+
 import io.quorate.server.local.NodeProcess;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
@@ -70,7 +72,7 @@ final class ApiServer implements AutoCloseable {
 
   static void eventually(ThrowingRunnable check) {
     Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(PATIENCE.multipliedBy(2))
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(check);
   }

@@ -5,6 +5,7 @@ import static io.quorate.system.tls.Chains.Trait.DIALS;
 import static io.quorate.system.tls.Chains.Trait.HAS_ONLY_BORINGSSL;
 import static io.quorate.system.tls.Chains.Trait.HAS_REVOCATION_LIST;
 import static io.quorate.system.tls.Chains.Trait.LISTENS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import io.quorate.server.disk.Trees;
 import io.quorate.server.tls.PemFiles;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Suite;
 import io.quorate.system.tls.Chains.Row;
 import io.quorate.system.tls.Chains.Trait;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SNIServerName;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -158,7 +161,7 @@ class CertificatesIT {
             Cluster.quorate(
                 "endpoint",
                 "health",
-                "--timeout=25",
+                "--timeout=" + PATIENCE_SECONDS,
                 "--cacert=" + authorities,
                 "--endpoints=" + endpoints));
     End command =
@@ -291,6 +294,7 @@ class CertificatesIT {
   }
 
   @Test
+  @Tag(Suite.TIMING)
   void expiryEndsTheConnectionOfAClientButNotALink() throws Exception {
     try (var node = new NodeEnds(flags())) {
       // The first handshake of a process is slow, and must not use up the time.
@@ -318,7 +322,11 @@ class CertificatesIT {
       var command =
           new ProcessBuilder(
               Cluster.quorate(
-                  "endpoint", "health", "--timeout=25", "--cacert=" + authorities, endpoints));
+                  "endpoint",
+                  "health",
+                  "--timeout=" + PATIENCE_SECONDS,
+                  "--cacert=" + authorities,
+                  endpoints));
       command.environment().put("QUORATE_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
       var ran = Cluster.run(command);
       assertThat(ran.out() + ran.err())

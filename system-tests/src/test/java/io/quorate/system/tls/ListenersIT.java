@@ -1,6 +1,8 @@
 package io.quorate.system.tls;
 
 import static io.quorate.system.tls.Pki.inDays;
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,7 +82,7 @@ class ListenersIT {
 
   private static Socket plain(int port, String first) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+    socket.setSoTimeout(PATIENCE_MILLIS);
     socket.getOutputStream().write(first.getBytes(US_ASCII));
     return socket;
   }
@@ -145,7 +147,7 @@ class ListenersIT {
       assertThat(Pki.get(pki.client(pki.pair("root")), metrics, "/livez")).contains("200 OK");
       Files.copy(files.key("renewed"), files.key("n1"), REPLACE_EXISTING);
       Awaitility.await()
-          .atMost(Cluster.PATIENCE)
+          .atMost(PATIENCE)
           .untilAsserted(() ->
               assertThat(expiry(pki, metrics))
                   .isEqualTo(renewed.getNotAfter().toInstant().getEpochSecond()));

@@ -1,5 +1,6 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import ch.qos.logback.classic.Logger;
@@ -24,7 +25,6 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.net.FreePorts;
 import io.quorate.server.tls.PeerGuard;
 import io.quorate.server.tls.Tls;
-import io.quorate.system.Cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +121,7 @@ final class NodeEnds implements AutoCloseable {
 
   /// Waits for the next line of the log.
   String nextLine() throws InterruptedException {
-    return Objects.requireNonNull(lines.poll(Cluster.PATIENCE.toSeconds(), SECONDS), "no line");
+    return Objects.requireNonNull(lines.poll(PATIENCE_SECONDS, SECONDS), "no line");
   }
 
   @Override

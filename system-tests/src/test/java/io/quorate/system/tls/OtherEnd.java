@@ -1,5 +1,6 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -14,7 +15,6 @@ import io.quorate.api.KVGrpc;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
 import io.quorate.api.tls.KeyAndChain;
-import io.quorate.system.Cluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -76,7 +76,7 @@ final class OtherEnd extends X509ExtendedKeyManager {
 
     /// Waits for the dialer, and tells whether it has sent data after the handshake.
     boolean isTrusted() throws Exception {
-      return getsData.get(Cluster.PATIENCE.toSeconds(), SECONDS);
+      return getsData.get(PATIENCE_SECONDS, SECONDS);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.handler.ssl.JdkSslContext;
@@ -96,7 +97,7 @@ record Pki(CertificateDirectory files) {
 
   static SSLSocket connect(SSLContext client, int port) throws IOException {
     var socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port);
-    socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+    socket.setSoTimeout(PATIENCE_MILLIS);
     return socket;
   }
 

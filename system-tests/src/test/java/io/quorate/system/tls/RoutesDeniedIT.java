@@ -1,5 +1,7 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -278,8 +280,7 @@ class RoutesDeniedIT {
           ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers))
               .newCall(
                   method,
-                  CallOptions.DEFAULT.withDeadlineAfter(
-                      Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                  CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
       try {
         return ClientCalls.blockingServerStreamingCall(call, request).next().toString();
       } catch (StatusRuntimeException e) {
@@ -292,7 +293,7 @@ class RoutesDeniedIT {
     private String post(String path, Message request, @Nullable String token) throws Exception {
       var post =
           HttpRequest.newBuilder(URI.create("https://" + endpoint + path))
-              .timeout(Cluster.PATIENCE)
+              .timeout(PATIENCE)
               .header("Grpc-Metadata-quorate-group", GROUP)
               .POST(HttpRequest.BodyPublishers.ofString(JsonFormat.printer().print(request)));
       if (token != null) {

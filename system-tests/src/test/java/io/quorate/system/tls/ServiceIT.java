@@ -1,5 +1,6 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,7 +65,7 @@ class ServiceIT {
         cluster.awaitLog(node, node == 1 ? "waiting for" : "ready to serve");
       }
       for (var received : states) {
-        assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("READY=1");
+        assertThat(received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("READY=1");
       }
       for (var command :
           List.of("user add root:secret", "user grant-role root root", "auth enable")) {
@@ -74,7 +75,7 @@ class ServiceIT {
       }
       cluster.awaitLog(2, "auth is enabled, but other nodes are not verified");
       assertThat(cluster.terminate(2)).isZero();
-      assertThat(states.get(1).poll(30, TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
+      assertThat(states.get(1).poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
     } finally {
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     }

@@ -1,5 +1,6 @@
 package io.quorate.system.tls;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,7 +54,7 @@ class StraightToReplicaIT {
           worksWithoutForwarding(ann, "red");
 
           root.membership().drain("n" + home);
-          await().atMost(Cluster.PATIENCE).until(() -> forwardsShop(root, home));
+          await().atMost(PATIENCE).until(() -> forwardsShop(root, home));
           ann.put("color", "green");
           await().until(() -> heard.contains("green"));
           worksWithoutForwarding(ann, "blue");
@@ -91,7 +92,7 @@ class StraightToReplicaIT {
         .endpoints(nodes.stream().map(cluster::endpoint).toList())
         .caCertificate(pki.ca())
         .clientCertificate(pki.files().certificate(user), pki.files().key(user))
-        .retryFor(Cluster.PATIENCE)
+        .retryFor(PATIENCE)
         .writingOnce()
         .build();
   }

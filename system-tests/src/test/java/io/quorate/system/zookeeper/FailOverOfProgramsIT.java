@@ -1,5 +1,6 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.Built;
@@ -42,7 +43,7 @@ class FailOverOfProgramsIT {
 
       program.ask("stop leader");
       Awaitility.await()
-          .atMost(Duration.ofMinutes(3))
+          .atMost(PATIENCE.multipliedBy(3))
           .until(() -> !program.ask("leader").equals(leader));
       program.ask("fifth");
       assertThat(program.ask("count")).isEqualTo("5");

@@ -1,5 +1,6 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,7 @@ final class OutsideProgram implements AutoCloseable {
   static final Path HOME = Built.ROOT.resolve("compat/zookeeper");
 
   private static final String ANSWER = "answer: ";
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration PROGRAM_TIME = PATIENCE.multipliedBy(5);
 
   private final Process process;
   private final Path log;
@@ -69,7 +70,7 @@ final class OutsideProgram implements AutoCloseable {
     process.getOutputStream().write((command + "\n").getBytes(UTF_8));
     process.getOutputStream().flush();
     Awaitility.await(command)
-        .atMost(PATIENCE)
+        .atMost(PROGRAM_TIME)
         .until(() -> !process.isAlive() || answers().size() > answers);
     assertThat(process.isAlive()).as("the program runs; see %s", log).isTrue();
     return answers().get(answers++);

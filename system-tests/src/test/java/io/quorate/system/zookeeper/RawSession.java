@@ -1,6 +1,7 @@
 package io.quorate.system.zookeeper;
 
-import io.quorate.system.Cluster;
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -52,7 +53,7 @@ final class RawSession implements AutoCloseable {
   int connect(int port) throws IOException {
     socket = sockets.createSocket("127.0.0.1", port);
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+    socket.setSoTimeout(PATIENCE_MILLIS);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     write(encode(new ConnectRequest(0, 0, granted.getTimeOut(), id(), granted.getPasswd(), false)));
     granted = new ConnectResponse();
@@ -118,7 +119,7 @@ final class RawSession implements AutoCloseable {
   /// Reads until the server closes the connection.
   static void awaitClosed(Socket socket) throws IOException {
     try (socket) {
-      socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+      socket.setSoTimeout(PATIENCE_MILLIS);
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (SocketException e) {
       // The server has closed it with unread input.

@@ -1,5 +1,7 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,7 +60,7 @@ public final class TreeCluster implements AutoCloseable {
 
   void awaitServing(int node) {
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .ignoreExceptions()
         .until(() -> ask(node, "isro").equals("rw"));
   }
@@ -79,7 +81,7 @@ public final class TreeCluster implements AutoCloseable {
   /// Sends a command of four letters.
   String ask(int node, String word) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
-      socket.setSoTimeout((int) Cluster.PATIENCE.toMillis());
+      socket.setSoTimeout(PATIENCE_MILLIS);
       socket.getOutputStream().write(word.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
@@ -88,7 +90,7 @@ public final class TreeCluster implements AutoCloseable {
   /// The node that leads the tree.
   int awaitLeader() {
     return Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .ignoreExceptions()
         .until(this::leader, node -> node != 0);
   }
@@ -132,7 +134,7 @@ public final class TreeCluster implements AutoCloseable {
 
   static void awaitConnected(ZooKeeper client) {
     Awaitility.await()
-        .atMost(Cluster.PATIENCE)
+        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(10))
         .until(() -> client.getState().isConnected());
   }

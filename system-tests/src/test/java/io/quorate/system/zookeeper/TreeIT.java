@@ -1,5 +1,6 @@
 package io.quorate.system.zookeeper;
 
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +9,6 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Dev;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// ZooKeeper's own client and shell, as an operator would try them.
 @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 class TreeIT {
-  private static final Duration PATIENCE = Cluster.PATIENCE;
 
   private static byte[] bytes(String text) {
     return text.getBytes(UTF_8);

@@ -1,5 +1,6 @@
 package io.quorate.spring.test;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Candidacy;
@@ -101,7 +102,7 @@ class EmbeddedQuorateTest {
 
   @RepeatedTest(2)
   void leaderKeepsItsLeadership(@Autowired Shop shop) throws InterruptedException {
-    var first = shop.leaderships.poll(30, TimeUnit.SECONDS);
+    var first = shop.leaderships.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertThat(first).isNotNull();
     first.guarded().put("mails", "sent");
     shop.leaderships.add(first);
