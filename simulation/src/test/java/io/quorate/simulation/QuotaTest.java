@@ -132,6 +132,67 @@ class QuotaTest {
     assertThat(call(other, "KV/Put", put("another"))).isEqualTo(DONE);
   }
 
+  /// The steps of the manual, at the leader.
+  private void deleteCompactAndDisarm() {
+    var leader = scenario.leader();
+    var all =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("key"))
+            .setRangeEnd(ByteString.copyFromUtf8("kez"));
+    assertThat(call(leader, "KV/DeleteRange", all.build())).isEqualTo(DONE);
+    var compaction = CompactionRequest.newBuilder().setRevision(scenario.store(leader).revision());
+    assertThat(call(leader, "KV/Compact", compaction.build())).isEqualTo(DONE);
+    var disarm =
+        AlarmRequest.newBuilder()
+            .setAction(AlarmAction.DEACTIVATE)
+            .setMemberID(node.id())
+            .setAlarm(AlarmType.NOSPACE);
+    assertThat(call(leader, "Maintenance/Alarm", disarm.build())).isEqualTo(DONE);
+  }
+
+  @Test
+  void compactionMakesRoomBeforeItsPurge() {
+    fill(node);
+    world.run(SECOND);
+    node.begin(new SimulatedHost.Speed(SECOND / 1_000, SECOND / 50, 0));
+    deleteCompactAndDisarm();
+    // The flush of the compaction is under way then, and the purge has to wait.
+    scenario.until(() -> scenario.store(node).isPurging(), SECOND);
+    node.storage().hangUntil(world.timeline().now() + SECOND);
+
+    assertThat(call(node, "KV/Put", put("on credit"))).isEqualTo(DONE);
+    assertThat(call(node, "KV/Put", put("beyond an eighth"))).isEqualTo(NO_SPACE);
+    assertThat(scenario.store(node).isPurging()).isTrue();
+
+    scenario.until(() -> !scenario.store(node).isPurging(), 10 * SECOND);
+    assertThat(scenario.store(node).alarms()).isEmpty();
+    assertThat(call(node, "KV/Put", put("after the purge"))).isEqualTo(DONE);
+  }
+
+  @Test
+  void nodeThatHasNotAppliedTheCompactionRaisesNoAlarm() {
+    fill(node);
+    scenario.cutOff(node);
+    deleteCompactAndDisarm();
+    scenario.reconnect(node);
+
+    assertThat(scenario.store(node).compacted()).isNegative();
+    assertThat(call(node, "KV/Put", put("another"))).isEqualTo(DONE);
+    assertThat(scenario.store(node).alarms()).isEmpty();
+  }
+
+  @Test
+  void compactionThatFreesNothingEndsInTheAlarm() {
+    fill(node);
+    var compaction = CompactionRequest.newBuilder().setRevision(scenario.store(node).revision());
+    assertThat(call(node, "KV/Compact", compaction.build())).isEqualTo(DONE);
+    alarm(AlarmAction.DEACTIVATE, node.id());
+    scenario.until(() -> !scenario.store(node).isPurging(), 10 * SECOND);
+
+    assertThat(call(node, "KV/Put", put("another"))).isEqualTo(NO_SPACE);
+    assertThat(scenario.store(node).alarms()).hasSize(1);
+  }
+
   @Test
   void alarmDisarmedAtAnotherNodeRefusesNothing() {
     var small = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();

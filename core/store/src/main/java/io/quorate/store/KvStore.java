@@ -736,6 +736,11 @@ public final class KvStore implements StateMachine<Outcome> {
     }
   }
 
+  /// Whether versions that a compaction has discarded still count for [#bytesInUse].
+  public boolean isPurging() {
+    return !isDeleted && state.purger().purged() < compacted();
+  }
+
   /// Runs an action on the loop once all versions discarded by a compaction are durably deleted on
   /// this node.
   ///

@@ -28,7 +28,7 @@ public final class SimulatedWorker implements Worker {
   }
 
   /// New tasks do not end before this time.
-  void hangUntil(long time) {
+  public void hangUntil(long time) {
     free = Math.max(free, time);
   }
 

@@ -80,9 +80,12 @@ record LocalParty(GroupServices group, BooleanSupplier isAbandoned) implements P
   @Override
   public void inspect(
       TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
-    if (!group.quota().admits(part.writes(), reply)) {
-      return;
-    } else if (group.store().transactions().isFull()) {
+    group.quota().admit(part.writes(), reply, () -> inspectAdmitted(id, part, reply, then));
+  }
+
+  private void inspectAdmitted(
+      TransactionId id, TransactionPart part, Rpc.Reply reply, Consumer<Step.Holds> then) {
+    if (group.store().transactions().isFull()) {
       reply.fail(Failure.TOO_MANY_TRANSACTIONS);
       return;
     }

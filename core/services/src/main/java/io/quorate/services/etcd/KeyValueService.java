@@ -59,11 +59,24 @@ final class KeyValueService {
     this.maxTxnOps = maxTxnOps;
   }
 
-  /// Checks the quota and validates a request. Fails the call if it is not admitted (etcd-8).
-  private boolean admits(Request request, Rpc.Reply reply) {
-    if (!quota.admits(request, reply)) {
-      return false;
-    }
+  /// Checks the quota of a write, validates it and proposes it, in etcd's order (etcd-8).
+  private void write(
+      Command.Type type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
+    quota.admit(
+        request,
+        reply,
+        () -> {
+          if (isValid(request, reply)) {
+            quota.propose(
+                request,
+                served.replyTo(reply),
+                call -> served.propose(type, metadata, request, bytes, call));
+          }
+        });
+  }
+
+  /// Fails the call if its request is not valid.
+  private boolean isValid(Request request, Rpc.Reply reply) {
     var invalid = Validation.check(request, maxTxnOps);
     if (invalid != null) {
       reply.fail(invalid);
@@ -72,25 +85,18 @@ final class KeyValueService {
   }
 
   private void put(Rpc.Metadata metadata, Request.Put put, Bytes bytes, Rpc.Reply reply) {
-    if (admits(put, reply)) {
-      propose(Command.Type.PUT, metadata, put, bytes, reply);
-    }
+    write(Command.Type.PUT, metadata, put, bytes, reply);
   }
 
   private void deleteRange(
       Rpc.Metadata metadata, Request.DeleteRange delete, Bytes bytes, Rpc.Reply reply) {
-    if (admits(delete, reply)) {
-      propose(Command.Type.DELETE_RANGE, metadata, delete, bytes, reply);
-    }
+    write(Command.Type.DELETE_RANGE, metadata, delete, bytes, reply);
   }
 
   private void txn(Rpc.Metadata metadata, Request.Txn txn, Bytes bytes, Rpc.Reply reply) {
-    if (!admits(txn, reply)) {
-      return;
-    }
     if (!txn.isReadOnly()) {
-      propose(Command.Type.TXN, metadata, txn, bytes, reply);
-    } else {
+      write(Command.Type.TXN, metadata, txn, bytes, reply);
+    } else if (isValid(txn, reply)) {
       reads.begin(
           metadata.consistency(),
           txn.isSerializable(),
@@ -106,7 +112,7 @@ final class KeyValueService {
   }
 
   private void range(Rpc.Metadata metadata, Request.Range range, Rpc.Reply reply) {
-    if (admits(range, reply)) {
+    if (isValid(range, reply)) {
       reads.begin(
           metadata.consistency(),
           range.serializable(),
@@ -163,7 +169,7 @@ final class KeyValueService {
 
   private void compact(
       Rpc.Metadata metadata, Request.Compact compact, Bytes bytes, Rpc.Reply reply) {
-    if (!admits(compact, reply)) {
+    if (!isValid(compact, reply)) {
       return;
     }
     var answer = served.replyTo(reply);
@@ -197,13 +203,5 @@ final class KeyValueService {
       case Outcome.Settled(var answer, _) -> isCompacted(answer);
       case Outcome.Locked _ -> false;
     };
-  }
-
-  private void propose(
-      Command.Type type, Rpc.Metadata metadata, Request request, Bytes bytes, Rpc.Reply reply) {
-    quota.propose(
-        request,
-        served.replyTo(reply),
-        call -> served.propose(type, metadata, request, bytes, call));
   }
 }

@@ -77,9 +77,10 @@ final class LeaseService {
   }
 
   private void grant(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
-    if (!quota.admits(asked, reply)) {
-      return;
-    }
+    quota.admit(asked, reply, () -> grantAdmitted(metadata, asked, reply));
+  }
+
+  private void grantAdmitted(Rpc.Metadata metadata, Request.LeaseGrant asked, Rpc.Reply reply) {
     if (asked.ttlSeconds() > Request.LeaseGrant.MAX_TTL) {
       reply.fail(Failure.LEASE_TTL_TOO_LARGE);
     } else if (metadata.caller().home() != User.NO_HOME

@@ -23,6 +23,11 @@ import java.util.function.Consumer;
 ///
 /// Both are checked only before a request is proposed: entries in the log take effect on all nodes.
 /// The writes that are under way at one node may exceed the quota by an eighth, or by 4 MiB.
+///
+/// A compaction makes room as soon as it is acknowledged, although the size falls only when the
+/// store has purged the old versions. So a node at the quota first waits for a barrier, which
+/// applies all acknowledged compactions. While the purge is under way, it raises no alarm, and
+/// admits writes *on credit*, up to an eighth of the quota.
 public final class Quota {
   private static final int SLACK_PART = 8;
   private static final long MIN_SLACK_BYTES = 4 << 20;
@@ -35,11 +40,17 @@ public final class Quota {
   private record Write(
       long cost, long mostBytes, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {}
 
+  /// A write that would reach the quota, unless a compaction has made room.
+  private record Doubtful(long cost, long mostBytes, Runnable admit, Runnable refuse) {}
+
   private final ServedGroup served;
   private final int maxValueBytes;
   private long limitBytes;
   private final List<Runnable> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
+
+  /// The most that the writes on credit may have stored, since the last verdict without a purge.
+  private long creditedBytes;
 
   /// The most that the writes under way may store.
   private long reservedBytes;
@@ -72,22 +83,53 @@ public final class Quota {
     return limitBytes < 0 ? byDisk : Math.min(byDisk, limitBytes / 4 * 3);
   }
 
-  /// Whether there is space for a request. Otherwise the call fails, at the quota after the alarm
-  /// has been raised.
-  public boolean admits(Request request, Rpc.Reply reply) {
+  /// Runs an action if there is space for a request, at once unless the group is at its quota.
+  /// Otherwise the call fails, at the quota after the alarm has been raised.
+  public void admit(Request request, Rpc.Reply reply, Runnable then) {
     long cost = QuotaCost.cost(request);
-    return cost == 0 || admits(cost, () -> reply.fail(Failure.NO_SPACE));
+    long mostBytes = cost == 0 ? 0 : QuotaCost.mostStored(request, maxValueBytes);
+    if (cost == 0 || takeRoom(cost, mostBytes)) {
+      then.run();
+    } else {
+      doubt(new Doubtful(cost, mostBytes, then, () -> reply.fail(Failure.NO_SPACE)));
+    }
   }
 
-  private boolean admits(long cost, Runnable refuse) {
-    if (served.node().diskStates().fullNodeOf(served.group().replica().era()).isPresent()) {
-      refuse.run();
+  private boolean hasFullDisk() {
+    return served.node().diskStates().fullNodeOf(served.group().replica().era()).isPresent();
+  }
+
+  /// Whether a write fits, if need be on credit.
+  private boolean takeRoom(long cost, long mostBytes) {
+    if (hasFullDisk()) {
       return false;
-    } else if (limitBytes >= 0 && served.store().bytesInUse() + cost >= limitBytes) {
-      refuseWithAlarm(refuse);
-      return false;
+    } else if (limitBytes < 0 || served.store().bytesInUse() + cost < limitBytes) {
+      creditedBytes = 0;
+      return true;
+    } else if (served.store().isPurging() && creditedBytes + mostBytes <= limitBytes / SLACK_PART) {
+      creditedBytes += mostBytes;
+      return true;
     }
-    return true;
+    return false;
+  }
+
+  private void doubt(Doubtful write) {
+    if (hasFullDisk()) {
+      write.refuse.run();
+    } else {
+      served.group().barrier(Callback.of(_ -> judge(write), _ -> write.refuse.run()));
+    }
+  }
+
+  private void judge(Doubtful write) {
+    if (takeRoom(write.cost, write.mostBytes)) {
+      write.admit.run();
+    } else if (hasFullDisk() || served.store().isPurging()) {
+      write.refuse.run();
+    } else {
+      creditedBytes = 0;
+      refuseWithAlarm(write.refuse);
+    }
   }
 
   /// Proposes an admitted write. It waits if the writes under way might exceed the quota, because
@@ -106,13 +148,16 @@ public final class Quota {
   public void admitAndPropose(
       long cost, Callback<Outcome> call, Consumer<Callback<Outcome>> propose) {
     var write = new Write(cost, cost, call, propose);
-    if (cost == 0 || admits(write)) {
+    if (cost == 0 || takeRoom(cost, cost)) {
       propose(write);
+    } else {
+      doubt(write);
     }
   }
 
-  private boolean admits(Write write) {
-    return admits(write.cost, () -> write.call.onResult(new Outcome.Failed(Failure.NO_SPACE)));
+  private void doubt(Write write) {
+    Runnable refuse = () -> write.call.onResult(new Outcome.Failed(Failure.NO_SPACE));
+    doubt(new Doubtful(write.cost, write.mostBytes, () -> propose(write), refuse));
   }
 
   private void propose(Write write) {
@@ -155,8 +200,10 @@ public final class Quota {
     isStartingWrites = true;
     while (!waiting.isEmpty() && hasRoomBesideOthers()) {
       var next = waiting.remove();
-      if (admits(next)) {
+      if (takeRoom(next.cost, next.mostBytes)) {
         start(next);
+      } else {
+        doubt(next);
       }
     }
     isStartingWrites = false;
