@@ -505,7 +505,6 @@
       <properties>
         <groups>slow &amp; !full</groups>
         <system.tags>!smoke &amp; !full &amp; !consumers</system.tags>
-        <test.jit></test.jit>
       </properties>
     </profile>
     <profile>

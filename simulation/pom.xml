@@ -81,4 +81,35 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- These tests run long enough for the optimizing compiler. In one process, it does its work only once. -->
+      <id>slow</id>
+      <properties>
+        <test.jit></test.jit>
+        <test.forks>1</test.forks>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <properties>
+                <configurationParameters>
+                  junit.jupiter.execution.parallel.enabled=true
+                  junit.jupiter.execution.parallel.mode.classes.default=concurrent
+                  junit.jupiter.execution.parallel.config.strategy=fixed
+                  junit.jupiter.execution.parallel.config.fixed.parallelism=2
+                  junit.jupiter.execution.parallel.config.fixed.max-pool-size=2
+                  junit.jupiter.execution.parallel.config.executor-service=FORK_JOIN_POOL
+                </configurationParameters>
+              </properties>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

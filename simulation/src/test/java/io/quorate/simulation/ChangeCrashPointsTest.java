@@ -156,7 +156,7 @@ class ChangeCrashPointsTest {
     var calm = new Run(change, protocol);
     long operations = calm.tell();
     calm.recover();
-    long step = Long.getLong("crash.step", 97);
+    long step = Long.getLong("crash.step", Variants.isFull() ? 97 : 151);
     int crashes = 0;
     for (long at = 1 + Long.getLong("crash.offset", step / 4) % step;
         at <= operations;

@@ -126,7 +126,7 @@ class CrashPointsTest {
   private record Crash(long operation, int others, SimulatedDisk.Loss loss) {}
 
   private static List<Crash> crashes(Story story, long operations) {
-    long step = Long.getLong("crash.step", Variants.isFull() ? 149 : 293);
+    long step = Long.getLong("crash.step", Variants.isFull() ? 149 : 443);
     long first = Long.getLong("crash.offset", step / 2) % step;
     var crashes = new ArrayList<Crash>();
     var others = story.nodes == 1 ? List.of(0) : List.of(0, 1, 2);

@@ -107,6 +107,8 @@ class DeterminismTest {
             "-Dstdout.encoding=UTF-8",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:hashCode=2",
+            // A short run ends before the optimizing compiler pays off.
+            "-XX:TieredStopAtLevel=" + (IS_FULL ? 4 : 1),
             "-XX:+UseParallelGC");
     var here = traces();
     var other = linesOf(process);

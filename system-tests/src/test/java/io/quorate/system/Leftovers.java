@@ -34,9 +34,14 @@ public final class Leftovers implements TestWatcher, AfterAllCallback {
     if (context.getRequiredTestClass().isMemberClass()) {
       return; // the outer class may start its clusters again
     }
+    delete(!HAS_FAILED.getAndSet(false) && context.getExecutionException().isEmpty());
+  }
+
+  /// @param hasPassed if not, the directories so far stay for good
+  static void delete(boolean hasPassed) throws IOException {
     var directories = List.copyOf(DIRECTORIES);
     DIRECTORIES.clear();
-    if (!HAS_FAILED.getAndSet(false) && context.getExecutionException().isEmpty()) {
+    if (hasPassed) {
       for (var directory : directories) {
         Trees.delete(directory);
       }

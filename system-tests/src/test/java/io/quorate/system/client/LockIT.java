@@ -16,6 +16,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.system.Cluster;
 import io.quorate.system.LockHolder;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ class LockIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.of(3, "lock").startAll();
+    cluster = SharedCluster.take();
     first = connect();
     second = connect();
   }
@@ -59,7 +60,6 @@ class LockIT {
   static void stop() {
     first.close();
     second.close();
-    cluster.close();
   }
 
   /// While a lock is held, its holder may repeat a put whose answer was lost.

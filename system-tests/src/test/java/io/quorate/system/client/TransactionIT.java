@@ -15,6 +15,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.SoftwareTransaction;
 import io.quorate.client.TransactionStatus;
 import io.quorate.system.Cluster;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ class TransactionIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.of(3, "transaction").startAll();
+    cluster = SharedCluster.take();
     quorate = QuorateClient.connect(cluster.endpoints().split(",")).within(PATIENCE);
     quorate.groups().create("orders", "paxos");
     quorate.groups().create("stock", "zab");
@@ -48,7 +49,6 @@ class TransactionIT {
   @AfterAll
   static void stop() {
     quorate.close();
-    cluster.close();
   }
 
   private static String get(String group, String key) {

@@ -28,6 +28,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
 import io.quorate.system.Suite;
 import java.io.IOException;
@@ -264,8 +265,8 @@ class MaintenanceIT {
   void groupsThatDifferOnlyInCaseGetDifferentFiles() throws Exception {
     var directory = Path.of("target", "it", "similar-groups").toAbsolutePath();
     Trees.delete(directory);
-    try (var node = Cluster.of(1, "similar").startAll();
-        var quorate = QuorateClient.connect(node.endpoint(1))) {
+    var node = SharedCluster.take();
+    try (var quorate = QuorateClient.connect(node.endpoint(1))) {
       for (var name : List.of("Orders", "orders", "Default")) {
         quorate.groups().create(name, "raft");
         quorate.inGroup(name).put("name", name);

@@ -21,6 +21,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,8 +67,8 @@ class EtcdExportIT {
 
   @Test
   void etcdAnswersAsTheGroup() throws Exception {
-    try (var cluster = Cluster.of(1, "export-group").startAll();
-        var client = cluster.connect()) {
+    var cluster = SharedCluster.take();
+    try (var client = cluster.connect()) {
       client.put("key/of default", "stays behind");
       client.groups().create("shop");
       try (var original = Node.at(cluster.endpoint(1), "shop")) {

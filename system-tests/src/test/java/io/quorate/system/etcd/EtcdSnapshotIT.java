@@ -14,6 +14,7 @@ import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,8 +64,8 @@ class EtcdSnapshotIT {
 
   @Test
   void groupRestoredOnARunningClusterAnswersAsEtcd() throws Exception {
+    var cluster = SharedCluster.take();
     try (var etcd = new Etcd("import-group-etcd");
-        var cluster = Cluster.of(3, "import-group").startAll();
         var original = Node.at(etcd.endpoint())) {
       long compacted = fill(original, new Random(4));
 
@@ -77,6 +78,7 @@ class EtcdSnapshotIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void copyOfTheDatabaseNeedsAFlagAndDamageIsRefused() throws Exception {
     try (var etcd = new Etcd("import-copy-etcd");
         var cluster = Cluster.of(1, "import-copy");

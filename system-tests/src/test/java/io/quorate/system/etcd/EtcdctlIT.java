@@ -9,6 +9,7 @@ import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
 import io.quorate.system.Follow;
 import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -35,14 +35,7 @@ class EtcdctlIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    cluster = Cluster.of(3, "etcdctl", Suite.flagsOf(protocol)).startAll();
-  }
-
-  @AfterParameterizedClassInvocation
-  static void end() {
-    if (cluster != null) {
-      cluster.close();
-    }
+    cluster = SharedCluster.take(protocol);
   }
 
   private Cluster cluster() {

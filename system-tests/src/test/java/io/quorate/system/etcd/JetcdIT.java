@@ -19,6 +19,7 @@ import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.quorate.system.Cluster;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +47,7 @@ class JetcdIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    var started = Cluster.of(3, "jetcd", Suite.flagsOf(protocol)).startAll();
+    var started = SharedCluster.take(protocol);
     cluster = started;
     client = Client.builder().endpoints(url(started, 1), url(started, 2), url(started, 3)).build();
   }
@@ -55,9 +56,6 @@ class JetcdIT {
   static void end() {
     if (client != null) {
       client.close();
-    }
-    if (cluster != null) {
-      cluster.close();
     }
   }
 

@@ -21,6 +21,7 @@ import io.quorate.api.lock.LockGrpc;
 import io.quorate.api.lock.LockRequest;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ class JetcdLocksIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    cluster = Cluster.of(3, "jetcd-locks", Suite.flagsOf(protocol)).startAll();
+    cluster = SharedCluster.take(protocol);
     client = newClient(1, 2, 3);
   }
 
@@ -59,9 +60,6 @@ class JetcdLocksIT {
   static void end() {
     if (client != null) {
       client.close();
-    }
-    if (cluster != null) {
-      cluster.close();
     }
   }
 

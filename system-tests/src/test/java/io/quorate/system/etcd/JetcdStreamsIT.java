@@ -17,6 +17,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.quorate.system.Cluster;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ class JetcdStreamsIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    var started = Cluster.of(3, "jetcd-streams", Suite.flagsOf(protocol)).startAll();
+    var started = SharedCluster.take(protocol);
     cluster = started;
     client = Client.builder().endpoints(urls(started)).build();
   }
@@ -60,9 +61,6 @@ class JetcdStreamsIT {
   static void end() {
     if (client != null) {
       client.close();
-    }
-    if (cluster != null) {
-      cluster.close();
     }
   }
 

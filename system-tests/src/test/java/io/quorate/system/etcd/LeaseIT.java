@@ -14,6 +14,8 @@ import io.etcd.jetcd.options.PutOption;
 import io.grpc.stub.StreamObserver;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
+import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.Suite;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +29,6 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -48,14 +49,7 @@ class LeaseIT {
 
   @BeforeParameterizedClassInvocation
   static void start(String protocol) throws Exception {
-    cluster = Cluster.of(3, "lease", Suite.flagsOf(protocol)).startAll();
-  }
-
-  @AfterParameterizedClassInvocation
-  static void end() {
-    if (cluster != null) {
-      cluster.close();
-    }
+    cluster = SharedCluster.take(protocol);
   }
 
   private Cluster cluster() {
@@ -138,7 +132,11 @@ class LeaseIT {
   @Test
   @Tag(Suite.TIMING)
   void expiredLeaseDeletesItsKeys() throws Exception {
-    try (var watch = new Lasting("watch", "expires", "--rev=1")) {
+    long next;
+    try (var node = Node.at(cluster().endpoint(1))) {
+      next = node.get("expires").getHeader().getRevision() + 1;
+    }
+    try (var watch = new Lasting("watch", "expires", "--rev=" + next)) {
       var lease = grant(SHORT_TTL);
       out("put", "--lease=" + lease, "expires", "x");
       watch.awaitSaid("PUT\nexpires\nx");

@@ -15,6 +15,7 @@ import io.quorate.client.Delete;
 import io.quorate.client.KeyRange;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
+import io.quorate.system.SharedCluster;
 import io.quorate.system.SmallDisk;
 import io.quorate.system.Suite;
 import java.io.IOException;
@@ -61,8 +62,8 @@ class BadInputIT {
 
   @Test
   void largeAndInvalidRequestsAreRefused() throws Exception {
-    try (var cluster = Cluster.of(1, "requests").startAll();
-        var node = Node.at(cluster.endpoint(1))) {
+    var cluster = SharedCluster.take();
+    try (var node = Node.at(cluster.endpoint(1))) {
       write(cluster, 1, "before");
       refused(
           () -> node.put("", "x"), Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided");
@@ -104,31 +105,30 @@ class BadInputIT {
 
   @Test
   void garbageOnEveryPortIsHarmless() throws Exception {
-    try (var cluster = Cluster.of(3, "bytes").startAll()) {
-      write(cluster, 1, "before");
-      var random = new Random(1);
-      for (int node = 1; node <= 3; node++) {
-        for (int port : new int[] {cluster.clientPort(node), cluster.peerPort(node)}) {
-          for (int size : new int[] {1, 4, 100, 100_000}) {
-            var garbage = new byte[size];
-            random.nextBytes(garbage);
-            send(port, garbage);
-          }
-          send(port, new byte[] {0x7f, -1, -1, -1}); // a frame of 2 GiB
-          send(port, new byte[] {0, 0, 1, 0}, new byte[10]); // a truncated frame
-          send(port, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-          send(
-              port,
-              "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII),
-              new byte[] {-1, -1, -1, 0, 0, 0, 0, 0, 0});
-          send(port, ("GET /" + "x".repeat(100_000)).getBytes(StandardCharsets.US_ASCII));
+    var cluster = SharedCluster.take();
+    write(cluster, 1, "before");
+    var random = new Random(1);
+    for (int node = 1; node <= 3; node++) {
+      for (int port : new int[] {cluster.clientPort(node), cluster.peerPort(node)}) {
+        for (int size : new int[] {1, 4, 100, 100_000}) {
+          var garbage = new byte[size];
+          random.nextBytes(garbage);
+          send(port, garbage);
         }
+        send(port, new byte[] {0x7f, -1, -1, -1}); // a frame of 2 GiB
+        send(port, new byte[] {0, 0, 1, 0}, new byte[10]); // a truncated frame
+        send(port, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        send(
+            port,
+            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII),
+            new byte[] {-1, -1, -1, 0, 0, 0, 0, 0, 0});
+        send(port, ("GET /" + "x".repeat(100_000)).getBytes(StandardCharsets.US_ASCII));
       }
-      for (int node = 1; node <= 3; node++) {
-        assertThat(cluster.isUp(node)).isTrue();
-        has(cluster, node, "before");
-        write(cluster, node, "after " + node);
-      }
+    }
+    for (int node = 1; node <= 3; node++) {
+      assertThat(cluster.isUp(node)).isTrue();
+      has(cluster, node, "before");
+      write(cluster, node, "after " + node);
     }
   }
 

@@ -128,6 +128,7 @@ class MemberChangesIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void emptyNodesJoinWithoutACommand() throws Exception {
     try (var cluster = Cluster.of(3, "auto-join", "--auto-join=true", "--protocol=zab").startAll();
         var load = new CheckedLoad(cluster, WRITERS, 3);

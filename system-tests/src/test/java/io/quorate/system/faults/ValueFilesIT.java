@@ -103,6 +103,7 @@ class ValueFilesIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void damagedValueStopsItsNodeWhichIsThenReplaced() throws Exception {
     try (var cluster = Cluster.of(3, "values-damaged").startAll()) {
       cluster.awaitLog(cluster.awaitLeader(), LEVEL);

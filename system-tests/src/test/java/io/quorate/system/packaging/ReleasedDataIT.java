@@ -262,6 +262,7 @@ class ReleasedDataIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   void backupOfPlacedGroupsIsRestored() throws Exception {
     for (var archive : files("placed-backup.tar.gz")) {
       try (var cluster = Cluster.of(1, "released/restored-placed")) {
