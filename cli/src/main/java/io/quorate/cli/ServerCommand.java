@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,9 +110,11 @@ final class ServerCommand implements Callable<Integer> {
     } finally {
       starting.remove();
     }
+    var isStopping = new AtomicBoolean();
     var stopping =
         ShutdownHook.install(
             () -> {
+              isStopping.set(true);
               LOG.info("stopping");
               ServiceManager.report("STOPPING=1");
               server.stop();
@@ -123,7 +126,11 @@ final class ServerCommand implements Callable<Integer> {
     var _ = removed.thenRun(end::countDown);
     var heap = new HeapTrimmer();
     while (!end.await(HeapTrimmer.INTERVAL_SECONDS, TimeUnit.SECONDS)) {
-      heap.run();
+      // The JVM may write its class archive when it ends, and crashes if a thread links a lambda
+      // then. The first run of the trimmer links many.
+      if (!isStopping.get()) {
+        heap.run();
+      }
     }
     if (!removed.isDone()) {
       return failure.exit();
