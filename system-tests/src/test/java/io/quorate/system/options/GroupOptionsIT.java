@@ -1,0 +1,111 @@
+package io.quorate.system.options;
+
+import static io.quorate.system.LocalNodes.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.GroupOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.system.LocalNodes;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The effects of the options of a group, in each [Way] of setting them.
+class GroupOptionsIT {
+  private final LocalNodes nodes;
+
+  GroupOptionsIT(@TempDir Path directory) throws IOException {
+    nodes = new LocalNodes(directory, 1);
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  @Test
+  void ownerWritesToItsGroup() throws Exception {
+    nodes.start("--bcrypt-cost=4");
+    nodes.enableAuth();
+    var root = nodes.client(1);
+    for (var way : Way.values()) {
+      var user = "owner-of-" + way.group();
+      root.auth().addUser(user, "secret");
+      way.make(nodes, GroupOptions.NONE.owner(user), "--owner=" + user);
+
+      nodes.client(1, QuorateClient.builder().user(user, "secret")).put("owner", user);
+      assertThat(root.inGroup(way.group()).get("owner").orElseThrow().value()).hasToString(user);
+    }
+  }
+
+  @Test
+  void quotaRefusesPuts() throws Exception {
+    nodes.start();
+    var client = nodes.client(1);
+    var large = "x".repeat(100_000);
+    for (var way : Way.values()) {
+      way.make(nodes, GroupOptions.NONE.quota(64 << 10), "--quota=64KiB");
+      var group = client.inGroup(way.group());
+      group.put("small", "x");
+      assertThatThrownBy(() -> group.put("large", large), "%s", way)
+          .hasMessageContaining("space exceeded");
+    }
+    client.put("large", large);
+  }
+
+  @Test
+  @Tag(Suite.FULL)
+  void groupLivesOnAsManyNodesAsItHasReplicas() throws Exception {
+    nodes.start(LocalNodes.CALM);
+    nodes.grow(LocalNodes.CALM);
+    for (var way : Way.values()) {
+      way.make(nodes, GroupOptions.NONE.replicas(1), "--replicas=1");
+    }
+    var membership = nodes.client(1).membership();
+    assertThat(membership.placement().group("default").orElseThrow().voters()).hasSize(2);
+    for (var way : Way.values()) {
+      await()
+          .until(
+              () -> membership.placement().group(way.group()).orElseThrow().voters().size() == 1);
+    }
+  }
+
+  @Test
+  void oldHistoryIsCompacted() throws Exception {
+    nodes.start();
+    var client = nodes.client(1);
+    for (var way : Way.values()) {
+      way.make(
+          nodes, GroupOptions.NONE.retain(Duration.ofSeconds(1)), "--auto-compaction-retention=1s");
+      client.inGroup(way.group()).put("a", "b");
+    }
+    for (var way : Way.values()) {
+      await().until(() -> compacted(client.inGroup(way.group())) == 2);
+    }
+  }
+
+  @Test
+  void groupKeepsItsHistoryUntilItFollowsTheFlags() throws Exception {
+    nodes.start("--auto-compaction-retention=1s");
+    var client = nodes.client(1);
+    client.groups().create("orders", "", GroupOptions.NONE.retain(Duration.ZERO));
+    var orders = client.inGroup("orders");
+    orders.put("a", "b");
+    client.put("a", "b");
+    await().until(() -> compacted(client) == 2);
+    assertThat(compacted(orders)).isNotPositive();
+
+    client.groups().configure("orders", GroupOptions.NONE.retainByFlags());
+    await().until(() -> compacted(orders) == 2);
+  }
+
+  static long compacted(QuorateClient group) {
+    return group.maintenance().hashKeyValues(0).compactRevision();
+  }
+}
