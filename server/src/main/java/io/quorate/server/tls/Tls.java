@@ -40,7 +40,8 @@ public final class Tls {
             config.urls().advertiseClient(),
             config.urls().listenClient(),
             config.urls().listenHttp(),
-            config.urls().listenMetrics());
+            config.urls().listenMetrics(),
+            config.zooKeeper().endpoints().stream().filter(Endpoint::isTls).toList());
     clients = new TlsSide(tls, SelfSigned.complete(tls.client(), config, clientUrls));
     peers =
         new TlsSide(
