@@ -41,6 +41,8 @@ import picocli.CommandLine.Unmatched;
           + " ETCD_NAME) or from the YAML file of --config-file (key: name). QUORATE_NAME takes"
           + " precedence over ETCD_NAME, and flags and variables over the file. The node does not"
           + " start if a setting has both a flag and a variable.",
+      "etcd's flags that are not listed below are accepted only for compatibility, and cause a"
+          + " warning. Those that request a missing feature, such as discovery, are refused.",
       "QUORATE_JAVA_OPTS sets JVM options."
     },
     customSynopsis = "quorate server [--FLAG VALUE ...]",

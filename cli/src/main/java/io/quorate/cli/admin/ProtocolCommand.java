@@ -64,7 +64,9 @@ public final class ProtocolCommand extends CommandGroup {
         names = "--leaderless-reads",
         arity = "0..1",
         paramLabel = "true|false",
-        description = "Whether nodes read without asking the leader (paxos only).")
+        description =
+            "Has no effect at present: nodes still ask the leader. The group stores it, for reads"
+                + " without the leader (paxos only).")
     @Nullable Boolean leaderlessReads;
 
     @Override

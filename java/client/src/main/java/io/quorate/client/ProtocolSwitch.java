@@ -44,7 +44,8 @@ public final class ProtocolSwitch {
         request.toBuilder().setClockDriftPpm(checked("the clock drift", ppm)));
   }
 
-  /// Whether the nodes of a Multi-Paxos group read without asking the leader.
+  /// Has no effect at present: nodes still ask the leader. A Multi-Paxos group stores it, for reads
+  /// without the leader.
   public ProtocolSwitch leaderlessReads(boolean isOn) {
     return new ProtocolSwitch(request.toBuilder().setLeaderlessReads(isOn));
   }

@@ -138,7 +138,9 @@ final class ServerFlags {
   static final Flag<Boolean> LEADERLESS_READS =
       flag("leaderless-reads", SWITCH)
           .byDefault("false")
-          .help("whether nodes of a new cluster read without asking the leader (paxos only)");
+          .help(
+              "has no effect at present: nodes still ask the leader. A new cluster stores it, for"
+                  + " reads without the leader (paxos only)");
   static final Flag<Long> HEARTBEAT_INTERVAL =
       flag("heartbeat-interval", millis(1, ConsensusConfig.MOST_ELECTION_MILLIS))
           .byDefault("100")
@@ -153,8 +155,8 @@ final class ServerFlags {
       flag("strict-reconfig-check", SWITCH)
           .byDefault("true")
           .help(
-              "false only causes a warning: a change of members that would lose the quorum is"
-                  + " always refused");
+              "accepted only for compatibility: a change of members that would lose the quorum is"
+                  + " always refused, and false causes a warning");
   static final Flag<Long> CATCH_UP_RATE =
       flag("catch-up-rate", bytes(4 << 20, 1L << 40))
           .byDefault("268435456")
@@ -184,7 +186,9 @@ final class ServerFlags {
   static final Flag<Duration> GRPC_KEEPALIVE_INTERVAL =
       flag("grpc-keepalive-interval", DURATION)
           .byDefault("2h")
-          .help("idle time after which the server pings a connection; 0: never");
+          .help(
+              "idle time after which the server pings a connection; less than 10s counts as 10s;"
+                  + " 0: never");
   static final Flag<Duration> GRPC_KEEPALIVE_TIMEOUT =
       flag("grpc-keepalive-timeout", DURATION)
           .byDefault("20s")
@@ -278,7 +282,9 @@ final class ServerFlags {
   static final Flag<Boolean> PEER_CLIENT_CERT_AUTH =
       flag("peer-client-cert-auth", TLS_SWITCH)
           .byDefault("false")
-          .help("whether other nodes need a certificate; --peer-trusted-ca-file implies it");
+          .help(
+              "accepted only for compatibility: --peer-trusted-ca-file decides whether other nodes"
+                  + " need a certificate, and true is refused without it or --peer-auto-tls");
   static final Flag<Optional<Path>> PEER_CRL_FILE =
       flag("peer-crl-file", FILE).help("revocation lists for certificates of other nodes");
   static final Flag<List<String>> PEER_CERT_ALLOWED_CN =
