@@ -1,5 +1,8 @@
 package io.quorate.system;
 
+import static io.quorate.test.Patience.PATIENCE;
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,7 +37,6 @@ import org.awaitility.core.ConditionFactory;
 /// Nodes in this process that take any flags. They start much faster than those of a [Cluster].
 /// Nodes are numbered from 1.
 public final class LocalNodes implements AutoCloseable {
-  public static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// A leader stays, however slow the host is.
   public static final String STEADY = "--election-timeout=50000";
@@ -84,7 +86,7 @@ public final class LocalNodes implements AutoCloseable {
       launch(node, member(node).flags(members, "test", data(node)), flags);
     }
     for (var server : running.values()) {
-      server.ready().get(PATIENCE.toSeconds(), SECONDS);
+      server.ready().get(PATIENCE_SECONDS, SECONDS);
     }
   }
 
@@ -95,7 +97,7 @@ public final class LocalNodes implements AutoCloseable {
     var membership = client(1).membership();
     membership.add(List.of(member(node).peerUrl()));
     launch(node, member(node).joinFlags(members, "test", data(node)), flags);
-    server(node).ready().get(PATIENCE.toSeconds(), SECONDS);
+    server(node).ready().get(PATIENCE_SECONDS, SECONDS);
     await().until(() -> membership.changes().isSettled());
   }
 
@@ -141,7 +143,7 @@ public final class LocalNodes implements AutoCloseable {
   public void command(String... arguments) {
     var all = new ArrayList<>(List.of(arguments));
     all.add("--endpoints=" + member(1).endpoint());
-    all.add("--timeout=" + PATIENCE.toSeconds());
+    all.add("--timeout=" + PATIENCE_SECONDS);
     if (hasAuth) {
       all.add("--user=root:" + Homes.PASSWORD);
     }
@@ -156,7 +158,7 @@ public final class LocalNodes implements AutoCloseable {
 
   public static Socket connect(int port) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+    socket.setSoTimeout(PATIENCE_MILLIS);
     return socket;
   }
 

@@ -172,6 +172,7 @@ class RollingUpgradeIT {
   /// One session of ZooKeeper's client lasts through all restarts, with its ephemeral znode.
   @ParameterizedTest
   @MethodSource("withTrees")
+  @SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
   void treeIsUpgradedUnderASession(String version, String protocol) throws Exception {
     var checkout = Releases.build(version);
     try (var cluster = Cluster.of(3, "upgrade-tree")) {

@@ -1,9 +1,9 @@
 package io.quorate.system.options;
 
 import static io.quorate.system.LocalNodes.CALM;
-import static io.quorate.system.LocalNodes.PATIENCE;
 import static io.quorate.system.LocalNodes.STEADY;
 import static io.quorate.system.LocalNodes.await;
+import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,8 +1,8 @@
 package io.quorate.system.options;
 
-import static io.quorate.system.LocalNodes.PATIENCE;
 import static io.quorate.system.LocalNodes.await;
 import static io.quorate.system.options.GroupOptionsIT.compacted;
+import static io.quorate.test.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -20,6 +20,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /// Checks the data that `compat/released/TreeData.java` has written.
+@SuppressWarnings("try") // closing ZooKeeper's client may be interrupted
 final class RecordedTree {
   private static final Duration LEASE_TTL = Duration.ofDays(100);
 

@@ -1,6 +1,7 @@
 package io.quorate.system.tls;
 
 import static io.quorate.system.tls.Pki.inDays;
+import static io.quorate.test.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -75,7 +76,7 @@ class TlsFlagsIT {
   private static X509Certificate shownAt(SSLContext client, String host, int port)
       throws IOException {
     try (var socket = (SSLSocket) client.getSocketFactory().createSocket(host, port)) {
-      socket.setSoTimeout(Math.toIntExact(LocalNodes.PATIENCE.toMillis()));
+      socket.setSoTimeout(PATIENCE_MILLIS);
       return (X509Certificate) socket.getSession().getPeerCertificates()[0];
     }
   }
