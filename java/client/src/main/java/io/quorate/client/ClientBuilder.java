@@ -23,6 +23,7 @@ public final class ClientBuilder {
   private @Nullable String group;
   private @Nullable Consistency consistency;
   private boolean isWritingOnce;
+  private boolean sharesStreams = true;
   private @Nullable Duration followInterval;
   private @Nullable Path authorities;
   private @Nullable Path certificate;
@@ -150,6 +151,15 @@ public final class ClientBuilder {
     return this;
   }
 
+  /// Gives each call a gRPC stream of its own.
+  ///
+  /// By default, frequent small puts and gets share one stream, which takes less CPU time. Behind a
+  /// proxy that reads HTTP/2, they never do, so this setting is not needed there.
+  public ClientBuilder withoutSharedStream() {
+    sharesStreams = false;
+    return this;
+  }
+
   /// Calls the nodes of this process without gRPC. Embedded nodes set this for their clients.
   ///
   /// @param finder returns the node at an endpoint, if it runs in this process. It must not block
@@ -174,7 +184,7 @@ public final class ClientBuilder {
             .reading(consistency == null ? null : consistency.level());
     var tls = new TlsSettings(authorities, certificate, key, skipsVerification);
     var addresses = Addresses.parse(endpoints, tls.areGiven());
-    var shell = new Shell(addresses, tls.load(addresses), ports);
+    var shell = new Shell(addresses, tls.load(addresses), sharesStreams, ports);
     if (!user.isEmpty()) {
       shell.useCredentials(user, password);
     }

@@ -81,11 +81,15 @@ final class Shell {
   private volatile @Nullable CallError crash;
 
   /// @param tls null if no endpoint can use TLS
+  /// @param sharesStreams see [ClientBuilder#withoutSharedStream]
   /// @param ports finds the nodes that are called without gRPC
   Shell(
-      List<String> addresses, @Nullable Tls tls, Function<String, Optional<InProcessPort>> ports) {
+      List<String> addresses,
+      @Nullable Tls tls,
+      boolean sharesStreams,
+      Function<String, Optional<InProcessPort>> ports) {
     this.addresses = addresses;
-    this.transport = new GrpcTransport(loop, threads, tls);
+    this.transport = new GrpcTransport(loop, threads, tls, sharesStreams);
     this.inProcess = new InProcessTransport(loop, ports, transport);
     this.core = new ClientCore(loop, inProcess, addresses);
     try {

@@ -174,7 +174,7 @@ class LoginTest {
 
   @Test
   void deniedRepetitionOfAnUnansweredWriteIsUnknown() {
-    var shell = new Shell(List.of(address()), null, address -> Optional.empty());
+    var shell = new Shell(List.of(address()), null, true, address -> Optional.empty());
     try {
       shell.useCredentials("ann", "secret");
       var calls = new Calls(shell, View.DEFAULT);

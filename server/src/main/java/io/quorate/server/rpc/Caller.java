@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// @param address the IP address; empty if it is unknown
 /// @param commonName the CN of the verified certificate, which may be empty; null if no certificate
 ///   may name a user
-public record Caller(String address, @Nullable String commonName) {
+/// @param isDirect whether Quorate's client has made the HTTP/2 connection itself, and no proxy
+public record Caller(String address, @Nullable String commonName, boolean isDirect) {
   private static final Attributes.Key<Caller> KEY = Attributes.Key.create("quorate-caller");
-  private static final Caller UNKNOWN = new Caller("", null);
+  private static final Caller UNKNOWN = new Caller("", null, false);
 
   /// The attributes of a call whose certificate must not name a user (etcd-A18).
   public static Attributes at(@Nullable SocketAddress remote) {
@@ -31,7 +32,7 @@ public record Caller(String address, @Nullable String commonName) {
   public static Attributes at(
       @Nullable SocketAddress remote, @Nullable SSLSession verified, @Nullable String otherwise) {
     var user = verified == null ? otherwise : commonNameOf(verified);
-    return Attributes.newBuilder().set(KEY, new Caller(addressOf(remote), user)).build();
+    return Attributes.newBuilder().set(KEY, new Caller(addressOf(remote), user, false)).build();
   }
 
   static Caller of(Attributes attributes) {
@@ -50,7 +51,8 @@ public record Caller(String address, @Nullable String commonName) {
         var caller =
             new Caller(
                 addressOf(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
-                certificatesNameUsers && session != null ? commonNameOf(session) : null);
+                certificatesNameUsers && session != null ? commonNameOf(session) : null,
+                FirstBytes.isMarked(attributes));
         return attributes.toBuilder().set(KEY, caller).build();
       }
     };

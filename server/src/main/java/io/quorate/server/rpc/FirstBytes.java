@@ -40,6 +40,7 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   private static final int SECONDS_TO_SPEAK = 10;
 
   private static final Attributes.Key<Runnable> ON_READY = Attributes.Key.create("on-ready");
+  private static final Attributes.Key<Boolean> IS_MARKED = Attributes.Key.create("is-marked");
 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
@@ -70,6 +71,11 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
   /// Ends the timeout of a connection that gRPC reports as ready.
   static void onReady(Attributes connection) {
     Objects.requireNonNull(connection.get(ON_READY)).run();
+  }
+
+  /// Whether the settings of a gRPC connection have the mark of Quorate's client.
+  static boolean isMarked(Attributes connection) {
+    return Objects.requireNonNull(connection.get(IS_MARKED));
   }
 
   @Override
@@ -120,7 +126,13 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         return;
       }
       if (isPreface(in)) {
-        if (turnsAway.getAsBoolean() && !isLetIn(context, in)) {
+        if (!ClientSettings.haveArrived(in)) {
+          return;
+        }
+        boolean isMarked = ClientSettings.areMarked(in);
+        if (!isMarked && turnsAway.getAsBoolean()) {
+          in.skipBytes(in.readableBytes());
+          context.close();
           return;
         }
         var channel = context.channel();
@@ -128,28 +140,17 @@ final class FirstBytes implements InternalProtocolNegotiator.ProtocolNegotiator 
         context.pipeline().addFirst(new OutputTurns());
         channel.closeFuture().addListener(_ -> connections.remove(channel));
         context.pipeline().addAfter(context.name(), null, grpc.newHandler(grpcHandler));
-        context.fireUserEventTriggered(withFacts(context));
+        context.fireUserEventTriggered(withFacts(context, isMarked));
       } else {
         speakHttp(context);
       }
       context.pipeline().remove(this);
     }
 
-    /// Waits for the client's settings, and closes the connection unless they have the mark.
-    private static boolean isLetIn(ChannelHandlerContext context, ByteBuf in) {
-      if (!ClientSettings.haveArrived(in)) {
-        return false;
-      } else if (ClientSettings.areMarked(in)) {
-        return true;
-      }
-      in.skipBytes(in.readableBytes());
-      context.close();
-      return false;
-    }
-
-    private ProtocolNegotiationEvent withFacts(ChannelHandlerContext context) {
+    private ProtocolNegotiationEvent withFacts(ChannelHandlerContext context, boolean isMarked) {
       var facts =
           InternalProtocolNegotiationEvent.getAttributes(event).toBuilder().set(ON_READY, onSpoken);
+      facts.set(IS_MARKED, isMarked);
       var tls = context.pipeline().get(SslHandler.class);
       if (tls != null) {
         facts.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());

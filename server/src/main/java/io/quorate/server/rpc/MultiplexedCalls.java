@@ -49,12 +49,14 @@ final class MultiplexedCalls extends ServerCall.Listener<InputStream> {
   private boolean hasLastRequest;
   private boolean isClosed;
 
-  MultiplexedCalls(ServerCall<InputStream, Response> stream, Starter starter) {
+  /// @param isDirect see [Caller#isDirect]
+  MultiplexedCalls(ServerCall<InputStream, Response> stream, boolean isDirect, Starter starter) {
     this.stream = stream;
     this.starter = starter;
     stream.setOnReadyThreshold(WINDOW_BYTES);
     stream.sendHeaders(new Metadata());
-    stream.sendMessage(Response.of(Bytes.EMPTY));
+    var confirmation = CallResponse.newBuilder().setDirect(isDirect).build();
+    stream.sendMessage(Response.of(Bytes.of(confirmation.toByteArray())));
     stream.request(1);
   }
 

@@ -160,7 +160,9 @@ public final class RpcServices {
 
   private MultiplexedCalls startMultiplexed(
       ServerCall<InputStream, Response> stream, CallHead head) {
-    var calls = new MultiplexedCalls(stream, (request, call) -> startInner(head, request, call));
+    var calls =
+        new MultiplexedCalls(
+            stream, head.caller().isDirect(), (request, call) -> startInner(head, request, call));
     head.request().onRefusal(loops.node(), why -> calls.end(Statuses.of(why)));
     return calls;
   }

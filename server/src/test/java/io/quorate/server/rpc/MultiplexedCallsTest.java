@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.api.PutRequest;
 import io.quorate.api.RangeRequest;
 import io.quorate.api.RangeResponse;
+import io.quorate.api.connection.ClientMark;
 import io.quorate.api.connection.Headers;
 import io.quorate.api.errors.Failure;
 import io.quorate.api.mvcc.KeyValue;
@@ -66,6 +67,10 @@ class MultiplexedCallsTest {
   }
 
   private void open(long maxStreams) throws Exception {
+    open(maxStreams, 8 << 10);
+  }
+
+  private void open(long maxStreams, int headerListBytes) throws Exception {
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
     Rpc range = (metadata, request, reply) -> asked.add(new Asked(metadata, request, reply));
     var methods = new RpcMethods(Map.of("etcdserverpb.KV/Range", range), Map.of());
@@ -80,7 +85,11 @@ class MultiplexedCallsTest {
                 new RpcServices(methods, counters, Runnable::run, loops.clients(), unread, false),
                 List::of));
     port.start();
-    channel = NettyChannelBuilder.forAddress(at).usePlaintext().build();
+    channel =
+        NettyChannelBuilder.forAddress(at)
+            .usePlaintext()
+            .maxInboundMetadataSize(headerListBytes)
+            .build();
     stream = channel.newCall(CallsGrpc.getMultiplexMethod(), CallOptions.DEFAULT);
     stream.start(
         new ClientCall.Listener<>() {
@@ -244,5 +253,19 @@ class MultiplexedCallsTest {
     while (onLoop(unread::bytes) > 0) {
       Thread.sleep(10);
     }
+  }
+
+  @Test
+  void connectionOfQuoratesClientIsDirect() throws Exception {
+    open(Long.MAX_VALUE, ClientMark.HEADER_LIST_BYTES);
+
+    assertThat(next().getDirect()).isTrue();
+  }
+
+  @Test
+  void connectionWithTheSettingsOfAProxyIsNotDirect() throws Exception {
+    open(Long.MAX_VALUE);
+
+    assertThat(next().getDirect()).isFalse();
   }
 }

@@ -41,6 +41,7 @@ public final class GrpcTransport implements Transport {
 
   private final NettyLoop loop;
   private final Executor lookups;
+  private final boolean sharesStreams;
   private final Map<String, Metadata.Key<String>> keys = new HashMap<>();
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
 
@@ -54,7 +55,9 @@ public final class GrpcTransport implements Transport {
 
   /// @param lookups resolves host names, and reads files
   /// @param tls null if no endpoint can use TLS
-  public GrpcTransport(NettyLoop loop, Executor lookups, @Nullable Tls tls) {
+  /// @param sharesStreams whether small calls may use a [Multiplexer]
+  public GrpcTransport(NettyLoop loop, Executor lookups, @Nullable Tls tls, boolean sharesStreams) {
+    this.sharesStreams = sharesStreams;
     this.tls = tls;
     this.loop = loop;
     this.lookups = lookups;
@@ -233,7 +236,9 @@ public final class GrpcTransport implements Transport {
     @Override
     public <Q, A> Sender<Q> open(
         MethodDescriptor<Q, A> method, Map<String, String> metadata, Receiver<A> receiver) {
-      return multiplexer.open(method, metadata, receiver);
+      return sharesStreams
+          ? multiplexer.open(method, metadata, receiver)
+          : openStream(method, metadata, receiver);
     }
 
     private <Q, A> Sender<Q> openStream(

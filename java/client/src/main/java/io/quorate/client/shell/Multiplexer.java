@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Sends the frequent small puts and gets of a connection on one stream. A stream for each call
 /// would take most of the CPU time that such a call costs.
 ///
-/// The stream opens when calls are frequent, and carries them once the node has confirmed it. So
-/// etcd, earlier versions and proxies that refuse it get plain calls.
+/// The stream opens when calls are frequent, and carries them once the node has confirmed that the
+/// connection is direct. So etcd, earlier versions and proxies get plain calls. A proxy applies its
+/// limits for one request to the whole stream, and the client would learn them only by losing the
+/// writes that are open then.
 final class Multiplexer {
   /// The stream opens after this many small calls within a [#PERIOD].
   private static final int FREQUENT = 8;
@@ -56,8 +58,7 @@ final class Multiplexer {
   private long pauseEnd = Long.MIN_VALUE;
 
   // HTTP/2 interleaves the streams of a connection. So that writes keep their order, multiplexed
-  // and
-  // plain ones are never open at the same time.
+  // and plain ones are never open at the same time.
   private int plainWrites;
   private int multiplexedPuts;
 
@@ -297,6 +298,10 @@ final class Multiplexer {
 
     @Override
     public void onResponse(CallResponse answer) {
+      if (!isConfirmed && !answer.getDirect()) {
+        close();
+        return;
+      }
       isConfirmed = true;
       sender.requestNext();
       var call = calls.remove(answer.getId());

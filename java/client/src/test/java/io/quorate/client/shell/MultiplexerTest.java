@@ -143,7 +143,7 @@ class MultiplexerTest implements Loop, Multiplexer.Streams {
   private Stream<?, ?> confirmed() {
     get(8);
     var shared = multiplexed().get(0);
-    shared.answer(CallResponse.getDefaultInstance());
+    shared.answer(CallResponse.newBuilder().setDirect(true).build());
     return shared;
   }
 
@@ -165,6 +165,20 @@ class MultiplexerTest implements Loop, Multiplexer.Streams {
 
     assertThat(multiplexed()).singleElement().matches(shared -> shared.requests.isEmpty());
     assertThat(streams).hasSize(41);
+  }
+
+  @Test
+  void connectionThroughAProxyGetsPlainCallsForGood() {
+    get(8);
+    multiplexed().get(0).answer(CallResponse.getDefaultInstance());
+    get(20);
+    now += 1_000 * SECOND;
+    get(20);
+
+    assertThat(multiplexed())
+        .singleElement()
+        .matches(shared -> shared.requests.isEmpty() && shared.isCancelled);
+    assertThat(streams).hasSize(49);
   }
 
   @Test
