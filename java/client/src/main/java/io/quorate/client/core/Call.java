@@ -495,6 +495,10 @@ public final class Call<Q, A> {
     }
 
     void onFailure(CallError why) {
+      if (exchange != null && exchange.has(Transport.UNPROCESSED)) {
+        repeatOnNewConnection();
+        return;
+      }
       if (exchange != null && !isLogin && exchange.recoversByLogin(why) && mayLogInAgain()) {
         repeatAfterLogin();
         return;
@@ -529,6 +533,16 @@ public final class Call<Q, A> {
       if (!result.hasEnded()) {
         onRetry.accept(explain(why).with(Effect.NONE));
       }
+    }
+
+    /// Proxies retire a connection after a number of calls. That is no failure of the endpoint, so
+    /// the attempt continues, within its time.
+    private void repeatOnNewConnection() {
+      sent--;
+      due -= waitAtNode;
+      abandon();
+      connect();
+      advance();
     }
 
     /// A node refuses a waiting call whenever its token ends. That may happen any number of times.

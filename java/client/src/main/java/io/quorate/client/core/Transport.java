@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The port for the network. All events come on the [Loop], never within a call of this port.
 public interface Transport {
+  /// A key that the transport adds to the response metadata of a failed call: the other side has
+  /// retired the connection, and has certainly not processed this call.
+  String UNPROCESSED = "quorate-unprocessed";
 
   /// Makes one attempt to connect.
   ///

@@ -15,6 +15,16 @@ final class Failures {
   private static final Pattern OF_NETTY =
       Pattern.compile("^\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
 
+  /// gRPC's words for a call above the last stream id of a GOAWAY. It has no other sign for that.
+  private static final Pattern AFTER_GOAWAY =
+      Pattern.compile(
+          "(Abrupt GOAWAY closed (sent|unsent)|GOAWAY closed buffered) stream\\."
+              + " HTTP/2 error code: NO_ERROR");
+
+  /// Netty's words for a request that has not left completely. A call gets them instead of gRPC's
+  /// if a GOAWAY arrives before its headers are flushed.
+  private static final String UNWRITTEN = "Stream closed before write could take place";
+
   private Failures() {}
 
   /// @param address the endpoint that was called
@@ -36,6 +46,19 @@ final class Failures {
     return root instanceof ConnectException
         || root instanceof NoRouteToHostException
         || root instanceof UnknownHostException;
+  }
+
+  /// Whether a call came too late for a connection that was retired in good order. Such a call is
+  /// safe to repeat (RFC 9113, section 8.7).
+  ///
+  /// @param hasOneRequest whether the call has no other request that may have arrived
+  static boolean isUnprocessed(Status failure, boolean hasOneRequest) {
+    var cause = failure.getCause();
+    if (hasOneRequest && cause != null && UNWRITTEN.equals(cause.getMessage())) {
+      return true;
+    }
+    return failure.getCode() == Status.Code.UNAVAILABLE
+        && AFTER_GOAWAY.matcher(String.valueOf(failure.getDescription())).lookingAt();
   }
 
   private static Throwable rootOf(Throwable failure) {

@@ -255,6 +255,9 @@ public final class GrpcTransport implements Transport {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
+              if (Failures.isUnprocessed(status, method.getType().clientSendsOneMessage())) {
+                trailers.put(key(UNPROCESSED), "true");
+              }
               var described =
                   status.isOk()
                       ? status
