@@ -70,6 +70,7 @@ import io.quorate.store.tree.Tree;
 import io.quorate.store.tree.TreeChange;
 import io.quorate.store.txn.DeleteRules;
 import io.quorate.store.txn.KvWrites;
+import io.quorate.store.watch.HeldHistories;
 import io.quorate.store.watch.WriteEvent;
 import io.quorate.store.watch.WriteObserver;
 import java.util.ArrayList;
@@ -92,6 +93,7 @@ final class KvState {
   private final DeleteWriter deletes;
   private final ApplyGate gate;
   private final HashJobs hashJobs;
+  private final HeldHistories heldHistories;
   private final KvReads reads;
   private final KvWrites writes;
   private final CompactionPurger purger;
@@ -184,6 +186,7 @@ final class KvState {
         new ApplyGate(
             layers, deletes, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);
     this.hashJobs = new HashJobs(engine, ports.readers().background(), flusher, () -> revisions);
+    this.heldHistories = new HeldHistories(engine, readers.background(), flusher);
     var snapshots = new SnapshotReads(layers, limits.shortReadSteps(), this::surveyIfNeeded);
     this.reads = new KvReads(layers, snapshots, hashJobs, limits.responseBytes(), () -> revisions);
     this.writes =
@@ -289,6 +292,10 @@ final class KvState {
     return hashJobs;
   }
 
+  HeldHistories heldHistories() {
+    return heldHistories;
+  }
+
   Leases leases() {
     return leases;
   }
@@ -336,6 +343,7 @@ final class KvState {
     tidier.stop();
     recount.stop();
     hashJobs.stop();
+    heldHistories.stop();
     deletes.stop();
     if (delete) {
       var ended = List.copyOf(defragmenting);
@@ -609,6 +617,9 @@ final class KvState {
     } else if (FeatureLevel.MACHINES.isReachedAt(featureLevel)
         && compact.revision() > MachineHead.compactable(keys)) {
       return new Outcome.Failed(Failure.LOG_OF_MACHINE);
+    }
+    if (observer != null) {
+      observer.beforeCompaction(compact.revision());
     }
     // A tree is compacted every few seconds, and each hash would read all of it.
     if (!tree.exists()) {

@@ -37,6 +37,7 @@ import io.quorate.store.space.StoreSpace;
 import io.quorate.store.tree.TreeChange;
 import io.quorate.store.values.PointerCache;
 import io.quorate.store.values.ValueLog;
+import io.quorate.store.watch.HeldHistory;
 import io.quorate.store.watch.History;
 import io.quorate.store.watch.WriteObserver;
 import java.util.List;
@@ -582,6 +583,19 @@ public final class KvStore implements StateMachine<Outcome> {
     if (!isDeleted) {
       state.reads().history(from, read, then);
     }
+  }
+
+  /// Holds the history as it is now. The caller has to release it.
+  ///
+  /// @return null if the store is deleted or closed
+  public @Nullable HeldHistory holdHistory() {
+    var histories = state.heldHistories();
+    return histories.isStopped() ? null : histories.hold(state.revisions());
+  }
+
+  /// The number of held histories that are not released. For simulations and tests.
+  public int heldHistories() {
+    return state.heldHistories().size();
   }
 
   /// The maximum size of a response.

@@ -8,6 +8,7 @@ import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.Worker;
 import io.quorate.store.cache.LiveKeyCache;
 import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.SharedEngine;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.space.SpaceAccount;
@@ -51,6 +52,9 @@ public final class MemtableFlusher {
   private final Size flushSize;
   private final List<Waiter> waiters = new ArrayList<>();
   private final List<Runnable> roomWaiters = new ArrayList<>();
+
+  /// Each gets a snapshot of the engine with the active memtable.
+  private final List<Consumer<Engine.Snapshot>> snapshotTakers = new ArrayList<>();
 
   /// The number of the active memtable.
   private long activeNumber = 1;
@@ -163,6 +167,22 @@ public final class MemtableFlusher {
     await(true, action);
   }
 
+  /// Takes a snapshot that contains everything applied so far, and the command that is being
+  /// applied. It precedes all work that storage does because of a compaction by that command or a
+  /// later one.
+  ///
+  /// @param taker runs on the loop, and has to close the snapshot
+  public void takeSnapshot(Consumer<Engine.Snapshot> taker) {
+    if (dirty) {
+      snapshotTakers.add(taker);
+      flushSoon();
+    } else if (isFlushed()) {
+      taker.accept(engine.engine().snapshot());
+    } else {
+      engine.run(storage, Engine::snapshot, taker); // right behind the running flush
+    }
+  }
+
   private void await(boolean betweenEntries, Runnable action) {
     boolean unfinished = betweenEntries && isWithinEntry();
     if (isFlushed() && !unfinished) {
@@ -216,6 +236,15 @@ public final class MemtableFlusher {
     dirty = false;
     flushRequested = false;
     sealedBytes = memtable.countedBytes();
+    var takers = List.copyOf(snapshotTakers);
+    snapshotTakers.clear();
+    Consumer<List<Engine.Snapshot>> then =
+        snapshots -> {
+          onFlushed(number, betweenEntries);
+          for (int i = 0; i < takers.size(); i++) {
+            takers.get(i).accept(snapshots.get(i));
+          }
+        };
     engine.run(
         storage,
         to -> {
@@ -223,9 +252,9 @@ public final class MemtableFlusher {
           spans.beforeWrite(HiddenVersions.replace(memtable, to, batch), now.newest());
           sealedBytes = 0;
           account.write(batch, memtable.countedBytes());
-          return number;
+          return takers.stream().map(_ -> to.snapshot()).toList();
         },
-        drained -> onFlushed(drained, betweenEntries));
+        then);
   }
 
   private void onFlushed(long number, boolean betweenEntries) {

@@ -15,6 +15,10 @@ public interface WriteObserver {
   /// @param write valid only during the call
   void onWrite(WriteEvent write);
 
+  /// A compaction is about to take effect. The observer can still hold the history that it
+  /// discards, see [HeldHistory].
+  default void beforeCompaction(long revision) {}
+
   /// An image was installed: the state is now a later one, and the writes in between were not
   /// reported.
   void onReplace();
@@ -37,6 +41,12 @@ public interface WriteObserver {
       public void onWrite(WriteEvent write) {
         first.onWrite(write);
         next.onWrite(write);
+      }
+
+      @Override
+      public void beforeCompaction(long revision) {
+        first.beforeCompaction(revision);
+        next.beforeCompaction(revision);
       }
 
       @Override
