@@ -58,6 +58,7 @@ import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.MachineCompactor;
 import io.quorate.services.upkeep.Reclaimer;
+import io.quorate.services.watch.ReplayTurns;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Publication;
@@ -103,6 +104,7 @@ public final class ServedGroups {
   private final KvStores stores;
   private final Unread unread;
   private final Shares watchMemory;
+  private final ReplayTurns replayTurns;
   private final Settings settings;
   private final Reports reports;
   private final LeaderHistory history = new LeaderHistory();
@@ -136,6 +138,7 @@ public final class ServedGroups {
     this.stores = stores;
     this.unread = unread;
     this.watchMemory = new Shares(stores.unserved(Node.DEFAULT_GROUP).heldBytes());
+    this.replayTurns = new ReplayTurns(node::after);
     this.settings = settings;
     this.reports = reports;
     this.ofDefault = serve(GroupEntry.DEFAULT, node.group());
@@ -234,7 +237,7 @@ public final class ServedGroups {
           .accept(GroupEntry.logLine(name, event.describe(this::nameOf, protocol::describeTerm)));
       history.add(node.now(), group, name, event, this::nameOf);
     });
-    var hub = new WatchHub(store);
+    var hub = new WatchHub(store, replayTurns);
     hub.whileWatched(group::awaitDecisions);
     var locks = new LockWaits(node, group, store);
     var lessor = new Lessor(node, group, store, locks);

@@ -2,18 +2,15 @@ package io.quorate.services.watch;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
-import io.quorate.base.WireWriter;
 import io.quorate.store.proto.ProtoReader;
 import io.quorate.store.watch.Event;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
 /// Events in order, of which the last revision may have millions. So the last ones are *packed*:
-/// they are kept as the fields of a `WatchResponse`, without an object for each. The loop only has
-/// to copy them into the response.
+/// they are parts of [EventChunk]s. The loop only has to copy them into the response.
 public final class EventList extends AbstractList<Event> {
   /// The tag of the field `events` in a `WatchResponse`.
   public static final int EVENTS_TAG = 11 << 3 | 2;
@@ -21,16 +18,26 @@ public final class EventList extends AbstractList<Event> {
   /// Maximum overhead of a field: a tag and a length.
   public static final int FIELD_BYTES = 6;
 
-  private static final int OFFSET_BITS = 16;
-  private static final int CHUNK_BYTES = 1 << OFFSET_BITS;
+  /// Consecutive events of a chunk.
+  private static final class Run {
+    final EventChunk chunk;
+
+    /// The number of packed events before this run.
+    final int start;
+
+    final int from;
+    int to;
+
+    Run(EventChunk chunk, int start, int from) {
+      this.chunk = chunk;
+      this.start = start;
+      this.from = from;
+    }
+  }
 
   private final List<Event> unpacked;
   private final long revision;
-  private final List<Bytes> chunks = new ArrayList<>();
-  private final WireWriter lastChunk = new WireWriter();
-
-  /// For each packed event, the number of its chunk and its offset there.
-  private int[] places = new int[16];
+  private final List<Run> runs = new ArrayList<>();
 
   private int packed;
   private long packedBytes;
@@ -42,23 +49,25 @@ public final class EventList extends AbstractList<Event> {
     this.revision = revision;
   }
 
-  /// Adds an event. All of them together may have up to 1 GiB.
+  /// Adds the last event of a chunk.
   ///
-  /// @param encoded see [Event#encoded]
-  void pack(Bytes encoded) {
-    if (lastChunk.length() > 0
-        && lastChunk.length() + FIELD_BYTES + encoded.length() > CHUNK_BYTES) {
-      chunks.add(lastChunk.toBytes());
-      lastChunk.clear();
+  /// @return whether that took another reference to the chunk
+  boolean addLastOf(EventChunk chunk) {
+    int number = chunk.size() - 1;
+    boolean isNew =
+        runs.isEmpty() || !runs.getLast().chunk.equals(chunk) || runs.getLast().to != number;
+    if (isNew) {
+      runs.add(new Run(chunk, packed, number));
     }
-    if (packed == places.length) {
-      places = Arrays.copyOf(places, 2 * packed);
-    }
-    int offset = lastChunk.length();
-    places[packed++] = chunks.size() << OFFSET_BITS | offset;
-    lastChunk.u8(EVENTS_TAG);
-    lastChunk.bytes(encoded);
-    packedBytes += lastChunk.length() - offset;
+    runs.getLast().to = number + 1;
+    packed++;
+    packedBytes += chunk.fields(number, number + 1).length();
+    return isNew;
+  }
+
+  /// The chunks, each as often as [#addLastOf] has taken a reference to it.
+  List<EventChunk> references() {
+    return runs.stream().map(run -> run.chunk).toList();
   }
 
   long packedBytes() {
@@ -72,15 +81,7 @@ public final class EventList extends AbstractList<Event> {
 
   /// The other events, as fields of a response. A chunk has up to 64 KiB, or a single event.
   public List<Bytes> chunks() {
-    var all = new ArrayList<>(chunks);
-    all.add(chunk(chunks.size()));
-    return all;
-  }
-
-  private Bytes chunk(int number) {
-    return number < chunks.size()
-        ? chunks.get(number)
-        : Bytes.of(lastChunk.array(), 0, lastChunk.length());
+    return runs.stream().map(run -> run.chunk.fields(run.from, run.to)).toList();
   }
 
   @Override
@@ -93,13 +94,29 @@ public final class EventList extends AbstractList<Event> {
     if (Objects.checkIndex(index, size()) < unpacked.size()) {
       return unpacked.get(index);
     }
-    int place = places[index - unpacked.size()];
-    var fields = new ProtoReader(chunk(place >>> OFFSET_BITS).from(place & (CHUNK_BYTES - 1)));
+    int amongPacked = index - unpacked.size();
+    var run = runOf(amongPacked);
+    int number = run.from + amongPacked - run.start;
+    var fields = new ProtoReader(run.chunk.fields(number, number + 1));
     try {
       fields.next();
       return Event.decode(revision, fields.bytes());
     } catch (MalformedException e) {
       throw new IllegalStateException("a packed event is invalid", e);
     }
+  }
+
+  private Run runOf(int amongPacked) {
+    int low = 0;
+    int high = runs.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (runs.get(middle).start <= amongPacked) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return runs.get(low);
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.services.watch;
 
-import io.quorate.base.Bytes;
 import io.quorate.store.watch.Event;
+import io.quorate.store.watch.HeldHistory;
 import io.quorate.store.watch.History;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// Both a pass and the batch of each watcher are bounded. Batches contain whole revisions. Runs on
 /// the reader.
 ///
-/// A revision may have millions of events. They are packed, and watchers for whose events there is
-/// no room are left to later passes.
-final class Replay {
+/// A revision may have millions of events. It is read in steps, and its events are packed once for
+/// all watchers. Watchers for whose events there is no room are left to later passes.
+final class Replay implements HeldHistory.Walk {
   /// Maximum number of revisions in a watcher's batch (etcd-129).
   private static final int MAX_REVISIONS_PER_BATCH = 1_000;
 
@@ -34,12 +34,21 @@ final class Replay {
   /// Further events of a revision are packed.
   private static final int MAX_UNPACKED_EVENTS = 1_000;
 
+  /// A step ends after this many changes of one revision. [Lane#SHORT] has no further step.
+  private static final int STEP_CHANGES = 2_000;
+
+  /// The room for the packed events of one revision, except in [Lane#LARGE].
+  private static final long SMALL_PACKED_BYTES = 1 << 20;
+
   /// The events for one watcher.
   static final class Batch {
     final Watcher watcher;
 
     /// The next revision for the watcher after this batch.
     long next;
+
+    /// The lane that the revision `next` is known to need.
+    Lane lane = Lane.SHORT;
 
     /// Whether the events of the revision `next` can never be sent.
     boolean isTooLarge;
@@ -52,7 +61,7 @@ final class Replay {
     /// The number of events before the last revision.
     private int earlierEvents;
 
-    /// Whether the last revision was dropped for lack of room.
+    /// Whether the last revision was dropped for lack of room or time.
     private boolean isCut;
 
     private int revisions;
@@ -74,41 +83,29 @@ final class Replay {
           || isCut;
     }
 
-    private long packedBytes() {
-      return packed == null ? 0 : packed.packedBytes();
-    }
-
     private boolean wantsPrevious(long revision) {
       return watcher.filter().withPrevious()
           && (revision > lastRevision || previousBytes < MAX_PREVIOUS_BYTES);
     }
 
-    /// @param mustPack whether the pass has too many bytes in unpacked events
-    private void add(Event event, Bytes encoded, boolean mustPack) {
-      if (event.revision() > lastRevision) {
-        lastRevision = event.revision();
+    /// Prepares for an event of a revision.
+    private void enter(long revision) {
+      if (revision > lastRevision) {
+        lastRevision = revision;
         revisions++;
         previousBytes = 0;
         earlierEvents = events.size();
       }
-      if (packed == null && (mustPack || events.size() - earlierEvents >= MAX_UNPACKED_EVENTS)) {
-        packed = new EventList(events, lastRevision);
-      }
-      if (packed == null) {
-        events.add(event);
-      } else {
-        packed.pack(encoded);
-      }
-      previousBytes += event.previousValueBytes();
-      bytes += encoded.length();
     }
 
-    /// Drops the events of the last revision, with which the watcher continues.
-    private void cut() {
+    /// Drops the events of a revision, with which the watcher continues in another pass.
+    private void cut(long revision, Lane needed) {
+      enter(revision);
       events.subList(earlierEvents, events.size()).clear();
       packed = null;
       isCut = true;
-      next = lastRevision;
+      next = revision;
+      lane = needed;
     }
 
     /// All events, in order.
@@ -119,20 +116,32 @@ final class Replay {
 
   private final List<Batch> batches = new ArrayList<>();
   private final KeyIndex<Batch> index = new KeyIndex<>();
+  private final Lane lane;
   private final long maxPackedBytes;
+
+  /// The batches that the current revision has filled.
+  private final List<Batch> full = new ArrayList<>();
+
+  /// That of the current revision.
+  private EventPacker packer = new EventPacker();
+
+  /// The number of batches that take further events.
+  private int open;
+
   private long compacted = -1;
+  private long current;
+  private long looked;
   private long bytes;
 
   /// The size of the events that batches have got. Each counts once.
   private long made;
 
-  /// The size of the packed events of the current revision.
-  private long packedBytes;
-
   /// @param watchers unsynced watchers, at least one
   /// @param maxPackedBytes the limit for the packed events of one revision
-  Replay(List<Watcher> watchers, long maxPackedBytes) {
+  Replay(List<Watcher> watchers, Lane lane, long maxPackedBytes) {
+    this.lane = lane;
     this.maxPackedBytes = maxPackedBytes;
+    this.open = watchers.size();
     for (var watcher : watchers) {
       var part = new Batch(watcher);
       batches.add(part);
@@ -141,8 +150,14 @@ final class Replay {
   }
 
   /// The lowest next revision of all watchers.
-  long from() {
+  @Override
+  public long from() {
     return batches.stream().mapToLong(part -> part.next).min().orElseThrow();
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return batches.stream().allMatch(part -> part.watcher.state == Watcher.State.CLOSED);
   }
 
   List<Batch> batches() {
@@ -154,29 +169,55 @@ final class Replay {
     return compacted;
   }
 
-  /// Reads the history from [#from()] on.
-  Replay read(History history) {
+  @Override
+  public boolean step(History history) {
     compacted = history.compacted();
-    var full = new ArrayList<Batch>();
-    long last = 0;
-    int looked = 0;
+    int ofRevision = 0;
     while (history.next()) {
-      if (history.revision() > last) {
+      if (history.revision() > current) {
         // Only between two revisions, because a batch never ends within one.
-        full.forEach(part -> index.remove(part.watcher.filter().keys(), part));
-        full.clear();
-        if (looked >= MAX_CHANGES || bytes >= MAX_TOTAL_BYTES || index.isEmpty()) {
-          advance(last);
-          return this;
+        closeFullBatches();
+        if (looked >= MAX_CHANGES || bytes >= MAX_TOTAL_BYTES || open == 0) {
+          advance(current);
+          return false;
         }
-        last = history.revision();
-        packedBytes = 0;
+        current = history.revision();
+        packer = new EventPacker();
+        ofRevision = 0;
       }
       looked++;
-      addEvents(history, full);
+      addEvents(history);
+      if (open == 0) {
+        advance(current);
+        return false;
+      } else if (++ofRevision == STEP_CHANGES) {
+        if (lane == Lane.SHORT) {
+          giveUpRevision();
+        }
+        return lane != Lane.SHORT;
+      }
     }
     advance(history.newest());
-    return this;
+    return false;
+  }
+
+  private void closeFullBatches() {
+    for (var part : full) {
+      index.remove(part.watcher.filter().keys(), part);
+      open -= part.isCut ? 0 : 1;
+    }
+    full.clear();
+  }
+
+  /// Ends the pass before the current revision, which has too many changes.
+  private void giveUpRevision() {
+    for (var part : batches) {
+      boolean isDone = part.isCut || (part.isFull() && part.lastRevision < current);
+      if (!isDone && part.next <= current) {
+        part.cut(current, Lane.LONG);
+      }
+    }
+    advance(current - 1);
   }
 
   /// Watchers whose batches are not full have all events up to a revision.
@@ -189,7 +230,7 @@ final class Replay {
     }
   }
 
-  private void addEvents(History history, List<Batch> full) {
+  private void addEvents(History history) {
     var change = new Change(history);
     index.forEach(
         history.key(),
@@ -199,7 +240,7 @@ final class Replay {
           }
           if (part.watcher.matches(change.event(false))) {
             boolean was = part.isFull();
-            add(part, change.take(part.wantsPrevious(change.revision)));
+            add(part, change);
             if (!was && part.isFull()) {
               full.add(part);
             }
@@ -207,17 +248,39 @@ final class Replay {
         });
   }
 
-  private void add(Batch part, Event event) {
-    var encoded = event.encoded(part.watcher.filter().withPrevious());
-    packedBytes -= part.packedBytes();
-    part.add(event, encoded, made >= MAX_TOTAL_BYTES);
-    bytes += encoded.length();
-    if (packedBytes + part.packedBytes() > maxPackedBytes) {
-      // The last watcher that remains has all the room. So each pass completes or ends a watch.
-      part.isTooLarge = part.packedBytes() > maxPackedBytes;
-      part.cut();
+  private void add(Batch part, Change change) {
+    boolean previousToo = part.wantsPrevious(change.revision);
+    var event = change.take(previousToo);
+    int length = event.encoded(previousToo).length();
+    part.enter(change.revision);
+    part.previousBytes += event.previousValueBytes();
+    part.bytes += length;
+    bytes += length;
+    if (part.packed == null
+        && (made >= MAX_TOTAL_BYTES
+            || part.events.size() - part.earlierEvents >= MAX_UNPACKED_EVENTS)) {
+      part.packed = new EventList(part.events, change.revision);
     }
-    packedBytes += part.packedBytes();
+    var list = part.packed;
+    if (list == null) {
+      part.events.add(event);
+      return;
+    }
+    packer.pack(looked, event, previousToo, list);
+    part.isTooLarge = list.packedBytes() > maxPackedBytes;
+    if (part.isTooLarge || lacksRoom()) {
+      packer.drop(list);
+      part.cut(change.revision, Lane.LARGE);
+      open--;
+    }
+  }
+
+  /// In the last lane, the last watcher that remains has all the room. So each pass there completes
+  /// or ends a watch.
+  private boolean lacksRoom() {
+    return lane == Lane.LARGE
+        ? packer.bytes() > maxPackedBytes && packer.lists() > 1
+        : packer.bytes() > Math.min(SMALL_PACKED_BYTES, maxPackedBytes);
   }
 
   /// A change whose events are created when a watcher first needs them.

@@ -1,6 +1,7 @@
 package io.quorate.services.watch;
 
 import static io.quorate.base.InvariantException.require;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.store.KvStore;
@@ -9,9 +10,11 @@ import io.quorate.store.watch.Event;
 import io.quorate.store.watch.WriteEvent;
 import io.quorate.store.watch.WriteObserver;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -20,17 +23,10 @@ import java.util.function.Predicate;
 /// A *synced* watcher gets the changes of a turn at the end of that turn. A watcher that starts at
 /// an old revision, or whose client does not keep up, is *unsynced*: only its next revision is
 /// stored, and the missed events are replayed from the history as fast as the client reads. During
-/// a replay, new changes are recorded, so that the watcher can become synced without a gap.
+/// a short replay, new changes are recorded, so that the watcher can become synced without a gap.
 ///
 /// Belongs to the node's loop.
 public final class WatchHub {
-  /// Maximum number of watchers in one replay (etcd-129).
-  private static final int MAX_WATCHERS_PER_REPLAY = 512;
-
-  /// Maximum distance between the next revisions of the watchers in one replay. So a watcher that
-  /// is far behind does not delay others.
-  private static final long MAX_REVISIONS_APART = 1_000;
-
   /// A write that changes more keys is not sent directly: its watchers read it from the history.
   /// The same applies to a write with more than [#MAX_PENDING_BYTES].
   private static final int MAX_KEYS_PER_WRITE = 1_000;
@@ -57,9 +53,8 @@ public final class WatchHub {
   private final List<Watcher> touched = new ArrayList<>();
   private final List<Watcher> found = new ArrayList<>();
 
-  /// Unsynced watchers whose clients keep up.
-  private final SequencedSet<Watcher> waiting = new LinkedHashSet<>();
-
+  private final Map<Lane, ReplayQueue> queues = new EnumMap<>(Lane.class);
+  private final HistoryKeeper keeper;
   private final Recording recording = new Recording();
 
   /// Number of watchers that request previous values.
@@ -71,20 +66,24 @@ public final class WatchHub {
   private long pendingBytes;
 
   private Runnable whileWatched = () -> {};
-  private boolean isReplaying;
   private int unsynced;
   private long sentEvents;
 
   /// @param store the store to observe
-  public WatchHub(KvStore store) {
-    this(store, Math.max(MIN_REVISION_BYTES, store.responseBytes()));
+  /// @param turns shared by all hubs of the node
+  public WatchHub(KvStore store, ReplayTurns turns) {
+    this(store, turns, Math.max(MIN_REVISION_BYTES, store.responseBytes()));
   }
 
   /// @param maxRevisionBytes a watch ends at a revision with more bytes of events for it
-  WatchHub(KvStore store, long maxRevisionBytes) {
+  WatchHub(KvStore store, ReplayTurns turns, long maxRevisionBytes) {
     this.maxRevisionBytes = maxRevisionBytes;
     this.store = store;
     this.complete = store.revision();
+    this.keeper = new HistoryKeeper(store, turns.timers());
+    for (var lane : Lane.values()) {
+      queues.put(lane, new ReplayQueue(lane, turns, this::begin));
+    }
     store.observe(new Observer());
   }
 
@@ -108,6 +107,7 @@ public final class WatchHub {
       sync(watcher);
     } else {
       enqueue(watcher);
+      replay();
     }
     return watcher;
   }
@@ -123,7 +123,8 @@ public final class WatchHub {
       synced.remove(watcher.filter().keys(), watcher);
     } else {
       unsynced--;
-      waiting.remove(watcher);
+      queueOf(watcher).remove(watcher);
+      keeper.remove(watcher);
     }
     watcher.state = Watcher.State.CLOSED;
   }
@@ -152,13 +153,26 @@ public final class WatchHub {
     }
   }
 
+  private void flushPending() {
+    if (!touched.isEmpty()) {
+      flush();
+    }
+  }
+
   /// A sink is ready again.
   public void onReady(Iterable<Watcher> itsWatchers) {
+    flushPending();
     for (var watcher : itsWatchers) {
-      if (watcher.state == Watcher.State.UNSYNCED) {
-        enqueue(watcher);
+      if (watcher.state == Watcher.State.UNSYNCED && watcher.sink().isReady()) {
+        var kept = queueOf(watcher).takeKept(watcher);
+        if (kept == null) {
+          enqueue(watcher);
+        } else {
+          deliver(kept);
+        }
       }
     }
+    replay();
   }
 
   /// The revision up to which synced watchers are complete after [#flush()].
@@ -251,6 +265,12 @@ public final class WatchHub {
     }
 
     @Override
+    public void beforeCompaction(long revision) {
+      flushPending(); // shows which watchers fall behind
+      keeper.beforeCompaction(revision);
+    }
+
+    @Override
     public void onReplace() {
       long seen = complete;
       complete = store.revision();
@@ -301,6 +321,7 @@ public final class WatchHub {
         unsync(watcher, from);
       }
     }
+    replay();
   }
 
   private void unsync(Watcher watcher, long from) {
@@ -308,6 +329,7 @@ public final class WatchHub {
     watcher.state = Watcher.State.UNSYNCED;
     watcher.next = Math.max(watcher.next, from);
     unsynced++;
+    keeper.add(watcher);
     watcher.sink().onUnsynced(watcher);
     if (watcher.next > complete) {
       sync(watcher);
@@ -319,69 +341,92 @@ public final class WatchHub {
   private void sync(Watcher watcher) {
     watcher.state = Watcher.State.SYNCED;
     unsynced--;
+    watcher.lane = Lane.SHORT;
+    keeper.remove(watcher);
     synced.add(watcher.filter().keys(), watcher);
   }
 
+  /// The caller starts the replays when it has queued all its watchers, so that they share them.
   private void enqueue(Watcher watcher) {
     if (watcher.sink().isReady()) {
-      waiting.add(watcher);
-      replay();
+      queueOf(watcher).add(watcher);
     }
+  }
+
+  private ReplayQueue queueOf(Watcher watcher) {
+    return requireNonNull(queues.get(watcher.lane));
   }
 
   private void replay() {
-    if (isReplaying) {
-      return;
+    if (unsynced > 0) {
+      queues.values().forEach(ReplayQueue::beginIfDue);
     }
-    // A large response may have gone out since they were queued. They return with `onReady`.
-    while (!waiting.isEmpty() && !waiting.getFirst().sink().isReady()) {
-      waiting.removeFirst();
-    }
-    if (waiting.isEmpty()) {
-      return;
-    }
-    isReplaying = true;
-    long next = waiting.getFirst().next;
-    var watchers =
-        waiting.stream()
-            .filter(watcher -> Math.abs(watcher.next - next) <= MAX_REVISIONS_APART)
-            .limit(MAX_WATCHERS_PER_REPLAY)
-            .toList();
-    for (var watcher : watchers) {
-      waiting.remove(watcher);
-      watcher.state = Watcher.State.REPLAYING;
-    }
-    var round = new Replay(watchers, maxRevisionBytes);
-    recording.begin();
-    store.history(round.from(), round::read, this::onReplayed);
   }
 
-  private void onReplayed(Replay round) {
+  private void begin(ReplayQueue queue) {
+    var watchers =
+        queue.take((one, other) -> Objects.equals(keeper.historyOf(one), keeper.historyOf(other)));
+    if (watchers.isEmpty()) {
+      queue.end();
+      return;
+    }
+    var held = keeper.historyOf(watchers.getFirst());
+    var history = held != null ? held : store.holdHistory();
+    if (history == null) {
+      keeper.clear(); // the store is gone, and its watches end with its services
+      queue.end();
+      return;
+    }
+    watchers.forEach(watcher -> watcher.state = Watcher.State.REPLAYING);
+    if (queue.lane() == Lane.SHORT) {
+      recording.begin();
+    }
+    var round = new Replay(watchers, queue.lane(), maxRevisionBytes);
+    history.read(round, isComplete -> onReplayed(queue, round, isComplete));
+    if (held == null) {
+      history.release();
+    }
+  }
+
+  private void onReplayed(ReplayQueue queue, Replay round, boolean isComplete) {
     // Synced watchers get the recorded changes as well, and get them first.
     flush();
     for (var part : round.batches()) {
-      onReplayed(part, round.compacted());
+      var watcher = part.watcher;
+      if (watcher.state != Watcher.State.REPLAYING) {
+        continue; // closed meanwhile
+      }
+      watcher.state = Watcher.State.UNSYNCED;
+      if (isComplete) {
+        onReplayed(queue, part, round.compacted());
+      } else {
+        enqueue(watcher);
+      }
     }
-    recording.end();
+    if (queue.lane() == Lane.SHORT) {
+      recording.end();
+    }
     // Not earlier, because a replay that began above would have no recording.
-    isReplaying = false;
+    queue.end();
     replay();
   }
 
-  private void onReplayed(Replay.Batch part, long compacted) {
+  private void onReplayed(ReplayQueue queue, Replay.Batch part, long compacted) {
     var watcher = part.watcher;
-    if (watcher.state != Watcher.State.REPLAYING) {
-      return; // closed meanwhile
-    }
-    watcher.state = Watcher.State.UNSYNCED;
     if (watcher.next < compacted) {
       close(watcher);
       watcher.sink().onCompacted(watcher, compacted);
-      return;
-    } else if (!watcher.sink().isReady()) {
-      return; // the events are read again when the sink is ready
+    } else if (watcher.sink().isReady()) {
+      deliver(part);
+    } else {
+      queue.keep(part);
     }
+  }
+
+  private void deliver(Replay.Batch part) {
+    var watcher = part.watcher;
     watcher.next = part.next;
+    watcher.lane = part.lane;
     var events = part.events();
     if (!events.isEmpty()) {
       send(watcher, events, complete);
@@ -415,7 +460,7 @@ public final class WatchHub {
     }
   }
 
-  /// The changes that are applied during a replay.
+  /// The changes that are applied during a replay in [Lane#SHORT].
   private final class Recording {
     private record Recorded(Bytes key, Event event) {}
 

@@ -42,6 +42,9 @@ public final class Watcher {
   /// The last revision that it must read from the history; 0 if there is none.
   long readsBack;
 
+  /// The lane of its next replay.
+  Lane lane = Lane.SHORT;
+
   /// The events that it gets at the end of the turn.
   private List<Event> pending = new ArrayList<>();
 

@@ -12,11 +12,16 @@
 /// - A write is also read from the history if it changes more than 1,000 keys, if its previous
 ///   values exceed 4 MiB, or if its watchers get more than 200,000 events. These would block the
 ///   loop.
+/// - Replays run in three [Lane]s beside each other, and read a large revision in steps. So a short
+///   one never waits for a long one. [EventPacker] keeps each event once for all watchers, and
+///   [ReplayTurns] allows a node one replay in each of the two expensive lanes.
 /// - A watcher gets 16 MiB of previous values for one write. Its remaining events have none, as
 ///   after a compaction.
 /// - The events of a revision are sent together. If they exceed the limit of a response, the watch
 ///   ends as after a compaction.
-/// - If the next revision of a watcher was compacted, its watch ends with an error.
+/// - A replay reads the history as it was at its start. For a watcher that was synced,
+///   [HistoryKeeper] also holds the history from before each compaction, for a limited time.
+///   Otherwise a watch whose next revision was compacted ends with an error.
 ///
 /// Watches are local to a node, and continue without a leader. Only streams whose clients require a
 /// leader end then.

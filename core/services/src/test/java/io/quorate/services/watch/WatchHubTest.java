@@ -122,7 +122,8 @@ class WatchHubTest {
   private final KvStore store =
       KvStore.open(
           new KvStore.Ports(new HeapEngines(), storage, reader), KvStore.Limits.DEFAULT, "1");
-  private final WatchHub hub = new WatchHub(store);
+  private final ReplayTurns turns = new ReplayTurns((_, _) -> {});
+  private final WatchHub hub = new WatchHub(store, turns);
   private long index;
 
   /// All changes in order, as a watcher of all keys gets them.
@@ -372,10 +373,10 @@ class WatchHubTest {
         .forEach(key -> changed(store.revision(), key, null));
   }
 
-  /// Each watcher needs most of the room, so each gets a pass of its own.
+  /// The events take most of the room.
   @Test
   void eventsOfALargeDeleteStayTogether() {
-    var small = new WatchHub(store, 300_000);
+    var small = new WatchHub(store, turns, 300_000);
     var clients = List.of(new Client(), new Client(), new Client());
     clients.forEach(client -> small.watch(keys("k", "l"), 0, client));
     var other = small.watch(keys("a", "k"), 0, new Client());
@@ -399,7 +400,7 @@ class WatchHubTest {
     putTogether(many("k2"), "x");
     var before = List.copyOf(allWithPrevious);
     deleteInSlices("k", "l");
-    var small = new WatchHub(store, 10_000);
+    var small = new WatchHub(store, turns, 10_000);
     var ofAll = new Client();
     var ofSome = new Client();
     small.watch(keys("k", "l"), 1, ofAll);

@@ -1,0 +1,120 @@
+package io.quorate.services.watch;
+
+import io.quorate.store.KvStore;
+import io.quorate.store.watch.HeldHistory;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the history that a compaction would take from watchers that were synced and have fallen
+/// behind. Only they read it. For all others, the compaction takes effect at once.
+///
+/// Held history takes disk space, so three limits end it. A watcher that still needs it then ends
+/// as compacted.
+final class HistoryKeeper {
+  /// How long a watcher's client may be not ready, in sum, before the watcher is synced again. The
+  /// time that the node itself takes does not count.
+  static final int MAX_STALLED_SECONDS = 60;
+
+  /// How long the history before one compaction is held at most.
+  static final int MAX_HELD_SECONDS = 600;
+
+  /// For how many compactions history is held at a time.
+  static final int MAX_HOLDS = 100;
+
+  /// @param since the value of `seconds` at the compaction
+  private record Hold(HeldHistory history, long since) {}
+
+  private final KvStore store;
+  private final Timers timers;
+
+  /// The watchers for which history is kept, with the seconds that their clients were not ready.
+  private final Map<Watcher, Integer> behind = new LinkedHashMap<>();
+
+  /// The oldest first.
+  private final ArrayDeque<Hold> holds = new ArrayDeque<>();
+
+  /// Runs only while a watcher is behind.
+  private long seconds;
+
+  private boolean isTicking;
+
+  HistoryKeeper(KvStore store, Timers timers) {
+    this.store = store;
+    this.timers = timers;
+  }
+
+  /// A synced watcher has fallen behind.
+  void add(Watcher watcher) {
+    behind.put(watcher, 0);
+    tickLater();
+  }
+
+  /// A watcher is synced or closed.
+  void remove(Watcher watcher) {
+    if (behind.remove(watcher) != null && behind.isEmpty()) {
+      releaseUnneeded();
+    }
+  }
+
+  /// Forgets all watchers.
+  void clear() {
+    behind.clear();
+    releaseUnneeded();
+  }
+
+  /// A watcher at the compacted revision itself would lose its previous values.
+  void beforeCompaction(long revision) {
+    boolean isHeld = !holds.isEmpty() && revision <= holds.getLast().history.newest();
+    var history = isHeld || revision < lowestNeeded() ? null : store.holdHistory();
+    if (history != null) {
+      if (holds.size() == MAX_HOLDS) {
+        holds.removeFirst().history.release();
+      }
+      holds.add(new Hold(history, seconds));
+    }
+  }
+
+  /// The history from which a watcher continues; null if that is the store's present one.
+  @Nullable HeldHistory historyOf(Watcher watcher) {
+    if (watcher.next > store.compacted() || !behind.containsKey(watcher)) {
+      return null;
+    }
+    for (var hold : holds.reversed()) {
+      if (hold.history.covers(watcher.next)) {
+        return hold.history;
+      }
+    }
+    return null;
+  }
+
+  private long lowestNeeded() {
+    return behind.keySet().stream().mapToLong(watcher -> watcher.next).min().orElse(Long.MAX_VALUE);
+  }
+
+  private void tickLater() {
+    if (!isTicking && !behind.isEmpty()) {
+      isTicking = true;
+      timers.after(Timers.SECOND, this::tick);
+    }
+  }
+
+  private void tick() {
+    isTicking = false;
+    seconds++;
+    behind.replaceAll((watcher, stalled) -> watcher.sink().isReady() ? stalled : stalled + 1);
+    behind.values().removeIf(stalled -> stalled >= MAX_STALLED_SECONDS);
+    releaseUnneeded();
+    tickLater();
+  }
+
+  private void releaseUnneeded() {
+    long needed = lowestNeeded();
+    while (!holds.isEmpty()
+        && (needed > Math.min(store.compacted(), holds.getFirst().history.newest())
+            || seconds - holds.getFirst().since >= MAX_HELD_SECONDS)) {
+      holds.removeFirst().history.release();
+    }
+  }
+}

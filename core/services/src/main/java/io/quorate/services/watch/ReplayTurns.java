@@ -1,0 +1,90 @@
+package io.quorate.services.watch;
+
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the groups of a node take turns in the lanes whose replays have many steps. So the memory
+/// of these replays does not grow with the number of groups.
+public final class ReplayTurns {
+  /// How long the result of a replay may wait for clients that are not ready.
+  private static final long KEEP_NANOS = 60 * Timers.SECOND;
+
+  private final Timers timers;
+  private final Turn ofLong = new Turn();
+  private final Turn ofLarge = new Turn();
+
+  public ReplayTurns(Timers timers) {
+    this.timers = timers;
+  }
+
+  Timers timers() {
+    return timers;
+  }
+
+  /// The turn for a lane of a group.
+  Turn of(Lane lane) {
+    return switch (lane) {
+      case SHORT -> new Turn(); // the reader runs one step at a time anyway
+      case LONG -> ofLong;
+      case LARGE -> ofLarge;
+    };
+  }
+
+  /// The memory of one replay.
+  final class Turn {
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private boolean isTaken;
+    private boolean isPassing;
+    private long number;
+
+    /// Frees what the last replay has left.
+    private @Nullable Runnable eviction;
+
+    /// @param start runs when it is the caller's turn, perhaps at once
+    void take(Runnable start) {
+      waiting.add(start);
+      pass();
+    }
+
+    /// The result stays until the next replay needs the memory, or for a limited time. Called
+    /// before [#release].
+    void keepUntil(Runnable evict) {
+      eviction = evict;
+      long kept = number;
+      timers.after(
+          KEEP_NANOS,
+          () -> {
+            if (number == kept) {
+              evict();
+            }
+          });
+    }
+
+    void release() {
+      isTaken = false;
+      pass();
+    }
+
+    /// Not recursive, because a group may return its turn at once.
+    private void pass() {
+      if (isPassing) {
+        return;
+      }
+      isPassing = true;
+      while (!isTaken && !waiting.isEmpty()) {
+        isTaken = true;
+        number++;
+        evict();
+        waiting.remove().run();
+      }
+      isPassing = false;
+    }
+
+    private void evict() {
+      if (eviction != null) {
+        eviction.run();
+        eviction = null;
+      }
+    }
+  }
+}
