@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,12 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// A proxy ends a connection with a single GOAWAY, as nginx does after 1,000 calls.
-@Timeout(RetiredConnectionTest.PATIENCE_SECONDS)
 class RetiredConnectionTest {
-  static final int PATIENCE_SECONDS = 120;
 
   // RFC 9113, sections 3.4 and 6
   private static final int PREFACE_BYTES = 24;

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
@@ -21,12 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Which puts travel on the shared stream.
-@Timeout(SharedStreamTest.PATIENCE_SECONDS)
 class SharedStreamTest {
-  static final int PATIENCE_SECONDS = 120;
 
   private static final int PUTS_AT_ONCE = 50;
 
