@@ -38,7 +38,7 @@ final class RecordedTree {
     return "--listen-zookeeper-urls=tcp://%s/tree".formatted(address);
   }
 
-  /// Call this right after the start, because the lease goes on using its time.
+  /// Call this right after the start, because the lease continues to use its time.
   static void checkLongLease(String endpoint) {
     try (var client = QuorateClient.connect(endpoint).within(PATIENCE)) {
       long lease = client.get("long").orElseThrow().lease();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// and `.ci/run`.
 class FullRunIT {
   /// Notes its arguments. If they match `FAILS`, it fails. If they match `STOPS`, it interrupts the
-  /// whole command, as Ctrl-C does. If they match `EDITS`, it changes the code.
+  /// whole command, as Ctrl-C does. If they match `EDITS`, it changes the code. If they match
+  /// `CALLS`, it runs the command `CALLED`.
   private static final String STAND_IN =
       """
       #!/bin/sh
@@ -25,6 +26,7 @@ class FullRunIT {
         *"${FAILS:-nothing}"*) exit 1 ;;
         *"${STOPS:-nothing}"*) kill -INT 0 ;;
         *"${EDITS:-nothing}"*) echo changed >source ;;
+        *"${CALLS:-nothing}"*) eval "$CALLED" ;;
       esac
       """;
 
@@ -37,7 +39,7 @@ class FullRunIT {
             """
             mkdir -p bin target .build packaging/bin && cp -r '%s' . && chmod +x stand-in
             for each in bin/mvn quorate .ci/run; do cp stand-in $each; done
-            for each in .ci/tools .build/report packaging/bin/find-jdk; do ln -sf /bin/true $each; done
+            for each in .ci/tools .build/report packaging/bin/find-jdk; do cp /bin/true $each; done
             echo target >.gitignore
             git init -q && git add . && git -c user.name=test -c user.email=test commit -qm first
             """
@@ -105,10 +107,35 @@ class FullRunIT {
   }
 
   @Test
+  void secondRunInACheckoutIsRefused() throws Exception {
+    var ran = shell("CALLS=soak.seed CALLED='.ci/search judge' .ci/full soak");
+
+    assertThat(ran.out()).contains("Another .ci/full or .ci/search is running");
+    assertThat(calls()).hasSize(1);
+  }
+
+  @Test
+  void lostResultsDoNotPass() throws Exception {
+    var ran = shell("CALLS=soak.seed CALLED='rm -r target' .ci/full unit soak");
+
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.out()).endsWith("did not run: 2.");
+  }
+
+  @Test
+  void newRunKeepsTheLogsOfTheLastOne() throws Exception {
+    shell(".ci/full unit && .ci/full soak").success();
+
+    assertThat(clone.resolve("target/full.previous/unit.log")).exists();
+  }
+
+  @Test
   void onlyTheSearchTakesOtherSeeds() throws Exception {
     assertThat(shell("SEED=7 .ci/full").err()).contains("SEED=7 .ci/search");
 
     shell("SEED=7 .ci/search seeds").success();
+    assertThat(shell("SEED=8 .ci/search --continue judge").err()).contains("has the seed 7");
+    assertThat(shell("SEED=08 .ci/search").err()).contains("without leading zeros");
     shell(".ci/search --continue judge").success();
     assertThat(calls()).hasSize(4).allMatch(call -> call.matches(".*(from |seed=)7( .*)?"));
     shell(".ci/search seeds").success();

@@ -33,10 +33,13 @@ class SetVersionIT {
             + " --exclude-dir=.git --exclude-dir=target --exclude-dir=node_modules";
     shell(
         Built.ROOT,
-        search + " -l . | xargs cp --parents -t '%s' .build/set-version".formatted(copy));
+        search
+            + " -l . | xargs cp --parents -t '%s' .build/set-version compat/released/list"
+                .formatted(copy));
     var sentences = shell(copy, search + " .").lines().filter(line -> line.matches(IN_A_SENTENCE));
     var expected = sentences.toList();
 
+    shell(copy, "! .build/set-version 0.1.0 && ! .build/set-version '1.2.3\\c'");
     shell(copy, ".build/set-version 9.8.7");
 
     assertThat(expected).anyMatch(line -> line.startsWith("./CHANGELOG.md"));
