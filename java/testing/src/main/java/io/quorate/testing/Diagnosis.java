@@ -31,6 +31,10 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
   /// Longer than a tick of the clock, so that a second run sees another time.
   private static final long PAUSE_NANOS = 20_000_000;
 
+  /// Runs that must agree with the first. Two runs of a machine that draws lots often agree by
+  /// chance, and each later experiment would then blame what it has changed.
+  private static final int FURTHER_RUNS = 20;
+
   private final MachineHistory<M, C, A> history;
   private final Subject<M, C, A> subject;
   private final Class<?> machineClass;
@@ -141,12 +145,14 @@ final class Diagnosis<M extends Machine<C, A>, C, A extends @Nullable Object> {
           }
         });
     LockSupport.parkNanos(PAUSE_NANOS);
-    try (var reference = machineAfter(0)) {
-      for (int i = 0; i < log.size(); i++) {
-        if (fingerprint(reference, log.get(i)) != first.get(i)) {
-          return Optional.of(
-              "Two new machines differ after command %s, without any snapshot.\n%s"
-                  .formatted(i + 1, outsideInfluence(changedStatics)));
+    for (int run = 0; run < FURTHER_RUNS; run++) {
+      try (var reference = machineAfter(0)) {
+        for (int i = 0; i < log.size(); i++) {
+          if (fingerprint(reference, log.get(i)) != first.get(i)) {
+            return Optional.of(
+                "Two new machines differ after command %s, without any snapshot.\n%s"
+                    .formatted(i + 1, outsideInfluence(changedStatics)));
+          }
         }
       }
     }

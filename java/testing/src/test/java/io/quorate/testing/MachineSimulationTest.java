@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -276,6 +277,21 @@ class MachineSimulationTest {
   @Test
   void hashCodesOfObjects() {
     failureOf(WithIdentityHashes::new).hasMessageContaining("order of a hash set or map: HashSet");
+  }
+
+  static final class WithCoin extends Sum {
+    @Override
+    public Long apply(Long step, Context context) {
+      return super.apply(ThreadLocalRandom.current().nextLong(2), context);
+    }
+  }
+
+  /// Two runs up to the first difference agree in about half of these repetitions.
+  @Tag("slow")
+  @RepeatedTest(8)
+  void chanceIsNotBlamedOnSaveOrOnARead() {
+    failureOf(WithCoin::new)
+        .hasMessageContainingAll("Two new machines differ", "draws a random number");
   }
 
   static final class WithDate extends Sum {
