@@ -243,12 +243,7 @@ public final class Layout {
 
   /// A key as it appears in `IDX`.
   public static Bytes escaped(Bytes key) {
-    int zeros = 0;
-    for (int i = 0; i < key.length(); i++) {
-      if (key.at(i) == 0) {
-        zeros++;
-      }
-    }
+    int zeros = zerosIn(key);
     if (zeros == 0) {
       return key;
     }
@@ -264,12 +259,7 @@ public final class Layout {
   }
 
   static Bytes unescaped(Bytes escaped) {
-    int zeros = 0;
-    for (int i = 0; i < escaped.length(); i++) {
-      if (escaped.at(i) == 0) {
-        zeros++;
-      }
-    }
+    int zeros = zerosIn(escaped);
     if (zeros == 0) {
       return escaped;
     }
@@ -282,6 +272,26 @@ public final class Layout {
       }
     }
     return Bytes.of(key);
+  }
+
+  private static int zerosIn(Bytes bytes) {
+    int zeros = 0;
+    for (int i = nextZero(bytes, 0); i < bytes.length(); i = nextZero(bytes, i + 1)) {
+      zeros++;
+    }
+    return zeros;
+  }
+
+  /// The position of the next zero, or the length. A scan passes each byte of each key several
+  /// times, so this reads the array directly.
+  private static int nextZero(Bytes bytes, int from) {
+    var array = bytes.array();
+    int end = bytes.offset() + bytes.length();
+    int at = bytes.offset() + from;
+    while (at < end && array[at] != 0) {
+      at++;
+    }
+    return at - bytes.offset();
   }
 
   private static Bytes entry(Bytes escaped, int kind) {
@@ -325,12 +335,9 @@ public final class Layout {
 
   /// The escaped key in an entry.
   public static Bytes escapedKeyOf(Bytes entry) {
-    for (int i = 0; i < entry.length() - 1; i++) {
-      if (entry.at(i) == 0) {
-        if (entry.at(i + 1) != ESCAPE) {
-          return entry.slice(0, i);
-        }
-        i++;
+    for (int i = nextZero(entry, 0); i < entry.length() - 1; i = nextZero(entry, i + 2)) {
+      if (entry.at(i + 1) != ESCAPE) {
+        return entry.slice(0, i);
       }
     }
     throw new EngineException("corrupt index entry: " + entry);
