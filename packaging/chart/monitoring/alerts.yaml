@@ -38,7 +38,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The disk of {{ $labels.instance }} has only its reserve left.
-          description: The groups on this node refuse puts. Enlarge the disk, drain the node, or delete keys and compact.
+          description: Its replicas stop following, or their groups refuse puts. Enlarge the disk, drain the node, or delete keys and compact.
 
       - alert: QuorateGroupWaitsForMove
         expr: max by (job, reason) (quorate_placement_waiting_groups{job=~".*quorate.*"}) > 0

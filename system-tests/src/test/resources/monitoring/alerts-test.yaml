@@ -103,7 +103,7 @@ tests:
           - exp_labels: {job: quorate, instance: n1, severity: critical}
             exp_annotations:
               summary: The disk of n1 has only its reserve left.
-              description: The groups on this node refuse puts. Enlarge the disk, drain the node, or delete keys and compact.
+              description: Its replicas stop following, or their groups refuse puts. Enlarge the disk, drain the node, or delete keys and compact.
       - {alertname: QuorateGroupWaitsForMove, eval_time: 9m}
       - alertname: QuorateGroupWaitsForMove
         eval_time: 10m

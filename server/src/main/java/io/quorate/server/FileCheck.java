@@ -16,7 +16,7 @@ final class FileCheck {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread thread;
 
-  /// @param findLost may block
+  /// @param findLost may block. If it throws, the node stops too
   /// @param failed called if the node must stop
   FileCheck(String nodeName, Supplier<Optional<Path>> findLost, Consumer<Throwable> failed) {
     Runnable check =

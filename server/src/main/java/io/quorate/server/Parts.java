@@ -93,7 +93,13 @@ final class Parts {
             ConnectionLimit.filesOfEngine(ProcessFacts.maxOpenFiles()),
             config.storage().caches().storage());
     fileCheck =
-        new FileCheck(config.name(), () -> disk.findLostFile().or(engines::findLostFile), failed);
+        new FileCheck(
+            config.name(),
+            () -> {
+              engines.checkFlushes();
+              return disk.findLostFile().or(engines::findLostFile);
+            },
+            failed);
     var storageWorker = new ThreadWorker(storage, loop::submit);
 
     stores =

@@ -1,14 +1,9 @@
 package io.quorate.simulation;
 
 import static io.quorate.simulation.ChangeScenario.GROUP_A;
-import static io.quorate.simulation.ChangeScenario.MILLISECOND;
 import static io.quorate.simulation.ChangeScenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.quorate.api.DeleteRangeRequest;
-import io.quorate.api.DeleteRangeResponse;
-import io.quorate.api.errors.Failure;
 import io.quorate.api.quorate.GroupChange;
 import io.quorate.simulation.world.Site;
 import java.util.List;
@@ -75,6 +70,7 @@ class FullDiskTest {
         "the move is taken back", () -> scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
     toSpare.forEach(Runnable::run);
 
+    assertThat(Scenario.nodeOf(spare.host).table().receivedBytes()).isLessThan(400_000);
     assertThat(scenario.with(GROUP_A)).contains(drained).doesNotContain(spare);
     scenario.world.run(3 * SECOND);
     assertThat(waitingReasons(spare)).containsExactly("no_room");
@@ -101,49 +97,14 @@ class FullDiskTest {
   }
 
   @Test
-  void groupsOfAFullNodeTakeOnlyDeletesUntilItHasRoom() {
+  void replicasMoveOffAFullDisk() {
     var full = scenario.followerOf(GROUP_A);
-    var endCrowding = full.host.disk().crowd(IN_RESERVE);
-    scenario.world.run(2 * SECOND);
 
-    for (var site : scenario.cluster.sites(Site.Use.MEMBER)) {
-      assertThat(scenario.errorOf(scenario.calls.put(site, "a", "k", "")))
-          .isEqualTo(Failure.NO_SPACE.text());
-    }
-    var delete = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
-    scenario.calls.await(
-        scenario.calls.call(
-            full, "a", "etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.parser()));
-
-    endCrowding.run();
-    scenario.world.run(2 * SECOND);
-    scenario.write(spare);
-  }
-
-  @Test
-  void fullNodeThatIsDownStopsNoWrites() {
-    var full = scenario.followerOf(GROUP_A);
     full.host.disk().crowd(IN_RESERVE);
-    scenario.world.run(2 * SECOND);
 
-    full.host.switchOff();
-    scenario.world.run(3 * SECOND);
-
+    scenario.until("the replica moves", () -> !scenario.with(GROUP_A).contains(full));
+    assertThat(scenario.with(GROUP_A)).hasSize(3).contains(spare);
     scenario.write(spare);
-  }
-
-  @Test
-  void writesAtAnotherNodeEndBeforeADiskIsFull() {
-    scenario.followerOf(GROUP_A).host.disk().crowd(NO_ROOM);
-    scenario.world.run(2 * SECOND);
-
-    var error = "";
-    for (int i = 0; i < 200 && error.isEmpty(); i++) {
-      error = scenario.errorOf(scenario.calls.put(spare, "a", "key" + i, "x".repeat(20_000)));
-      scenario.world.run(10 * MILLISECOND);
-    }
-
-    assertThat(error).isEqualTo(Failure.NO_SPACE.text());
   }
 
   @Test

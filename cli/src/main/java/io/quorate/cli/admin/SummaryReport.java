@@ -62,7 +62,7 @@ final class SummaryReport {
                 up,
                 Text.counted(changes.nodes().size(), "node"),
                 Text.counted(changes.groupCount(), "group"),
-                down.isEmpty() ? " with all replicas" : ""));
+                down.isEmpty() && summary.lackingReplica().isEmpty() ? " with all replicas" : ""));
     down.forEach(node ->
         summary.node(node.member().nodeId()).ifPresent(state -> lines.add(describe(node, state))));
     addGroups("without a quorum: ", summary.withoutQuorum(), lines);

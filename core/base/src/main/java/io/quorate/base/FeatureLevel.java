@@ -44,7 +44,10 @@ public enum FeatureLevel {
   /// An image holds the engine's entries and the value files as they are stored.
   BULK_IMAGES(16, "0.5.0"),
   /// A group may be a tree of znodes, for the clients of ZooKeeper.
-  TREES(17, "0.5.0");
+  TREES(17, "0.5.0"),
+  /// A replica with a full disk stops following, if the other voters suffice. A node may compact
+  /// the revision of a large delete, to make room.
+  FULL_DISKS(18, "0.6.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -64,6 +64,15 @@ public sealed interface ElectionEvent {
     }
   }
 
+  /// This member hands leadership over, so that it can stop following.
+  record DiskFull(ReplicaId to) implements ElectionEvent {
+    @Override
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
+      return "handing leadership over to %s, because the disk of this node is full"
+          .formatted(names.apply(to));
+    }
+  }
+
   /// A reason with its details.
   ///
   /// @param peer the member that the reason names, if any

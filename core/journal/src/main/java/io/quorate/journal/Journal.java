@@ -72,6 +72,7 @@ public final class Journal {
   private int previous;
   private long durable;
   private long proofDue = NEVER;
+  private boolean isFrugal;
   private long marks;
   private boolean marking;
   private long markDue = NEVER;
@@ -88,7 +89,7 @@ public final class Journal {
     this.marks = scan.marks();
     pending.zeros(Frame.HEAD);
     nextMark().write(disk, diskId);
-    segments.prepareNext();
+    segments.prepareNextIfRoom();
   }
 
   /// Opens the journal of a disk and replays it. New frames follow the last complete one.
@@ -278,6 +279,9 @@ public final class Journal {
       needed = Math.min(needed, each);
     }
     segments.retireBefore(needed);
+    if (isFrugal) {
+      segments.deleteRetired();
+    }
   }
 
   /// The first frame of the current segment.
@@ -288,7 +292,18 @@ public final class Journal {
   /// The first frame of the segment before the current one. Records from there on are kept for
   /// followers that lag a little: between one and two segments.
   public long recentStart() {
-    return segments.beforeCurrent().firstFrame();
+    return (isFrugal ? segments.current() : segments.beforeCurrent()).firstFrame();
+  }
+
+  /// A *frugal* journal keeps no segment for followers or for reuse, because its disk needs the
+  /// space. The groups have to [#release] their frames anew.
+  public void setFrugal(boolean isFrugalNow) {
+    isFrugal = isFrugalNow;
+    retire();
+  }
+
+  public boolean isFrugal() {
+    return isFrugal;
   }
 
   /// The size of the segments from the one with a frame on.

@@ -13,6 +13,9 @@ final class Segments {
   /// node, or the flushes of its first writes.
   private static final long FIRST_BYTES = 4 << 20;
 
+  /// The free space that a start needs.
+  private static final long SPARE_BYTES = 512 << 10;
+
   private final Disk disk;
   private final Bytes diskId;
   private final long capacityBytes;
@@ -21,6 +24,9 @@ final class Segments {
   private boolean preparing;
   private boolean prepared;
   private @Nullable String retired;
+
+  /// Whether the next segment is prepared only when the current one is full, for lack of space.
+  private boolean isDeferring;
 
   Segments(Disk disk, Bytes diskId, long capacityBytes) {
     this.disk = disk;
@@ -116,9 +122,21 @@ final class Segments {
     return inUse.size();
   }
 
+  /// Prepares the next segment at a start, if it fits. On a disk without any space, it deletes that
+  /// segment instead, because the node could not even open its other files.
+  void prepareNextIfRoom() {
+    long freeBytes = disk.space().free();
+    isDeferring = freeBytes < capacityBytes + SPARE_BYTES;
+    if (prepared && freeBytes < SPARE_BYTES) {
+      prepared = false;
+      disk.delete(Segment.name(current().number + 1));
+    }
+    prepareNext();
+  }
+
   /// Creates the next segment in the background, unless it exists.
   void prepareNext() {
-    if (preparing || prepared) {
+    if (preparing || prepared || isDeferring) {
       return;
     }
     preparing = true;
@@ -137,6 +155,7 @@ final class Segments {
   ///
   /// @return false if it does not exist yet, so that the current segment must grow
   boolean roll(long nextFrame) {
+    isDeferring = false;
     if (!prepared) {
       return false;
     }
@@ -157,6 +176,14 @@ final class Segments {
       } else {
         disk.delete(segment.name);
       }
+    }
+  }
+
+  /// Deletes the segment that waits for its reuse, if there is one.
+  void deleteRetired() {
+    if (retired != null) {
+      disk.delete(retired);
+      retired = null;
     }
   }
 

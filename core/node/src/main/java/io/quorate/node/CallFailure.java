@@ -18,6 +18,9 @@ public enum CallFailure {
   /// No effect: see [Fitness#DISK_HANGS].
   DISK_HANGS,
 
+  /// No effect: see [Fitness#DISK_FULL].
+  DISK_FULL,
+
   /// May have taken effect.
   UNKNOWN,
   /// May have taken effect; the leader changed at about the time of the call.

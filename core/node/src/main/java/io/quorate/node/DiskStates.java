@@ -1,15 +1,19 @@
 package io.quorate.node;
 
-import io.quorate.consensus.Era;
 import io.quorate.replica.DiskSpace;
+import java.util.Collections;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Which nodes have a full or a slow disk. A node repeats its state to the others while its disk is
 /// one of the two, and says nothing otherwise. So the state of a node that is down soon expires.
 public final class DiskStates {
+  /// What to do about a full disk.
+  public static final String REMEDY = "enlarge the disk, or delete keys and compact";
+
   /// Election timeouts for which a disk counts as slow after a slow answer, unless a fast one
   /// follows. An election may need a slow answer of each voter in turn.
   private static final int SLOW_TIMEOUTS = 30;
@@ -24,6 +28,9 @@ public final class DiskStates {
   private final Consumer<GroupMessage> toOthers;
   private final long timeoutNanos;
   private final Map<Long, Heard> others = new TreeMap<>();
+
+  /// Replaced by each change.
+  private SortedSet<Long> fullNodes = Collections.emptySortedSet();
 
   private GroupMessage.DiskState told = GroupMessage.DiskState.SOUND;
   private long toldAt;
@@ -66,15 +73,52 @@ public final class DiskStates {
     onDelay(now, delayNow);
 
     boolean isFull = space.isFull();
-    if (isFull != told.isFull()) {
-      node.log(isFull ? describeFull() : "the disk has room again, and the groups may grow");
+    if (isFull != told.isFull() || !others.isEmpty() || !fullNodes.isEmpty()) {
+      findFullNodes();
     }
     if (isFull != told.isFull()
         || ((isFull || slowNanos > 0 || told.delayNanos() > 0)
             && now - toldAt >= timeoutNanos / 4)) {
-      told = new GroupMessage.DiskState(isFull, slowNanos);
+      told = ownState();
       toldAt = now;
       toOthers.accept(told);
+    }
+  }
+
+  private GroupMessage.DiskState ownState() {
+    return space.isFull()
+        ? new GroupMessage.DiskState(
+            true,
+            slowNanos,
+            Math.max(1, space.reserveBytes() - space.freeBytes()),
+            !node.group().replica().isFollowing())
+        : new GroupMessage.DiskState(false, slowNanos, 0, false);
+  }
+
+  private GroupMessage.DiskState stateOf(long which) {
+    var heard = others.get(which);
+    return which == node.id()
+        ? ownState()
+        : heard == null ? GroupMessage.DiskState.SOUND : heard.state;
+  }
+
+  private void findFullNodes() {
+    var found = new TreeSet<>(others.keySet());
+    found.add(node.id());
+    found.removeIf(each -> !stateOf(each).isFull());
+    if (found.equals(fullNodes)) {
+      return;
+    }
+    var before = fullNodes;
+    fullNodes = Collections.unmodifiableSortedSet(found);
+    found.stream()
+        .filter(each -> !before.contains(each))
+        .forEach(each -> node.log(describeFull(each) + ": " + REMEDY));
+    for (long each : before) {
+      if (!found.contains(each) && (each == node.id() || others.containsKey(each))) {
+        node.log(subjectOf(each) + " has room again");
+        node.groups().forEach(group -> group.replica().onNodeUp());
+      }
     }
   }
 
@@ -112,6 +156,7 @@ public final class DiskStates {
 
   void onState(long other, GroupMessage.DiskState state) {
     others.put(other, new Heard(state, node.now()));
+    findFullNodes();
   }
 
   /// See [io.quorate.replica.Liveness#diskDelayNanos].
@@ -126,22 +171,21 @@ public final class DiskStates {
 
   /// Whether a node has only its reserve left.
   public boolean isFull(long which) {
-    var heard = others.get(which);
-    return which == node.id() ? space.isFull() : heard != null && heard.state.isFull();
+    return fullNodes.contains(which);
   }
 
-  /// A node of an era that has only its reserve left. The group must not grow then, because each
-  /// member stores every write.
-  public OptionalLong fullNodeOf(Era era) {
-    if (space.isFull()) {
-      return OptionalLong.of(node.id());
-    }
-    for (var each : others.entrySet()) {
-      if (each.getValue().state.isFull() && era.memberOn(each.getKey()) != null) {
-        return OptionalLong.of(each.getKey());
-      }
-    }
-    return OptionalLong.empty();
+  public boolean hasFullDisks() {
+    return !fullNodes.isEmpty();
+  }
+
+  /// The nodes that have only their reserve left. A node that is down is none of them.
+  public SortedSet<Long> fullNodes() {
+    return fullNodes;
+  }
+
+  /// Whether a node has stopped following `default`, because its disk is full.
+  boolean isOutOfService(long which) {
+    return stateOf(which).isOutOfService();
   }
 
   /// Whether this node's journal or storage have not answered for seconds, whatever other disks do.
@@ -154,10 +198,33 @@ public final class DiskStates {
         .formatted(delayNanos / 1_000_000_000);
   }
 
-  public String describeFull() {
-    return ("the disk is full: %s MiB are free, and the reserve is %s MiB. The groups on this node"
-            + " refuse puts with NOSPACE. Enlarge the disk, drain the node, or delete keys and"
-            + " compact")
-        .formatted(space.freeBytes() >> 20, space.reserveBytes() >> 20);
+  /// Says whose disk is full, and how much it lacks.
+  public String describeFull(long which) {
+    return subjectOf(which) + " is full" + shortfallOf(which);
+  }
+
+  private String subjectOf(long which) {
+    return which == node.id() ? "the disk" : "the disk of " + node.members().label(which);
+  }
+
+  /// Names all full disks. The text is the same at each node, so `quorate status` shows it once.
+  public String describeAllFull() {
+    var each =
+        fullNodes.stream()
+            .map(which -> node.members().label(which) + shortfallOf(which))
+            .sorted()
+            .toList();
+    return (each.size() == 1 ? "the disk of %s is full: %s" : "the disks of %s are full: %s")
+        .formatted(String.join(", ", each), REMEDY);
+  }
+
+  private String shortfallOf(long which) {
+    long missing = stateOf(which).missingBytes();
+    return missing == 0 ? "" : " (%s short of its reserve)".formatted(inMebibytes(missing));
+  }
+
+  /// A size for a message, rounded up.
+  public static String inMebibytes(long bytes) {
+    return Math.ceilDiv(bytes, 1 << 20) + " MiB";
   }
 }

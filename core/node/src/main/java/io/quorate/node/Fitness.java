@@ -10,6 +10,9 @@ public enum Fitness {
   /// Its journal or storage has not answered for seconds, although those of a quorum do.
   DISK_HANGS,
 
+  /// It has stopped following, because its disk is full and its group can go on without it.
+  DISK_FULL,
+
   /// It has known no leader for longer than an election takes. Its state can still be read.
   NO_QUORUM,
 
@@ -24,6 +27,7 @@ public enum Fitness {
     return switch (this) {
       case FIT -> null;
       case DISK_HANGS -> CallFailure.DISK_HANGS;
+      case DISK_FULL -> CallFailure.DISK_FULL;
       case NO_QUORUM -> CallFailure.NO_QUORUM;
       case BEHIND -> CallFailure.BEHIND;
       case GONE -> CallFailure.NO_REPLICA;

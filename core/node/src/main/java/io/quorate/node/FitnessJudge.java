@@ -51,6 +51,8 @@ final class FitnessJudge {
       return false;
     } else if (hangs(now)) {
       return become(Fitness.DISK_HANGS);
+    } else if (!replica.isFollowing()) {
+      return become(Fitness.DISK_FULL);
     } else if (now - lastLedAt > LEADERLESS_TIMEOUTS * timeoutNanos) {
       return become(Fitness.NO_QUORUM);
     }

@@ -18,6 +18,7 @@ import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.node.peers.KnownGroups;
 import io.quorate.node.peers.Network;
+import io.quorate.replica.ImageEvent;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;
@@ -51,6 +52,8 @@ public final class Group<R> {
 
     /// The group's replica has fallen asleep or woken up.
     void onSleepChange();
+
+    void onImage(ImageEvent event);
   }
 
   /// Takes the messages in the group `default` that concern the whole node.
@@ -59,6 +62,8 @@ public final class Group<R> {
     void onExisting(KnownGroups groups);
 
     void onDiskState(long node, GroupMessage.DiskState state);
+
+    void onVerdicts(long node, GroupMessage.Verdicts verdicts);
 
     void onLeading(long node, GroupMessage.Leading report);
   }
@@ -141,6 +146,8 @@ public final class Group<R> {
   private long awaitedUpTo;
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
+  private boolean wantsToRejoin;
+  private Consumer<ReplicaId> rejoinListener = _ -> {};
   private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
   private Consumer<ElectionEvent> electionListener = event -> {};
 
@@ -360,6 +367,17 @@ public final class Group<R> {
     electionListener = listener;
   }
 
+  /// Sets who takes a member out of the group while this replica leads, so that it can join again
+  /// empty. The member repeats its request.
+  public void onRejoinRequest(Consumer<ReplicaId> listener) {
+    rejoinListener = listener;
+  }
+
+  /// Whether this replica has made that request, and has received no image since.
+  boolean wantsToRejoin() {
+    return wantsToRejoin;
+  }
+
   /// Transfers leadership if this replica leads. [#leadership()] shows whether it succeeded.
   public void transferTo(ReplicaId to) {
     replica.transfer(to);
@@ -555,6 +573,12 @@ public final class Group<R> {
       case GroupMessage.Leading report -> owner.onLeading(from.node(), report);
       case GroupMessage.Existing(var groups) -> owner.onExisting(groups);
       case GroupMessage.DiskState state -> owner.onDiskState(from.node(), state);
+      case GroupMessage.Verdicts verdicts -> owner.onVerdicts(from.node(), verdicts);
+      case GroupMessage.AskRejoin _ -> {
+        if (isLeader()) {
+          rejoinListener.accept(from);
+        }
+      }
       case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
@@ -684,6 +708,19 @@ public final class Group<R> {
     @Override
     public void onElectionEvent(ElectionEvent event) {
       electionListener.accept(event);
+    }
+
+    /// A node without `default` would not know its other replicas, so `default` never rejoins.
+    @Override
+    public void onImage(ImageEvent event) {
+      wantsToRejoin =
+          number != Node.DEFAULT_GROUP
+              && event instanceof ImageEvent.NoRoom noRoom
+              && noRoom.fitsAlone();
+      if (wantsToRejoin) {
+        sendToOthers(new GroupMessage.AskRejoin());
+      }
+      sender.onImage(event);
     }
 
     @Override

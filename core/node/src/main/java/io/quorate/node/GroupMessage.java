@@ -11,7 +11,10 @@ import io.quorate.consensus.Refusal;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.KnownGroups;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Messages between nodes about a group of which both have a replica: proposals, read barriers and
 /// lease requests on their way to the leader, hashes to compare, and requests about leaders.
@@ -96,9 +99,26 @@ sealed interface GroupMessage {
   ///
   /// @param isFull whether only its reserve is left
   /// @param delayNanos how long it has recently taken to answer; 0 unless that was long
-  record DiskState(boolean isFull, long delayNanos) implements GroupMessage {
-    static final DiskState SOUND = new DiskState(false, 0);
+  /// @param missingBytes what a full disk lacks of its reserve; 0 from a version before 0.6.0
+  /// @param isOutOfService whether the node has stopped following `default`
+  record DiskState(boolean isFull, long delayNanos, long missingBytes, boolean isOutOfService)
+      implements GroupMessage {
+    static final DiskState SOUND = new DiskState(false, 0, 0, false);
   }
+
+  /// The sender's verdicts on the groups that it leads: see [FullDisks]. Sent in the group
+  /// `default`.
+  ///
+  /// @param full the nodes that it has counted as full
+  /// @param sparing the groups that go on without them, by number, each with its size
+  /// @param refusing the numbers of the groups that must not grow
+  record Verdicts(
+      SortedSet<Long> full, SortedMap<Integer, Long> sparing, SortedSet<Integer> refusing)
+      implements GroupMessage {}
+
+  /// Asks the leader to take the sender out of the group, because its disk cannot hold an image
+  /// beside its present state. The plan then adds it again, empty.
+  record AskRejoin() implements GroupMessage {}
 
   /// Asks the leader to announce each decision at once, up to an index.
   record Awaiting(long upTo) implements GroupMessage {}
@@ -129,6 +149,8 @@ sealed interface GroupMessage {
       case Existing _ -> 24;
       case DiskState _ -> 25;
       case Awaiting _ -> 26;
+      case Verdicts _ -> 27;
+      case AskRejoin _ -> 28;
     };
   }
 
@@ -171,7 +193,7 @@ sealed interface GroupMessage {
             case AskHash(long revision) -> out.u64(revision);
             case HashAnswer(var hash) -> StateHash.CODEC.write(hash, out);
             case KeepLeaders(long nanos) -> out.varint(nanos);
-            case Ping _ -> {}
+            case Ping _, AskRejoin _ -> {}
             case AskReport(long number) -> out.varint(number);
             case Report(long number, var report) -> {
               out.varint(number);
@@ -184,9 +206,18 @@ sealed interface GroupMessage {
               out.varint(load);
             }
             case Existing(var groups) -> KnownGroups.CODEC.write(groups, out);
-            case DiskState(boolean isFull, long delayNanos) -> {
-              out.bool(isFull);
-              out.varint(delayNanos);
+            case DiskState state -> {
+              out.bool(state.isFull);
+              out.varint(state.delayNanos);
+              out.varint(state.missingBytes);
+              out.bool(state.isOutOfService);
+            }
+            case Verdicts(var full, var sparing, var refusing) -> {
+              out.varint(full.size());
+              full.forEach(out::u64);
+              NodeReport.write(sparing, out);
+              out.varint(refusing.size());
+              refusing.forEach(out::varint);
             }
             case Activity(long number, var report) -> {
               out.varint(number);
@@ -235,10 +266,26 @@ sealed interface GroupMessage {
             case 21 -> new Activity(in.count(), in.bytes());
             case 23 -> new Leading(in.count(), in.remaining() == 0 ? -1 : in.varint());
             case 24 -> new Existing(KnownGroups.CODEC.read(in));
-            case 25 -> new DiskState(in.bool(), in.count());
+            case 25 -> diskState(in);
             case 26 -> new Awaiting(in.count());
+            case 27 -> verdicts(in);
+            case 28 -> new AskRejoin();
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
+        }
+
+        private static DiskState diskState(WireReader in) throws MalformedException {
+          boolean isFull = in.bool();
+          long delayNanos = in.count();
+          return in.remaining() == 0
+              ? new DiskState(isFull, delayNanos, 0, false)
+              : new DiskState(isFull, delayNanos, in.count(), in.bool());
+        }
+
+        private static Verdicts verdicts(WireReader in) throws MalformedException {
+          var full = new TreeSet<>(in.list(Long.BYTES, WireReader::u64));
+          var sparing = NodeReport.readBytes(in);
+          return new Verdicts(full, sparing, new TreeSet<>(in.list(1, each -> (int) each.count())));
         }
 
         private static NodeProgress progress(WireReader in) throws MalformedException {

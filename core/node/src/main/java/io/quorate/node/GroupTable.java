@@ -11,6 +11,7 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
 import io.quorate.node.peers.KnownGroups;
 import io.quorate.replica.DiskSpace;
+import io.quorate.replica.ImageEvent;
 import io.quorate.replica.ImageLimits;
 import io.quorate.replica.JournalHistory;
 import io.quorate.replica.Liveness;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,7 @@ public final class GroupTable<R> {
   private final SharedBudget unapplied = new SharedBudget(UNAPPLIED_BYTES);
   private final SharedBudget early = new SharedBudget(EARLY_BYTES);
   private final SharedBudget undecided;
+  private final DiskSpace space;
   private final ImageLimits images;
 
   /// What earlier lives of the node have journaled, by group. Empty after the start.
@@ -94,6 +97,7 @@ public final class GroupTable<R> {
   private final BitSet deleted = new BitSet();
 
   private @Nullable Group<R> ofDefault;
+  private BiConsumer<Integer, ImageEvent> imageListener = (_, _) -> {};
   private boolean isWithheld;
   private KnownGroups known = KnownGroups.NONE;
 
@@ -108,6 +112,7 @@ public final class GroupTable<R> {
     this.ports = ports;
     this.stateMachines = stateMachines;
     this.undecided = new SharedBudget(FULL_GROUPS * settings.limits().undecidedBytes());
+    this.space = space;
     this.images = new ImageLimits(settings.catchUpBytesPerSecond(), space);
   }
 
@@ -290,7 +295,7 @@ public final class GroupTable<R> {
   private Replica<R> openReplica(
       int number, Self self, JournalHistory history, Era era, ReplicaListener<R> listener)
       throws DamageException {
-    var stateMachine = stateMachines.open(number, history.directory());
+    var stateMachine = stateMachines.open(number, history.directory(), space);
     return new Replica<>(
         new Replica.Settings(
             number,
@@ -346,6 +351,11 @@ public final class GroupTable<R> {
     public void onSleepChange() {
       isAwakeCurrent = false;
     }
+
+    @Override
+    public void onImage(ImageEvent event) {
+      imageListener.accept(number, event);
+    }
   }
 
   // All groups
@@ -376,6 +386,11 @@ public final class GroupTable<R> {
       awake = groups.stream().filter(each -> !each.replica().isAsleep()).toList();
     }
     return awake;
+  }
+
+  /// Sets who logs the images that the node receives. It gets the number of the group too.
+  public void onImage(BiConsumer<Integer, ImageEvent> listener) {
+    imageListener = listener;
   }
 
   /// The bytes of images that the node has received since its start.

@@ -244,6 +244,7 @@ final class LeaderSpread<R> {
     return to != null
         && group.replica().voters().contains(to)
         && !group.replica().isDown(to)
+        && !node.diskStates().isFull(other)
         && status.peers().stream()
             .anyMatch(peer ->
                 peer.id().equals(to)

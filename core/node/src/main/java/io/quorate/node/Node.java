@@ -30,6 +30,7 @@ import io.quorate.node.peers.PeerDisks;
 import io.quorate.node.peers.PeerTransport;
 import io.quorate.node.peers.Peers;
 import io.quorate.node.peers.Roster;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.DiskSpace;
 import io.quorate.replica.Outbox;
 import io.quorate.replica.Replica;
@@ -143,7 +144,9 @@ public final class Node<R> implements Scheduler {
   /// Opens the state machines of the node's groups.
   public interface StateMachines<R> {
     /// Opens the state in a directory of a group, or an empty one if there is none.
-    StateMachine<R> open(int group, String directory);
+    ///
+    /// @param disk limits its background work
+    StateMachine<R> open(int group, String directory, DiskRoom disk);
 
     /// Deletes what a crash has left of the groups with numbers from `from` to `to`, which is
     /// exclusive. Called by the storage worker.
@@ -169,6 +172,7 @@ public final class Node<R> implements Scheduler {
   private final GroupTable<R> groups;
   private final Startup startup;
   private final DiskStates diskStates;
+  private final FullDisks fullDisks;
   private Join.Handler joinHandler = join -> new Join.NotYet("");
   private @Nullable Journal journal;
   private @Nullable Service reportedService;
@@ -195,6 +199,7 @@ public final class Node<R> implements Scheduler {
             peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
     var space = new DiskSpace(ports.disk(), ports.reader(), settings.journal().segmentBytes());
     this.diskStates = new DiskStates(this, space, message -> group().sendToOthers(message));
+    this.fullDisks = new FullDisks(this, diskStates);
     this.groups = new GroupTable<>(new ForGroups(), settings, ports, stateMachines, space);
     this.startup =
         new Startup(
@@ -429,6 +434,11 @@ public final class Node<R> implements Scheduler {
     }
 
     @Override
+    public boolean isFull(long node) {
+      return diskStates.isFull(node);
+    }
+
+    @Override
     public boolean hasSlowDisks() {
       return diskStates.hasSlowDisks();
     }
@@ -511,6 +521,11 @@ public final class Node<R> implements Scheduler {
     }
 
     @Override
+    public void onVerdicts(long node, GroupMessage.Verdicts verdicts) {
+      fullDisks.onVerdicts(node, verdicts);
+    }
+
+    @Override
     public void onLinkFrom(long node) {
       detector.onLinkFrom(node);
     }
@@ -561,6 +576,11 @@ public final class Node<R> implements Scheduler {
   /// Which disks are full or slow.
   public DiskStates diskStates() {
     return diskStates;
+  }
+
+  /// How the groups go on while disks are full.
+  public FullDisks fullDisks() {
+    return fullDisks;
   }
 
   /// Calls to and from other nodes.
@@ -624,16 +644,20 @@ public final class Node<R> implements Scheduler {
   /// Why the node cannot serve clients, and what to do; null if it can.
   public @Nullable String outOfService() {
     var why = startup.outOfService();
-    return why == null && hasHungDisk() ? "its disk does not answer: use another node" : why;
+    return why == null ? diskFault() : why;
   }
 
-  /// All groups share the journal, and `default` never sleeps.
-  private boolean hasHungDisk() {
-    return group().fitness() == Fitness.DISK_HANGS;
+  /// All groups share the disk, and `default` never sleeps.
+  private @Nullable String diskFault() {
+    return switch (group().fitness()) {
+      case DISK_HANGS -> "its disk does not answer: use another node";
+      case DISK_FULL -> "its disk is full: use another node";
+      default -> null;
+    };
   }
 
   public Service service() {
-    return hasHungDisk() ? Service.OUT : startup.service();
+    return diskFault() != null ? Service.OUT : startup.service();
   }
 
   /// Calls a listener in the first turn, and in each turn that changes [#service].
@@ -784,6 +808,21 @@ public final class Node<R> implements Scheduler {
     if (diskStates.needsProbe(now)) {
       journal().probe();
     }
+    fullDisks.turn(now);
+    shrinkJournalIfNeeded();
+  }
+
+  /// On a disk that has used up its reserve, only the journal can free space without taking some
+  /// first.
+  private void shrinkJournalIfNeeded() {
+    boolean isNeeded = !diskStates.space().hasReserveLeft();
+    if (isNeeded != journal().isFrugal()) {
+      journal().setFrugal(isNeeded);
+      if (isNeeded) {
+        peerDisks.checkpointNow();
+        groups().forEach(each -> each.replica().trimLog());
+      }
+    }
   }
 
   /// Applies entries of all groups for one slice of time. If it is over too early, the next round
@@ -819,6 +858,7 @@ public final class Node<R> implements Scheduler {
     if (hasNewDurable) {
       hasNewDurable = false;
       handshake.onDurable(journal().durable());
+      peerDisks.onDurable();
       groups.onDurable();
     }
   }
@@ -828,6 +868,7 @@ public final class Node<R> implements Scheduler {
     long deadline = Math.min(journal().nextDeadline(), timers.nextDeadline());
     deadline = Math.min(deadline, startup.nextDeadline(lastRound));
     deadline = Math.min(deadline, diskStates.nextDeadline(lastRound, journal().isFlushing()));
+    deadline = Math.min(deadline, fullDisks.nextDeadline());
     for (var each : groups.awake()) {
       deadline = Math.min(deadline, each.nextDeadline());
     }

@@ -22,7 +22,7 @@ public record NodeReport(
 
   /// A node's disk, in bytes.
   ///
-  /// @param room see [io.quorate.replica.DiskSpace#roomBytes]
+  /// @param room see [io.quorate.replica.DiskRoom#roomBytes]
   /// @param sizes of its replicas, by group
   /// @param shortages see [io.quorate.replica.ImageLimits#shortages]
   public record Space(
@@ -53,7 +53,7 @@ public record NodeReport(
     }
   }
 
-  private static void write(SortedMap<Integer, Long> bytes, WireWriter out) {
+  static void write(SortedMap<Integer, Long> bytes, WireWriter out) {
     out.varint(bytes.size());
     bytes.forEach((group, size) -> {
       out.varint(group);
@@ -71,7 +71,7 @@ public record NodeReport(
             : new Space(in.count(), in.count(), in.count(), readBytes(in), readBytes(in)));
   }
 
-  private static SortedMap<Integer, Long> readBytes(WireReader in) throws MalformedException {
+  static SortedMap<Integer, Long> readBytes(WireReader in) throws MalformedException {
     var bytes = new TreeMap<Integer, Long>();
     for (int left = in.size(2); left > 0; left--) {
       bytes.put((int) in.count(), in.count());

@@ -45,7 +45,12 @@ class GroupMessageTest {
                   new GroupMessage.Awaiting(1_007),
                   new GroupMessage.Leading(12, 340),
                   new GroupMessage.Existing(new KnownGroups(5, new TreeSet<>(List.of(1, 4)))),
-                  new GroupMessage.DiskState(true, 2_500_000_000L),
+                  new GroupMessage.DiskState(true, 2_500_000_000L, 3 << 20, true),
+                  new GroupMessage.Verdicts(
+                      new TreeSet<>(List.of(-7L, 9L)),
+                      new TreeMap<>(Map.of(1, 70_000L, 300, 0L)),
+                      new TreeSet<>(List.of(2, 999))),
+                  new GroupMessage.AskRejoin(),
                   new GroupMessage.Activity(8, Bytes.utf8("a report")),
                   new GroupMessage.Positions(
                       7,

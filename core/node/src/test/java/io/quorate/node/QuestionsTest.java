@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.replica.ImageEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,9 @@ class QuestionsTest implements Scheduler, Group.Sender {
   public long roundTripNanos(ReplicaId to) {
     return 0;
   }
+
+  @Override
+  public void onImage(ImageEvent event) {}
 
   @Override
   public void onSleepChange() {}

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Fetches decided entries that this replica lacks, from any replica that still has them. If none
 /// has, it fetches an image of the state. One request is under way at a time; an unanswered one is
 /// sent to another member. The next piece of an image is asked for while one is being stored.
+///
+/// A replica that has stopped following fetches nothing, unless its group has become smaller than
+/// its own state. It then prefers an image, because the entries that it lacks would first add to
+/// its full disk.
 final class CatchUp implements ImageLimits.Receiver {
   /// The replica that catches up.
   interface Target extends ReplicaMessage.Sender {
@@ -25,6 +29,14 @@ final class CatchUp implements ImageLimits.Receiver {
 
     /// Whether the replica has no state yet, so that only an image helps.
     boolean isEmpty();
+
+    /// See [StateMachine#sizeBytes].
+    long sizeBytes();
+
+    /// See [Replica#follow].
+    boolean isFollowing();
+
+    void onImage(ImageEvent event);
 
     /// Whether its image goes before those of other groups.
     boolean isUrgent();
@@ -71,6 +83,7 @@ final class CatchUp implements ImageLimits.Receiver {
   private static final class Download implements State {
     final StateMachine.Installation installation;
     final ReplicaMessage.Offer offer;
+    final long begunAt;
     Step step = Step.PIECE;
     long nextPiece;
     long storedBytes;
@@ -78,7 +91,8 @@ final class CatchUp implements ImageLimits.Receiver {
     /// The next piece, if it has arrived before its turn.
     ReplicaMessage.@Nullable Piece early;
 
-    Download(StateMachine.Installation installation, ReplicaMessage.Offer offer) {
+    Download(StateMachine.Installation installation, ReplicaMessage.Offer offer, long begunAt) {
+      this.begunAt = begunAt;
       this.installation = installation;
       this.offer = offer;
     }
@@ -101,6 +115,12 @@ final class CatchUp implements ImageLimits.Receiver {
   /// An image that does not fit is asked for again after this many timeouts, because it may have
   /// shrunk. The replica looks for new room after each timeout.
   private static final int TIMEOUTS_FOR_ROOM = 5;
+
+  /// A group has shrunk if it is smaller than the replica's state by this fraction and this size.
+  /// Equal states differ a little in their estimated size.
+  private static final int SHRUNK_PART = 8;
+
+  private static final long MIN_SHRUNK_BYTES = 64 << 10;
 
   private final Target replica;
   private final AnswerSize answerSize;
@@ -145,6 +165,15 @@ final class CatchUp implements ImageLimits.Receiver {
   private long behindSince;
 
   private long oldTarget;
+
+  /// The size of the group at its leader, as last reported while the replica did not follow.
+  private long groupBytes = Long.MAX_VALUE;
+
+  /// Whether the last request has asked for an image, although the replica has a state.
+  private boolean avoidsEntries;
+
+  /// Whether the last event about an image was that it does not fit.
+  private boolean lacksRoom;
 
   private boolean isStopped;
 
@@ -260,6 +289,32 @@ final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
+  /// The replica does not follow, and its leader has reported the size of the group.
+  void onGroupSize(ReplicaId leader, long bytes) {
+    groupBytes = bytes;
+    if (hasShrunk() && isIdle() && !replica.isEmpty()) {
+      onBehind(leader, replica.decided() + 1);
+    }
+  }
+
+  private boolean hasShrunk() {
+    long own = replica.sizeBytes();
+    return groupBytes < own - Math.max(own / SHRUNK_PART, MIN_SHRUNK_BYTES);
+  }
+
+  /// The replica follows again.
+  void onFollowing() {
+    groupBytes = Long.MAX_VALUE;
+    if (isIdle() && !others.isEmpty() && target > replica.decided()) {
+      pullFrom(source);
+    }
+  }
+
+  private ImageLimits.Present present() {
+    return new ImageLimits.Present(
+        replica.isEmpty() ? -1 : replica.sizeBytes(), replica.isFollowing());
+  }
+
   void tick(long now) {
     if (now < deadline) {
       return;
@@ -279,7 +334,7 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   private void lookForRoom(long now) {
-    if (limits.hasRoomFor(neededBytes)) {
+    if (limits.hasRoomFor(neededBytes, present())) {
       pullFrom(source);
     } else if (++retries < TIMEOUTS_FOR_ROOM) {
       deadline = now + timeoutNanos;
@@ -321,11 +376,17 @@ final class CatchUp implements ImageLimits.Receiver {
 
   private void askEntries() {
     state = Waiting.FOR_ANSWER;
-    if (isStopped || replica.decided() >= target) {
+    boolean isHeld = !replica.isFollowing() && !replica.isEmpty() && !hasShrunk();
+    if (isStopped || isHeld || replica.decided() >= target) {
+      endShortage();
       await(Waiting.IDLE, Long.MAX_VALUE);
       limits.endReceiving(this);
     } else if (!replica.isEmpty()) {
-      ask(new ReplicaMessage.Pull(request, replica.decided() + 1, answerSize.entryBytes()));
+      avoidsEntries =
+          !limits.hasRoomForEntries()
+              || (!replica.isFollowing() && limits.hasRoomFor(groupBytes, present()));
+      long from = avoidsEntries ? 0 : replica.decided() + 1;
+      ask(new ReplicaMessage.Pull(request, from, answerSize.entryBytes()));
     } else if (mayReceive()) {
       ask(new ReplicaMessage.Pull(request, 0, answerSize.entryBytes()));
       deadline = clock.getAsLong() + timeoutNanos / FIRST_ATTEMPTS;
@@ -396,6 +457,7 @@ final class CatchUp implements ImageLimits.Receiver {
     hasAnswered = true;
     answerSize.onAnswer(clock.getAsLong(), answer.entries().stream().mapToLong(Entry::size).sum());
     limits.endReceiving(this);
+    endShortage();
     replica.onFetched(entries);
     pull();
   }
@@ -410,7 +472,8 @@ final class CatchUp implements ImageLimits.Receiver {
       return;
     }
     if (hasRoom(offer, 0)) {
-      var download = new Download(replica.begin(offer), offer);
+      var download = new Download(replica.begin(offer), offer, clock.getAsLong());
+      report(new ImageEvent.Begun(from, offer.bytes(), need()));
       state = download;
       answerSize.onRequest(clock.getAsLong());
       hasAnswered = true;
@@ -419,12 +482,34 @@ final class CatchUp implements ImageLimits.Receiver {
     }
   }
 
+  private void report(ImageEvent event) {
+    lacksRoom = event instanceof ImageEvent.NoRoom;
+    replica.onImage(event);
+  }
+
+  private void endShortage() {
+    if (lacksRoom) {
+      report(new ImageEvent.NotNeeded());
+    }
+  }
+
+  private ImageEvent.Need need() {
+    if (replica.isEmpty()) {
+      return ImageEvent.Need.EMPTY;
+    }
+    return avoidsEntries ? ImageEvent.Need.DISK_FULL : ImageEvent.Need.ENTRIES_GONE;
+  }
+
   /// Drops the image if the rest of it does not fit on the disk.
   private boolean hasRoom(ReplicaMessage.Offer offer, long storedBytes) {
     long now = clock.getAsLong();
-    boolean fits = limits.fits(this, replica.group(), offer.bytes(), storedBytes, now);
+    boolean fits = limits.fits(this, replica.group(), present(), offer.bytes(), storedBytes, now);
     if (!fits) {
+      boolean isAlone = !limits.isReceivingOthers();
       pauseImages(ImageLimits.neededBytes(offer.bytes(), storedBytes));
+      if (isAlone) {
+        report(limits.shortageOf(neededBytes, present()));
+      }
     }
     return fits;
   }
@@ -540,6 +625,8 @@ final class CatchUp implements ImageLimits.Receiver {
       pauseImages(Long.MAX_VALUE); // the node replaces this replica when it learns about that era
     } else if (result.state != null && result.state.applied().index() > replica.decided()) {
       state = Waiting.FOR_SWITCH;
+      long nanos = clock.getAsLong() - download.begunAt;
+      report(new ImageEvent.Installed(download.storedBytes, nanos));
       replica.onInstalled(download.installation, result.state);
     } else if (result.isDamaged) {
       askElsewhere();
@@ -573,6 +660,7 @@ final class CatchUp implements ImageLimits.Receiver {
   private void dropInstallation() {
     if (state instanceof Download download) {
       download.installation.abandon();
+      report(new ImageEvent.Dropped());
       await(Waiting.IDLE, Long.MAX_VALUE);
     }
   }

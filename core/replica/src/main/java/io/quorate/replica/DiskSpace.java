@@ -2,11 +2,8 @@ package io.quorate.replica;
 
 import io.quorate.journal.Disk;
 
-/// The free space on a node's disk, and the part of it that is the *reserve*.
-///
-/// The reserve is for the journal, and for the work that frees space: a rewrite needs room for its
-/// copy before it deletes the original.
-public final class DiskSpace {
+/// Measures the free space on a node's disk, and sets its reserve.
+public final class DiskSpace implements DiskRoom {
   /// The reserve for rewrites is this fraction of the disk, up to a maximum.
   private static final int REWRITE_PART = 10;
 
@@ -22,11 +19,17 @@ public final class DiskSpace {
 
   private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
 
+  /// A disk counts as full for this long after it was, unless it has room. Rewrites move the free
+  /// space up and down, and each change may move leaders.
+  private static final long FULL_NANOS = 3_000_000_000L;
+
   private final Disk disk;
   private final Worker reader;
   private final long segmentBytes;
 
-  private Disk.Space space;
+  private volatile Disk.Space space;
+  private long fullUntil = Long.MIN_VALUE;
+  private boolean isFull;
   private long measuresAt = Long.MIN_VALUE;
 
   /// @param reader measures the disk
@@ -36,6 +39,7 @@ public final class DiskSpace {
     this.reader = reader;
     this.segmentBytes = segmentBytes;
     this.space = disk.space();
+    this.isFull = space.free() < reserveBytes();
   }
 
   /// Begins a measurement if the last one is old.
@@ -47,33 +51,36 @@ public final class DiskSpace {
           () -> measured[0] = disk.space(),
           () -> {
             space = measured[0];
-            long toReserve = Math.abs(space.free() - reserveBytes());
+            long toReserve = space.free() - reserveBytes();
+            fullUntil = toReserve < 0 ? now + FULL_NANOS : fullUntil;
+            isFull = now < fullUntil && roomBytes() == 0;
             measuresAt = now + Math.clamp(toReserve, MIN_INTERVAL_NANOS, MAX_INTERVAL_NANOS);
           });
     }
+  }
+
+  @Override
+  public boolean isFull() {
+    return isFull;
   }
 
   public long totalBytes() {
     return space.total();
   }
 
+  @Override
   public long freeBytes() {
     return space.free();
   }
 
+  @Override
   public long reserveBytes() {
-    long rewrites = Math.min(space.total() / REWRITE_PART, MAX_REWRITE_BYTES);
-    return Math.min(rewrites + JOURNAL_SEGMENTS * segmentBytes, space.total() / MAX_PART);
+    long journal = JOURNAL_SEGMENTS * segmentBytes;
+    return Math.min(rewriteBytes(space.total()) + journal, space.total() / MAX_PART);
   }
 
-  /// Whether only the reserve is left.
-  public boolean isFull() {
-    return space.free() < reserveBytes();
-  }
-
-  /// The space for further replicas. It ends well before the reserve, so that a copy never stops
-  /// the writes of other groups.
-  public long roomBytes() {
-    return Math.max(0, space.free() - reserveBytes() - reserveBytes() / 2);
+  /// The part of the reserve that is for rewrites, on a disk of this size.
+  public static long rewriteBytes(long totalBytes) {
+    return Math.min(totalBytes / REWRITE_PART, MAX_REWRITE_BYTES);
   }
 }

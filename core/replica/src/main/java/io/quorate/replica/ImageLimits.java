@@ -17,6 +17,9 @@ public final class ImageLimits {
   /// in the storage.
   private static final int MAX_IMAGES = 2;
 
+  /// A copy in the reserve is counted with a quarter more, because the engine rewrites its files.
+  private static final int MARGIN_PART = 4;
+
   /// A replica that sends images.
   interface Sender {
     /// The images that are being taken or read.
@@ -32,10 +35,16 @@ public final class ImageLimits {
     void onTurn();
   }
 
+  /// The state that an image would replace.
+  ///
+  /// @param bytes its size; negative if the replica has none
+  /// @param isFollowing false if the replica has stopped following because its disk is full
+  record Present(long bytes, boolean isFollowing) {}
+
   private record Shortage(long neededBytes, long at) {}
 
   private final long bytesPerSecond;
-  private final DiskSpace space;
+  private final DiskRoom space;
 
   /// The bytes that the receivers still expect.
   private final Map<Receiver, Long> expected = new LinkedHashMap<>();
@@ -51,7 +60,7 @@ public final class ImageLimits {
   private long nextPieceAt = Long.MIN_VALUE;
 
   /// @param bytesPerSecond the limit for all images that the node receives
-  public ImageLimits(long bytesPerSecond, DiskSpace space) {
+  public ImageLimits(long bytesPerSecond, DiskRoom space) {
     this.space = space;
     this.bytesPerSecond = bytesPerSecond;
   }
@@ -106,10 +115,11 @@ public final class ImageLimits {
   ///
   /// @param bytes the size of the whole image; 0 if it is unknown
   /// @param storedBytes how much of it has arrived
-  boolean fits(Receiver receiver, int group, long bytes, long storedBytes, long now) {
+  boolean fits(
+      Receiver receiver, int group, Present present, long bytes, long storedBytes, long now) {
     // An image may be larger than its sender says, so it always needs some room.
     expected.put(receiver, Math.max(1, bytes - storedBytes));
-    boolean fits = expectedBytes() <= space.roomBytes();
+    boolean fits = expectedBytes() <= roomFor(Math.max(bytes, storedBytes), present);
     if (fits) {
       shortages.remove(group);
     } else if (expected.size() == 1) {
@@ -123,9 +133,41 @@ public final class ImageLimits {
     return Math.max(bytes, 2 * storedBytes);
   }
 
+  /// The space that arriving images may take, if one of them has this size. A new replica keeps
+  /// well out of the reserve. An image that replaces more than it takes may use the reserve, and so
+  /// may that of a full replica which its group needs.
+  private long roomFor(long bytes, Present present) {
+    if (present.bytes < 0) {
+      return space.roomBytes();
+    }
+    boolean mayUseReserve = bytes <= present.bytes || (space.isFull() && present.isFollowing);
+    long left = mayUseReserve ? space.rewritableBytes() : space.freeBytes() - space.reserveBytes();
+    return Math.max(space.roomBytes(), left - left / (MARGIN_PART + 1));
+  }
+
   /// Whether one more image would fit beside those that arrive.
-  boolean hasRoomFor(long bytes) {
-    return bytes < space.roomBytes() - expectedBytes();
+  boolean hasRoomFor(long bytes, Present present) {
+    return bytes < roomFor(bytes, present) - expectedBytes();
+  }
+
+  /// Whether a replica may fetch entries, which take space in its journal and in its state.
+  boolean hasRoomForEntries() {
+    return space.hasReserveLeft();
+  }
+
+  /// Describes an image that has not fitted.
+  ImageEvent.NoRoom shortageOf(long bytes, Present present) {
+    long missingAlone = bytes + space.missingRoomBytes();
+    long missing = present.bytes < 0 ? missingAlone : bytes - roomFor(bytes, present);
+    return new ImageEvent.NoRoom(
+        bytes,
+        Math.clamp(missing + missing / MARGIN_PART, 1, Math.max(1, missingAlone)),
+        present.bytes >= 0 && missingAlone < present.bytes);
+  }
+
+  /// Whether other images arrive, so that one that does not fit now may fit after them.
+  boolean isReceivingOthers() {
+    return expected.size() > 1;
   }
 
   private long expectedBytes() {

@@ -17,6 +17,9 @@ public interface Liveness {
   /// then it may know that this node's data directory is an older copy.
   boolean hasAnswered(long node);
 
+  /// Whether the disk of a node is full, so that its replicas may have stopped following.
+  boolean isFull(long node);
+
   /// False if [#diskDelayNanos] is 0 for all nodes.
   boolean hasSlowDisks();
 

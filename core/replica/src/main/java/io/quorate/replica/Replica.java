@@ -109,6 +109,7 @@ public final class Replica<R> {
   private final Effects effects;
 
   private long lastStep;
+  private boolean isFollowing = true;
   private boolean isReadingBack;
   private long flushAt = Long.MAX_VALUE;
 
@@ -360,7 +361,9 @@ public final class Replica<R> {
   /// @throws MalformedException if the bytes are not a message; it is dropped
   public void onMessage(ReplicaId from, WireReader in) throws MalformedException {
     var received = ReplicaMessage.CODEC.read(in);
-    if (received instanceof ReplicaMessage.Sleep sleep) {
+    if (!isFollowing && !received.isForCatchUp()) {
+      return;
+    } else if (received instanceof ReplicaMessage.Sleep sleep) {
       sleeper.onSleep(from, sleep);
       return;
     } else if (received instanceof ReplicaMessage.InEra(long era, _) && era == era().number()) {
@@ -386,6 +389,34 @@ public final class Replica<R> {
     }
   }
 
+  // A full disk
+
+  /// Stops following, or follows again. A replica that does not follow acts as if it were cut off,
+  /// so its log does not grow. It only [catches up][CatchUp] with a group that has shrunk.
+  public void follow(boolean isFollowingNow) {
+    if (isFollowing != isFollowingNow) {
+      isFollowing = isFollowingNow;
+      wake();
+      if (isFollowing) {
+        catchUp.onFollowing();
+      }
+    }
+  }
+
+  public boolean isFollowing() {
+    return isFollowing;
+  }
+
+  /// The leader has reported the size of the group to a replica that does not follow.
+  public void onGroupSize(ReplicaId leader, long bytes) {
+    catchUp.onGroupSize(leader, bytes);
+  }
+
+  /// See [StateMachine#sizeBytes].
+  public long sizeBytes() {
+    return stateMachine.sizeBytes();
+  }
+
   // Sleeping
 
   public boolean isAsleep() {
@@ -407,7 +438,7 @@ public final class Replica<R> {
     sleeper.onNodeDown(node);
   }
 
-  /// A node that was down is heard again.
+  /// A node that was down is heard again, or its disk has room again.
   public void onNodeUp() {
     sleeper.onNodeUp();
   }
@@ -491,7 +522,7 @@ public final class Replica<R> {
   private void deliver(ReplicaId to, Message message) {
     if (to.equals(id())) {
       machine().add(new Input.Received(to, message));
-    } else {
+    } else if (isFollowing) {
       machine().write(message, ports.outbox().begin(to));
       ports.outbox().end();
     }
@@ -572,6 +603,13 @@ public final class Replica<R> {
     return log.releaseOlder(applier.decided());
   }
 
+  /// Lets the journal delete what the replica need not keep.
+  public void trimLog() {
+    if (hasBegun()) {
+      log.trim();
+    }
+  }
+
   /// Whether the group has no checkpoint in the present segment, or still keeps older ones.
   public boolean needsCheckpoint() {
     return log.needsCheckpoint();
@@ -650,6 +688,21 @@ public final class Replica<R> {
     @Override
     public boolean isEmpty() {
       return !hasBegun();
+    }
+
+    @Override
+    public long sizeBytes() {
+      return stateMachine.sizeBytes();
+    }
+
+    @Override
+    public boolean isFollowing() {
+      return isFollowing;
+    }
+
+    @Override
+    public void onImage(ImageEvent event) {
+      listener.onImage(event);
     }
 
     @Override
@@ -751,6 +804,7 @@ public final class Replica<R> {
   /// everything.
   public boolean isCurrent() {
     return hasBegun()
+        && isFollowing
         && machine().isMember()
         && participation.leadership().leader() != null
         && !catchUp.isInstalling()

@@ -38,6 +38,8 @@ public interface ReplicaListener<R> {
   /// An event for the operator's log.
   void onElectionEvent(ElectionEvent event);
 
+  void onImage(ImageEvent event);
+
   /// The state was replaced by a newer one, so batches may have taken effect unseen.
   ///
   /// @param mayTakeEffect false for a batch that already took effect, or never will

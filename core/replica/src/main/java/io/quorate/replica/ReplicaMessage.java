@@ -80,6 +80,14 @@ sealed interface ReplicaMessage {
     return in.remaining() == 0 ? MAX_ANSWER_BYTES : Math.clamp(in.count(), 1, most);
   }
 
+  /// Whether it answers a request of [CatchUp].
+  default boolean isForCatchUp() {
+    return this instanceof Pulled
+        || this instanceof Offer
+        || this instanceof Piece
+        || this instanceof ImageGone;
+  }
+
   Codec<ReplicaMessage> CODEC =
       new Codec<>() {
         @Override

@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 /// Puts a replica to sleep when its group has nothing to do. While it sleeps, it takes no step and
 /// sends nothing.
 ///
-/// The leader falls asleep when every other member holds all entries or is down, and tells them so.
-/// The clock of a consensus machine stands still during its sleep. So a woken leader still leads,
-/// and woken followers have just heard it.
+/// The leader falls asleep when every other member holds all entries, is down or is full, and tells
+/// them so. The clock of a consensus machine stands still during its sleep. So a woken leader still
+/// leads, and woken followers have just heard it.
 ///
 /// Requests, messages and changes of links wake a replica. [Liveness] stands in for the heartbeats:
 ///
@@ -126,7 +126,7 @@ final class Sleeper {
     }
   }
 
-  /// A node that was down is heard again.
+  /// A node that was down is heard again, or its disk has room again.
   void onNodeUp() {
     if (isEnabled && leads()) {
       wakeLagging();
@@ -201,10 +201,11 @@ final class Sleeper {
         && (areAllUp || (hasQuorum(era) && up.stream().allMatch(liveness::sleepsThroughOutages)));
   }
 
-  /// The other members, except for those that are down.
+  /// The other members, except for those that are down or have a full disk.
   private List<ReplicaId> othersUp(Era era) {
     return era.members().stream()
         .filter(member -> !member.equals(self.id()) && !liveness.isDown(member.node()))
+        .filter(member -> !liveness.isFull(member.node()))
         .toList();
   }
 

@@ -195,6 +195,9 @@ class ApplierTest {
     public void onEra(Era era) {}
 
     @Override
+    public void onImage(ImageEvent event) {}
+
+    @Override
     public void onSleepChange() {}
 
     @Override

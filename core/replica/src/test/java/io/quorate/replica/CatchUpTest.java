@@ -66,6 +66,19 @@ class CatchUpTest {
     }
 
     @Override
+    public long sizeBytes() {
+      return 0;
+    }
+
+    @Override
+    public boolean isFollowing() {
+      return true;
+    }
+
+    @Override
+    public void onImage(ImageEvent event) {}
+
+    @Override
     public boolean isUrgent() {
       return false;
     }

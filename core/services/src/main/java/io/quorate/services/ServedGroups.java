@@ -58,6 +58,7 @@ import io.quorate.services.upkeep.DirectoryPublisher;
 import io.quorate.services.upkeep.FeatureLevelRaiser;
 import io.quorate.services.upkeep.MachineCompactor;
 import io.quorate.services.upkeep.Reclaimer;
+import io.quorate.services.upkeep.SpaceReport;
 import io.quorate.services.watch.ReplayTurns;
 import io.quorate.services.watch.WatchHub;
 import io.quorate.store.KvStore;
@@ -69,6 +70,7 @@ import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Starts the services and background tasks of each group of a node.
 public final class ServedGroups {
@@ -116,6 +118,7 @@ public final class ServedGroups {
   private final Forwarder forwarder;
   private final Parties parties;
   private final Floors floors;
+  private final SpaceReport space;
   private final RpcMethods rpcs;
 
   private Supplier<List<String>> warnings = List::of;
@@ -155,6 +158,8 @@ public final class ServedGroups {
             settings.services(),
             settings.placement(),
             reports.info());
+    this.space = new SpaceReport(node, keeper, reports.info());
+    space.addTo(ofDefault.services().served().tasks());
     complete(ofDefault.services());
     keeper.open();
     new Reclaimer(node, keeper::all).addTo(ofDefault.services().served().tasks());
@@ -252,7 +257,7 @@ public final class ServedGroups {
             locks,
             lessor,
             reports.reads(),
-            () -> warnings.get(),
+            this::allWarnings,
             settings.services());
     QueueServices.addTo(services, hub, this::proposeElsewhere);
     TreeService.addTo(services, unread, watchMemory, settings.trees());
@@ -308,6 +313,10 @@ public final class ServedGroups {
     keeper.followLimits(services.number(), follow);
     tasks.once(
         store::isTree, () -> follow.accept(ofDefault.store().groups().limitsOf(services.number())));
+  }
+
+  private List<String> allWarnings() {
+    return Stream.concat(space.warnings().stream(), warnings.get().stream()).toList();
   }
 
   private String nameOf(ReplicaId replica) {

@@ -14,18 +14,22 @@ import io.quorate.store.mvcc.Layout;
 import io.quorate.store.mvcc.Meta;
 import io.quorate.store.mvcc.Meta.PurgeProgress;
 import io.quorate.store.mvcc.Version;
+import io.quorate.store.space.RemovalPacer;
 import io.quorate.store.space.SpaceAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes versions from the engine that a compaction has discarded, in the background.
 ///
 /// It walks over the changes between the previous compaction and this one. Each change leads to the
 /// version that it superseded, so the cost depends on the number of changes, not on the number of
 /// keys. Each step stores its progress in the engine, so that the walk continues after a crash.
+///
+/// The walk stops before a pending delete, and lets [DeleteWriter] complete that delete first.
 final class CompactionPurger {
   /// Changes per step.
   private static final int STEP = 1000;
@@ -36,7 +40,11 @@ final class CompactionPurger {
   /// The result of a step.
   ///
   /// @param versions how many it deleted
-  private record Step(PurgeProgress now, int versions) {}
+  /// @param keptBytes the counted size of the deletions that it has kept
+  private record Step(PurgeProgress now, Batch batch, int versions, long keptBytes) {}
+
+  /// The walk for a compaction has reached the pending delete with this revision.
+  private record Obstacle(long compaction, long delete) {}
 
   private record Waiter(long compaction, Runnable action) {}
 
@@ -45,11 +53,14 @@ final class CompactionPurger {
   private final MemtableFlusher flusher;
   private final DeleteWriter deletes;
   private final SpaceAccount account;
+  private final RemovalPacer pacer;
   private final LongSupplier compacted;
   private final List<Waiter> waiters = new ArrayList<>();
 
   private PurgeProgress progress;
+  private @Nullable Obstacle obstacle;
   private long purgedVersions;
+  private long keptBytes;
   private boolean purging;
   private boolean stopped;
 
@@ -59,12 +70,14 @@ final class CompactionPurger {
       MemtableFlusher flusher,
       DeleteWriter deletes,
       SpaceAccount account,
+      RemovalPacer pacer,
       LongSupplier compacted) {
     this.engine = engine;
     this.storage = storage;
     this.flusher = flusher;
     this.deletes = deletes;
     this.account = account;
+    this.pacer = pacer;
     this.compacted = compacted;
     this.progress = Meta.purgeProgress(engine.engine());
   }
@@ -74,11 +87,26 @@ final class CompactionPurger {
     if (purging || stopped || isDone()) {
       return;
     }
-    purging = true;
     long target = compacted.getAsLong();
+    if (new Obstacle(target, deletes.firstRevision()).equals(obstacle)) {
+      return;
+    }
+    purging = true;
     // The engine must record the compaction first. Otherwise a crash could leave a state that
     // lacks versions without being compacted. The walk also needs all changes up to the target.
-    flusher.whenFlushed(() -> deletes.whenWritten(target, () -> step(target)));
+    flusher.whenFlushed(() -> advance(target));
+  }
+
+  private void advance(long target) {
+    long reachable = Math.min(target, deletes.firstRevision() - 1);
+    if (progress.done() < reachable) {
+      step(reachable);
+    } else {
+      purging = false;
+      obstacle = new Obstacle(target, deletes.firstRevision());
+      deletes.discardUpTo(Math.min(target - 1, progress.done() + 1));
+      purgeIfNeeded();
+    }
   }
 
   private boolean isDone() {
@@ -102,15 +130,26 @@ final class CompactionPurger {
 
   /// @param target the compaction to start with, if none is in progress
   private void step(long target) {
-    var from = progress.target() > progress.done() ? progress : next(progress, target);
-    engine.run(storage, in -> step(in, from), this::onStep);
+    boolean isInProgress = progress.target() > progress.done();
+    var from = isInProgress ? progress : next(progress, target);
+    keptBytes = isInProgress ? keptBytes : 0;
+    pacer.whenReady(() -> {
+      long maxBytes = pacer.stepBytes(STEP_BYTES);
+      if (!stopped) {
+        engine.run(storage, in -> step(in, from, maxBytes), this::onStep);
+      }
+    });
   }
 
   private void onStep(Step step) {
     var now = step.now;
     progress = now;
     purgedVersions += step.versions;
+    keptBytes += step.keptBytes;
     purging = false;
+    if (!stopped) {
+      pacer.onWritten(step.batch);
+    }
     if (now.target() > now.done() && !stopped) {
       purging = true;
       step(now.target());
@@ -129,7 +168,13 @@ final class CompactionPurger {
 
   /// How many versions were deleted.
   long purgedVersions() {
-    return purgedVersions;
+    return purgedVersions + deletes.discardedVersions();
+  }
+
+  /// The counted size of the deletions at the compacted revision, which stay until the next
+  /// compaction. It is 0 until they are known, and after a restart.
+  long keptDeletionBytes() {
+    return isDone() ? keptBytes : 0;
   }
 
   /// The last compaction whose discarded versions are deleted.
@@ -145,7 +190,8 @@ final class CompactionPurger {
 
   /// Deletes the versions that the next changes superseded, and deletions older than the compaction
   /// (etcd-93).
-  private Step step(Engine in, PurgeProgress from) {
+  private Step step(Engine in, PurgeProgress from, long maxBytes) {
+    long kept = 0;
     var discarded = new TreeMap<Bytes, Version>();
     var now = PurgeProgress.upTo(from.target());
     try (var changes =
@@ -156,8 +202,9 @@ final class CompactionPurger {
         var index = in.cursor(Family.IDX, Bytes.EMPTY, null)) {
       int looked = 0;
       long bytes = 0;
-      for (; changes.isValid() && looked < STEP && bytes < STEP_BYTES; changes.next(), looked++) {
+      for (; changes.isValid() && looked < STEP && bytes < maxBytes; changes.next(), looked++) {
         bytes += findDiscarded(changes, index, from.target(), discarded);
+        kept += Layout.mod(changes.key()) == from.target() ? deletionBytes(changes) : 0;
       }
       if (changes.isValid()) {
         var next = changes.key();
@@ -171,7 +218,14 @@ final class CompactionPurger {
     });
     Meta.putPurgeProgress(batch, now);
     account.write(batch, -discarded.values().stream().mapToLong(Version::countedBytes).sum());
-    return new Step(now, discarded.size());
+    return new Step(now, batch, discarded.size(), kept);
+  }
+
+  /// The counted size of a change if it is a deletion; otherwise 0.
+  private static long deletionBytes(EngineView.Cursor change) {
+    var keyValue = change.value();
+    var version = KeyValues.ofStored(keyValue);
+    return version.isDelete() ? version.ofSize(keyValue.length()).countedBytes() : 0;
   }
 
   /// The start of the walk for a compaction. It includes the revision of the previous compaction,

@@ -8,6 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Point;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.StateMachine.Durable;
 import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.apply.ApplyGate;
@@ -62,6 +63,7 @@ import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.StoreImage;
 import io.quorate.store.snapshot.StoreSnapshot;
 import io.quorate.store.space.Recount;
+import io.quorate.store.space.RemovalPacer;
 import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.space.StoreSpace;
 import io.quorate.store.spans.Spans;
@@ -85,11 +87,13 @@ import org.jspecify.annotations.Nullable;
 final class KvState {
   private final KvStore.Ports ports;
   private final KvStore.Limits limits;
+  private final DiskRoom disk;
   private final SharedEngine engine;
   private final Memtables memtables;
   private final LiveKeyCache cache;
   private final LayeredKeys keys;
   private final MemtableFlusher flusher;
+  private final RemovalPacer pacer;
   private final DeleteWriter deletes;
   private final ApplyGate gate;
   private final HashJobs hashJobs;
@@ -133,9 +137,15 @@ final class KvState {
   private Consumer<TreeChange> treeObserver = _ -> {};
 
   /// @param counts is increased by the writes of each batch
-  KvState(KvStore.Ports ports, KvStore.Limits limits, SharedEngine engine, WriteCounts counts) {
+  KvState(
+      KvStore.Ports ports,
+      KvStore.Limits limits,
+      DiskRoom disk,
+      SharedEngine engine,
+      WriteCounts counts) {
     this.ports = ports;
     this.limits = limits;
+    this.disk = disk;
     this.engine = engine;
     this.counts = counts;
     var shared = ports.shared();
@@ -179,9 +189,11 @@ final class KvState {
     var fetcher = new Fetcher(engine, readers.lookups().getLast(), cache, limits.loopKeys());
     var layers = new Layers(engine, readers, spans, memtables, cache, keys, flusher, fetcher);
     var slice = new DeleteRules.Slice(limits.loopKeys(), limits.flushBytes());
+    this.pacer = new RemovalPacer(engine, ports.storage(), disk);
+    var ofDeletes = new DeleteWriter.Space(account, disk, pacer, () -> revisions.compacted());
     this.deletes =
         new DeleteWriter(
-            layers, ports.storage(), account, slice, () -> featureLevel, counts::addDeletes);
+            layers, ports.storage(), ofDeletes, slice, () -> featureLevel, counts::addDeletes);
     this.gate =
         new ApplyGate(
             layers, deletes, limits.memtableBytes(), limits.loopKeys(), this::responseBudget);
@@ -212,7 +224,8 @@ final class KvState {
     this.tree = new Tree(writes, featureLevel, change -> treeObserver.accept(change));
     this.purger =
         new CompactionPurger(
-            engine, ports.storage(), flusher, deletes, account, () -> revisions.compacted());
+            engine, ports.storage(), flusher, deletes, account, pacer, () -> revisions.compacted());
+    deletes.onDeleteWritten(purger::purgeIfNeeded);
     this.cacheLoader = new VersionCacheLoader(engine, ports.readers().background(), cache);
     this.surveyor = new Surveyor(engine, ports.storage(), spans, limits.spanKeys(), purger::purged);
     this.tidier = new Tidier(engine, ports.storage());
@@ -320,8 +333,13 @@ final class KvState {
     return flusher;
   }
 
-  boolean hasPendingDeletes() {
-    return deletes.isBusy();
+  DeleteWriter deletes() {
+    return deletes;
+  }
+
+  void retryWaitingWork() {
+    pacer.tick();
+    deletes.resume();
   }
 
   CompactionPurger purger() {
@@ -345,6 +363,7 @@ final class KvState {
     hashJobs.stop();
     heldHistories.stop();
     deletes.stop();
+    pacer.endPause();
     if (delete) {
       var ended = List.copyOf(defragmenting);
       defragmenting.clear();
@@ -408,6 +427,7 @@ final class KvState {
     return switch (action) {
       case Action.Write write -> write(command, write.op(), responseNeeded);
       case Action.Compact(var request) -> compact(request);
+      case Action.CompactDelete(long revision) -> compactDelete(revision);
       case Action.Grant(var request) -> grant(request);
       case Action.Revoke(var request) -> revoke(request);
       case Action.BecomeLessor(var next) -> becomeLessor(next);
@@ -523,10 +543,12 @@ final class KvState {
   }
 
   private Outcome grant(Request.LeaseGrant grant) {
-    require(!deletes.isEnding(grant.id()), "the keys of lease %s are being deleted", grant.id());
     var failure = alarms.refusal(grant);
     if (failure == null) {
       failure = leases.grant(grant, memtables.active());
+    }
+    if (failure == null) {
+      deletes.onGrant(grant.id());
     }
     return failure == null
         ? new Outcome.Done(revisions.newest(), Responses.leaseGrant(grant))
@@ -621,12 +643,25 @@ final class KvState {
     if (observer != null) {
       observer.beforeCompaction(compact.revision());
     }
-    // A tree is compacted every few seconds, and each hash would read all of it.
-    if (!tree.exists()) {
+    // A tree is compacted every few seconds, and each hash would read all of it. A hash also keeps
+    // the discarded versions on the disk until it is done.
+    if (!tree.exists() && disk.roomBytes() > 0) {
       hashJobs.onCompaction(revisions, compact.revision());
     }
     revisions = new Revisions(revisions.newest(), compact.revision());
     return done();
+  }
+
+  private Outcome compactDelete(long revision) {
+    var next = new Request.Compact(revision + 1, false);
+    if (revisions.compacted() != revision) {
+      return new Outcome.Failed(Failure.COMPACTED);
+    } else if (revisions.newest() == revision
+        && alarms.refusal(next) == null
+        && next.revision() <= MachineHead.compactable(keys)) {
+      onWrite(next.revision(), List.of(), List.of());
+    }
+    return compact(next);
   }
 
   private Outcome change(Request.ChangeAlarm change) {
@@ -801,7 +836,7 @@ final class KvState {
   }
 
   long digest() {
-    require(!hasPendingDeletes(), "a state with pending deletes has no digest");
+    require(!deletes.isBusy(), "a state with pending deletes has no digest");
     try (var snapshot = engine.engine().snapshot()) {
       var all = new LayeredKeys(memtables, cache, new EngineKeys(snapshot));
       return StoreHash.digest(

@@ -3,8 +3,10 @@ package io.quorate.store;
 import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.StateMachine;
 import io.quorate.replica.Worker;
+import io.quorate.store.apply.DeleteWait;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.Notice;
 import io.quorate.store.commit.Transactions;
@@ -188,6 +190,7 @@ public final class KvStore implements StateMachine<Outcome> {
 
   private final Ports ports;
   private final Limits limits;
+  private final DiskRoom disk;
   private KvState state;
   private long purgedBefore;
   private boolean isDeleted;
@@ -200,21 +203,29 @@ public final class KvStore implements StateMachine<Outcome> {
   private Consumer<TreeChange> treeObserver = _ -> {};
   private Runnable floorObserver = () -> {};
 
-  private KvStore(Ports ports, Limits limits, SharedEngine engine) {
+  private KvStore(Ports ports, Limits limits, DiskRoom disk, SharedEngine engine) {
+    this.disk = disk;
     this.ports = ports;
     this.limits = limits;
     this.counts = new WriteCounts();
-    this.state = new KvState(ports, limits, engine, counts);
+    this.state = new KvState(ports, limits, disk, engine, counts);
   }
 
   /// Opens the store in a directory, or creates an empty one.
   ///
   /// @throws EngineException if it cannot be read
   public static KvStore open(Ports ports, Limits limits, String directory) {
+    return open(ports, limits, DiskRoom.UNLIMITED, directory);
+  }
+
+  /// The same for a store whose background work keeps within the room of a disk. The owner has to
+  /// call [#retryWaitingWork].
+  public static KvStore open(Ports ports, Limits limits, DiskRoom disk, String directory) {
     var engine =
-        ValueLog.open(ports.engines().open(directory), limits.valueFiles(), ports.pointers());
+        ValueLog.open(
+            ports.engines().open(directory), limits.valueFiles().on(disk), ports.pointers());
     return new KvStore(
-        ports, limits, new SharedEngine(ports.engines(), ports.storage(), directory, engine));
+        ports, limits, disk, new SharedEngine(ports.engines(), ports.storage(), directory, engine));
   }
 
   // The state machine
@@ -284,7 +295,11 @@ public final class KvStore implements StateMachine<Outcome> {
   @Override
   public Installation install(String directory) {
     return new StoreInstallation(
-        ports.engines(), ports.storage(), directory, limits.valueFiles(), ports.pointers());
+        ports.engines(),
+        ports.storage(),
+        directory,
+        limits.valueFiles().on(disk),
+        ports.pointers());
   }
 
   @Override
@@ -295,7 +310,7 @@ public final class KvStore implements StateMachine<Outcome> {
     }
     var replaced = state;
     purgedBefore += replaced.purger().purgedVersions();
-    state = new KvState(ports, limits, installation.take(), counts);
+    state = new KvState(ports, limits, disk, installation.take(), counts);
     replaced.retire(true);
     floorObserver.run();
     state.observeNotices(noticeObserver);
@@ -571,7 +586,9 @@ public final class KvStore implements StateMachine<Outcome> {
             its.engines(), its.storage(), directory, limits.valueFiles(), its.pointers());
     image(image ->
         new StoreCopier(image, target, its.storage())
-            .run(isAbandoned, () -> then.accept(new KvStore(its, limits, target.take()))));
+            .run(
+                isAbandoned,
+                () -> then.accept(new KvStore(its, limits, DiskRoom.UNLIMITED, target.take()))));
   }
 
   /// Reads the changes since a revision, from a state that includes everything applied before this
@@ -720,7 +737,7 @@ public final class KvStore implements StateMachine<Outcome> {
   /// Whether a large delete is applied, but not all of its changes are written. Such a state has no
   /// [#digest].
   public boolean hasPendingDeletes() {
-    return state.hasPendingDeletes();
+    return !isDeleted && state.deletes().isBusy();
   }
 
   // Background
@@ -748,6 +765,22 @@ public final class KvStore implements StateMachine<Outcome> {
     } else {
       state.defragment(maxBytes, done);
     }
+  }
+
+  /// Continues the work that waits for space on the disk. Call it about once a second.
+  public void retryWaitingWork() {
+    state.retryWaitingWork();
+  }
+
+  /// The large delete that waits for room on the disk, if there is one.
+  public Optional<DeleteWait> waitingDelete() {
+    return isDeleted ? Optional.empty() : state.deletes().waitForRoom();
+  }
+
+  /// The size of the deletions at the compacted revision, as far as it is known. They stay until
+  /// the next compaction.
+  public long keptDeletionBytes() {
+    return state.purger().keptDeletionBytes();
   }
 
   /// Whether versions that a compaction has discarded still count for [#bytesInUse].

@@ -21,6 +21,7 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Point;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.StateMachine.Image;
 import io.quorate.store.command.Command;
 import io.quorate.store.command.LeaseExpiry;
@@ -92,6 +93,22 @@ public final class StoreHarness {
   /// Runs when the store is ready for a command.
   public Runnable beforeCommand = () -> {};
 
+  /// If not, the disk has exactly its reserve left.
+  public boolean hasRoom = true;
+
+  private final DiskRoom disk =
+      new DiskRoom() {
+        @Override
+        public long freeBytes() {
+          return hasRoom ? Long.MAX_VALUE : reserveBytes();
+        }
+
+        @Override
+        public long reserveBytes() {
+          return hasRoom ? 0 : 4 << 10;
+        }
+      };
+
   public StoreHarness() {
     this(new HeapEngines(), KvStore.Limits.DEFAULT);
   }
@@ -114,16 +131,18 @@ public final class StoreHarness {
   }
 
   private KvStore open(String directory) {
-    return KvStore.open(new KvStore.Ports(engines, storage, reader), limits, directory);
+    return KvStore.open(new KvStore.Ports(engines, storage, reader), limits, disk, directory);
   }
 
   /// Runs all tasks of the workers.
   public void settle() {
+    store.retryWaitingWork();
     while (!storage.isIdle() || !reader.isIdle()) {
       storage.work();
       storage.handOver();
       reader.work();
       reader.handOver();
+      store.retryWaitingWork();
     }
   }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /// Compares the store with a simple model for random histories on any engine, with random worker
-/// delays, crashes, compactions and images.
+/// delays, crashes, compactions, images and a disk that lacks room at times.
 public abstract class StoreModelSuite {
   private static final KvStore.Limits SMALL =
       new KvStore.Limits(
@@ -88,6 +88,7 @@ public abstract class StoreModelSuite {
     }
     var directory = "1";
     for (int step = 0; step < steps(); step++) {
+      store.hasRoom = seed % 2 == 0 || step / 40 % 2 == 0;
       switch (random.nextInt(40)) {
         case 0 -> store.store.flush();
         case 1 -> store.store.makeDurable(() -> {});
@@ -118,6 +119,7 @@ public abstract class StoreModelSuite {
         }
       }
     }
+    store.hasRoom = true;
     store.finish();
     assertThat(openReads).isZero();
     assertThat(store.store.space().countedBytes()).isEqualTo(store.store.recountedBytes());

@@ -12,7 +12,8 @@ import java.util.Optional;
 /// lists but `nodes` empty.
 ///
 /// @param withoutQuorum the groups whose voters that are up are no quorum
-/// @param lackingReplica the other groups with a voter that is down
+/// @param lackingReplica the other groups with a voter that is down, or has stopped following
+///   because its disk is full
 /// @param busyGroups the groups with calls, the busiest first
 /// @param moves the latest moves of replicas, the newest first. A node keeps the moves that it has
 ///   planned in memory, so they are missing while it is down, and after its restart

@@ -267,7 +267,7 @@ final class StoreMetrics {
             () -> (double) sources.node().diskStates().space().freeBytes())
         .gauge(
             "quorate_disk_reserve_bytes",
-            "Free space in bytes below which the groups on this node refuse puts.",
+            "Free space in bytes below which the disk counts as full.",
             () -> (double) sources.node().diskStates().space().reserveBytes())
         .gauge(
             "quorate_unread_response_bytes",

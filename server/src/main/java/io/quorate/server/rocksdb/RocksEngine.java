@@ -48,6 +48,13 @@ final class RocksEngine implements Engine {
   private static final String OLDEST_SNAPSHOT = "rocksdb.oldest-snapshot-sequence";
   private static final String SIZE_OF_MEMTABLES = "rocksdb.cur-size-all-mem-tables";
 
+  private static final String BACKGROUND_ERRORS = "rocksdb.background-errors";
+  private static final String UNFLUSHED_MEMTABLES = "rocksdb.num-immutable-mem-table";
+  private static final String RUNNING_FLUSHES = "rocksdb.num-running-flushes";
+
+  /// After this many checks in a row without a flush, RocksDB counts as having given up.
+  private static final int MAX_STUCK_CHECKS = 10;
+
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
   private static final long OWN_FILES = 20 << 10;
 
@@ -90,6 +97,8 @@ final class RocksEngine implements Engine {
   private volatile long unflushed;
 
   private final AtomicBoolean released = new AtomicBoolean();
+  private boolean defersCompactions;
+  private int stuckChecks;
   private @Nullable Thread defragmenting;
 
   /// The keys whose files are rewritten. Null stands for an open end.
@@ -110,6 +119,7 @@ final class RocksEngine implements Engine {
     this.path = path;
     this.settings = settings;
     this.times = times;
+    this.defersCompactions = settings.defersCompactions();
     this.folder = new FileFolder(path.resolve("values"), settings.openValueFiles());
     var families =
         List.of(
@@ -126,6 +136,15 @@ final class RocksEngine implements Engine {
       for (var file : remains) {
         Files.delete(file);
       }
+    }
+    allowCompactionsIfRoom();
+  }
+
+  /// See [RocksSettings#defersCompactions].
+  private void allowCompactionsIfRoom() throws RocksDBException {
+    if (defersCompactions && settings.hasRoomForCompactions(path.toFile().getUsableSpace())) {
+      defersCompactions = false;
+      database.enableAutoCompaction(handles);
     }
   }
 
@@ -230,6 +249,7 @@ final class RocksEngine implements Engine {
       database.flush(complete, handles);
       times.onFlush(System.nanoTime() - start);
       setUnflushed(0);
+      allowCompactionsIfRoom();
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be flushed", e);
     }
@@ -429,6 +449,32 @@ final class RocksEngine implements Engine {
     if (released.compareAndSet(false, true)) {
       endDefragmentation();
       leave();
+    }
+  }
+
+  /// After a failed flush, RocksDB may let writes wait for ever instead of failing them. Called
+  /// once a second, by one thread.
+  ///
+  /// @throws EngineException if memtables have waited for a flush since such a failure
+  void checkFlushes() {
+    if (!tryEnter()) {
+      return;
+    }
+    try {
+      boolean isStuck =
+          database.getLongProperty(BACKGROUND_ERRORS) > 0
+              && database.getAggregatedLongProperty(UNFLUSHED_MEMTABLES) > 0
+              && database.getLongProperty(RUNNING_FLUSHES) == 0;
+      stuckChecks = isStuck ? stuckChecks + 1 : 0;
+    } catch (RocksDBException e) {
+      throw RocksErrors.ofRead(e);
+    } finally {
+      leave();
+    }
+    if (stuckChecks >= MAX_STUCK_CHECKS) {
+      throw new EngineException(
+          "the store cannot be flushed: check the free space, and the errors in "
+              + path.resolve("LOG"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.rocksdb;
 
+import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
 import io.quorate.server.disk.OwnerOnly;
 import io.quorate.server.disk.Trees;
@@ -44,9 +45,20 @@ public final class RocksEngines implements Engines, AutoCloseable {
   public RocksEngines(Path root, int openFiles, long cacheBytes) {
     this.root = root;
     RocksLibrary.load();
-    settings = new RocksSettings(openFiles, cacheBytes);
+    settings = new RocksSettings(openFiles, cacheBytes, spaceOf(root));
     times = new StorageTimes();
     opened = ConcurrentHashMap.newKeySet();
+  }
+
+  /// The space of the file system that will hold a directory.
+  private static Disk.Space spaceOf(Path directory) {
+    for (var path = directory.toAbsolutePath(); path != null; path = path.getParent()) {
+      var file = path.toFile();
+      if (file.getTotalSpace() > 0) {
+        return new Disk.Space(file.getTotalSpace(), file.getUsableSpace());
+      }
+    }
+    return Disk.Space.UNLIMITED;
   }
 
   private RocksEngines(Path root, RocksEngines sharing) {
@@ -102,6 +114,11 @@ public final class RocksEngines implements Engines, AutoCloseable {
     } catch (IOException | UnsupportedOperationException e) {
       return false;
     }
+  }
+
+  /// See [RocksEngine#checkFlushes].
+  public void checkFlushes() {
+    opened.forEach(RocksEngine::checkFlushes);
   }
 
   /// Finds a file of an open engine that somebody has deleted or moved.

@@ -2,6 +2,8 @@ package io.quorate.server.rocksdb;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.journal.Disk;
+import io.quorate.replica.DiskSpace;
 import io.quorate.store.engine.Engine.Family;
 import java.time.Duration;
 import java.util.Properties;
@@ -34,8 +36,16 @@ final class RocksSettings implements AutoCloseable {
   /// does not evict them.
   private static final double PROTECTED = 0.5;
 
-  private static final long MEMTABLE = 16L << 20;
+  private static final long MAX_MEMTABLE = 16L << 20;
+  private static final long MIN_MEMTABLE = 1L << 20;
   private static final int MEMTABLES = 2;
+
+  /// A compaction of the first level reads up to about this many memtables' worth of files. On a
+  /// small disk, memtables and files are smaller, so that its output fits into the reserve.
+  private static final int MEMTABLES_PER_REWRITE = 24;
+
+  /// The size of the first level in memtables: RocksDB's default of 256 MiB.
+  private static final int RECORDS_LEVEL = 16;
 
   /// A block ends after it has reached this size, so a value of some kilobytes is read and
   /// decompressed without its neighbours.
@@ -47,9 +57,8 @@ final class RocksSettings implements AutoCloseable {
   /// compaction rewrites all files, and filters make lookups in several files cheap.
   private static final int INDEX_FILES = 8;
 
-  /// The size of the index's first level, which each such compaction rewrites. The default is 256
-  /// MiB.
-  private static final long INDEX_LEVEL = 32L << 20;
+  /// The size of the index's first level in memtables. Each such compaction rewrites that level.
+  private static final int INDEX_LEVEL = 2;
 
   /// When a snapshot is released, RocksDB rewrites each file that was moved to the last level, in
   /// case it has entries that only snapshots needed. Reads release snapshots all the time, and the
@@ -64,6 +73,9 @@ final class RocksSettings implements AutoCloseable {
   private static final int VALUE_FILES_PART = 3;
 
   private final int openValueFiles;
+  private final long memtableBytes;
+  private final long rewriteBytes;
+  private final boolean defersCompactions;
   private final LRUCache cache;
   private final WriteBufferManager memtables;
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
@@ -73,12 +85,17 @@ final class RocksSettings implements AutoCloseable {
 
   /// @param openFiles the number of files that each engine may keep open
   /// @param cacheBytes the size of the cache. Memtables take up to two thirds of it
-  RocksSettings(int openFiles, long cacheBytes) {
+  /// @param disk the space of the file system that holds the engines
+  RocksSettings(int openFiles, long cacheBytes, Disk.Space disk) {
+    rewriteBytes = DiskSpace.rewriteBytes(disk.total());
+    defersCompactions = !hasRoomForCompactions(disk.free());
+    memtableBytes = Math.clamp(rewriteBytes / MEMTABLES_PER_REWRITE, MIN_MEMTABLE, MAX_MEMTABLE);
     openValueFiles = Math.max(1, openFiles / VALUE_FILES_PART);
     int shards = Math.clamp(cacheBytes / CACHE_SHARD, 1, MAX_CACHE_SHARDS);
     int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
     cache = new LRUCache(cacheBytes, shardBits, /* strictCapacityLimit= */ false, PROTECTED);
-    memtables = new WriteBufferManager(Math.min(MEMTABLES * MEMTABLE, cacheBytes * 2 / 3), cache);
+    memtables =
+        new WriteBufferManager(Math.min(MEMTABLES * MAX_MEMTABLE, cacheBytes * 2 / 3), cache);
     int compactions =
         Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 1, MAX_COMPACTIONS);
     var env = Env.getDefault();
@@ -102,7 +119,7 @@ final class RocksSettings implements AutoCloseable {
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(SYNC_STEP);
-    records = family(table());
+    records = family(table()).setMaxBytesForLevelBase(RECORDS_LEVEL * memtableBytes);
     // Read by point lookups that mostly miss memtable and cache.
     index =
         family(
@@ -116,7 +133,7 @@ final class RocksSettings implements AutoCloseable {
             .setMemtableWholeKeyFiltering(true)
             .setCompressionType(CompressionType.NO_COMPRESSION)
             .setLevel0FileNumCompactionTrigger(INDEX_FILES)
-            .setMaxBytesForLevelBase(INDEX_LEVEL);
+            .setMaxBytesForLevelBase(INDEX_LEVEL * memtableBytes);
   }
 
   /// Indexes and filters are partitioned. If they do not fit into the cache, a lookup reads 4 KiB
@@ -131,18 +148,31 @@ final class RocksSettings implements AutoCloseable {
         .setPinL0FilterAndIndexBlocksInCache(true);
   }
 
-  private static ColumnFamilyOptions family(BlockBasedTableConfig table) {
+  private ColumnFamilyOptions family(BlockBasedTableConfig table) {
     // The Java API has no setter for this option.
     var delay = new Properties();
     delay.setProperty(
         "bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_DELAY.toSeconds()));
     return requireNonNull(
             ColumnFamilyOptions.getColumnFamilyOptionsFromProps(delay), "RocksDB lacks an option")
+        .setDisableAutoCompactions(defersCompactions)
         .setTableFormatConfig(table)
-        .setWriteBufferSize(MEMTABLE)
+        .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(MEMTABLES)
-        .setTargetFileSizeBase(2 * MEMTABLE)
+        .setTargetFileSizeBase(2 * memtableBytes)
+        .setMaxCompactionBytes(rewriteBytes / 2)
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
+  }
+
+  boolean hasRoomForCompactions(long freeBytes) {
+    return freeBytes >= rewriteBytes / 2;
+  }
+
+  /// Whether engines open without automatic compactions. A node that has stopped on a full disk may
+  /// have one due that does not fit. It would take the last free space, which the small rewrites of
+  /// a delete need.
+  boolean defersCompactions() {
+    return defersCompactions;
   }
 
   int openValueFiles() {

@@ -26,7 +26,7 @@ import { byName, duration, hex } from './format.js';
  * @property {{ group: string, description: string }[]} waiting the groups whose move cannot begin
  * @property {number} groupCount
  * @property {string[]} withoutQuorum the groups whose voters that are up are no quorum
- * @property {string[]} lackingReplica the other groups with a voter that is down
+ * @property {string[]} lackingReplica the other groups with a voter that is down, or has stopped following
  * @property {Map<string, Placed>} placed by name, `default` first. Empty unless the cluster uses placement or zones
  */
 

@@ -17,6 +17,9 @@ const NOTABLE_LAG = 5000;
 /** A group or a disk that is fuller gets a warning. */
 const NEARLY_FULL = { quota: 0.8, disk: 0.95 };
 
+const FULL_DISK = 'A group goes on without a full node if its other voters have room, and refuses puts otherwise.'
+  + ' See "A full disk" in docs/operations.md.';
+
 /** @param {import('./overview.js').Node} node @param {Changes | undefined} changes @param {boolean} isInDev @returns {Problem[]} */
 function ofNode(node, changes, isInDev) {
   if (!node.is_connected) {
@@ -86,6 +89,8 @@ function ofLeaders({ groups }) {
 /** @param {string} warning */
 function remedyOf(warning) {
   if (warning.includes('ZooKeeper')) return 'See docs/zookeeper.md.';
+  if (/is full|no room|have room|frees no space/.test(warning)) return FULL_DISK;
+  if (warning.includes('receiving an image')) return 'The replica serves again when the image is complete.';
   return !warning.startsWith('connections to') && /TLS|certificate|plaintext|peer port/.test(warning)
     ? 'The manual explains TLS for clients and peers in docs/tls.md.'
     : 'See "When something fails" in docs/operations.md.';
@@ -97,7 +102,7 @@ function ofStatus({ refusals = [], problems = [], warnings = [] }) {
     ...problems.map((problem) => /** @type {Problem} */ ({
       level: 'bad',
       what: `On this node, ${problem}.`,
-      remedy: 'See "When something fails" in docs/operations.md.',
+      remedy: remedyOf(problem),
     })),
     ...refusals.map((refusal) => /** @type {Problem} */ ({
       level: 'bad',
@@ -136,7 +141,7 @@ function ofSpace(overview, reports) {
     ...nodes.map(({ id, disk_free_bytes }) => /** @type {Problem} */ ({
       level: 'warn',
       what: `The disk of ${nameOf(overview, id)} has only ${size(disk_free_bytes)} free.`,
-      remedy: 'Its groups refuse puts while only the reserve is free. Enlarge the disk, or drain the node.',
+      remedy: FULL_DISK,
     })),
   ];
 }

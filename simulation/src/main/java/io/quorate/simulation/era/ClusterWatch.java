@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,8 @@ public final class ClusterWatch implements Watch {
   private final Map<Long, ClusterPlan> plans = new TreeMap<>();
 
   /// Whether a node may count as dead by now.
+  private LongPredicate mayRejoin = _ -> false;
+
   private BooleanSupplier mayAnyBeDead = () -> true;
 
   /// Groups from this number on may be deleted.
@@ -91,6 +94,11 @@ public final class ClusterWatch implements Watch {
 
   public void expectDeadNodesOnlyIf(BooleanSupplier isPossible) {
     mayAnyBeDead = isPossible;
+  }
+
+  /// The replicas on these nodes may leave their groups for lack of space, except for `default`.
+  public void expectRejoinsOnlyOf(LongPredicate nodes) {
+    mayRejoin = nodes;
   }
 
   /// A command to remove a node may take effect from now on.
@@ -226,7 +234,7 @@ public final class ClusterWatch implements Watch {
     for (var voter : before.voters()) {
       check(
           era.voters().contains(voter)
-              || released.contains(voter.node())
+              || mayLeave(group, voter)
               || watched.isDisplaced(before, voter),
           "N3",
           "era %d of group %d drops the voter %s, which no command has taken out",
@@ -236,12 +244,18 @@ public final class ClusterWatch implements Watch {
     }
   }
 
-  /// F3: a voter goes before its successor votes only if it is dead or removed.
+  private boolean mayLeave(int group, ReplicaId voter) {
+    return released.contains(voter.node())
+        || (group != Node.DEFAULT_GROUP && mayRejoin.test(voter.node()));
+  }
+
+  /// F3: a voter goes before its successor votes only if it is dead or removed, or if its disk
+  /// cannot hold an image.
   private void checkRedundancy(GroupWatch watched, Era before, Era era) {
     int needed = Math.min(before.voters().size(), watched.fewestPlannedVoters(before));
     long excused =
         before.voters().stream()
-            .filter(voter -> !era.voters().contains(voter) && released.contains(voter.node()))
+            .filter(voter -> !era.voters().contains(voter) && mayLeave(watched.number(), voter))
             .count();
     check(
         mayAnyBeDead.getAsBoolean() || era.voters().size() + excused >= needed,

@@ -14,6 +14,7 @@ import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.runs.Report.Violation;
 import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.trials.Accounts;
+import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.RecoveryTrial;
 import io.quorate.simulation.watch.ViolationException;
@@ -269,6 +270,8 @@ public final class Simulation {
     }
     if (mix.placing != null && draw.chance(0.4)) {
       new RecoveryTrial(cluster, draw.split()).run();
+    } else if (draw.chance(0.15)) {
+      new FullDiskTrial(cluster).run(draw.split());
     }
   }
 

@@ -3,8 +3,6 @@ package io.quorate.simulation.trials;
 import static io.quorate.simulation.watch.ViolationException.check;
 
 import io.quorate.api.errors.Failure;
-import io.quorate.simulation.trees.TreeWorkload;
-import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.AdminCall;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
@@ -13,8 +11,8 @@ import io.quorate.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 
-/// F1: while one node hangs or is cut off, and readers stall, the other nodes serve all groups.
-/// That node refuses its calls at once, and ends its watches.
+/// F1: while one node hangs, is cut off or has a full disk, and readers stall, the other nodes
+/// serve all groups. That node refuses its calls at once, and ends its watches.
 public final class OutageTrial {
   private static final long SECOND = 1_000_000_000;
 
@@ -24,11 +22,15 @@ public final class OutageTrial {
   /// The time for a call, which is less than the timeout of a node.
   private static final long CALL_NANOS = 4 * SECOND;
 
+  /// Free space within the reserve of a crowded disk.
+  private static final long IN_RESERVE = 1 << 20;
+
   /// What happens to the node.
   public enum Outage {
     DISK_HANGS,
     STORAGE_HANGS,
-    CUT_OFF
+    CUT_OFF,
+    DISK_FULL
   }
 
   private final SimulatedCluster cluster;
@@ -40,28 +42,19 @@ public final class OutageTrial {
     this.cluster = cluster;
     this.world = cluster.world;
     this.draw = draw;
-    this.groups =
-        cluster.groups().stream()
-            .filter(group -> !List.of(MachineWorkload.GROUP, TreeWorkload.GROUP).contains(group))
-            .toList();
+    this.groups = Subjects.groups(cluster);
   }
 
   /// Draws the node and its fault. It does nothing if some group needs each of its voters.
   public void run() {
     if (cluster.hasSpareNode()) {
-      run(draw.pick(sites()), draw.pick(List.of(Outage.values())));
+      run(draw.pick(Subjects.sites(cluster)), draw.pick(List.of(Outage.values())));
     }
-  }
-
-  private List<Site> sites() {
-    return cluster.sites(Site.Use.MEMBER).stream()
-        .filter(site -> cluster.members().contains(site.host))
-        .toList();
   }
 
   public void run(Site victim, Outage outage) {
     world.coverage().record("long outage of one node");
-    var others = sites().stream().filter(site -> site != victim).toList();
+    var others = Subjects.sites(cluster).stream().filter(site -> site != victim).toList();
     var watches =
         groups.stream()
             .map(group -> StalledReader.ofWatch(cluster, victim, group, Integer.MAX_VALUE))
@@ -81,8 +74,9 @@ public final class OutageTrial {
       world.run(SECOND / 4);
     }
     probe(victim, outage);
+    // With a full disk, a node follows `default` for longer, and forwards watches of other groups.
     check(
-        watches.stream().allMatch(each -> each.end() != null),
+        outage == Outage.DISK_FULL || watches.stream().allMatch(each -> each.end() != null),
         "F1",
         "a watch stays open at %s: %s",
         victim,
@@ -102,6 +96,8 @@ public final class OutageTrial {
     switch (outage) {
       case DISK_HANGS -> victim.host.hangDisk(NOTICE_NANOS + CALL_NANOS);
       case STORAGE_HANGS -> victim.host.hangStorage(NOTICE_NANOS + CALL_NANOS);
+      case DISK_FULL ->
+          world.timeline().in(NOTICE_NANOS + CALL_NANOS, victim.host.disk().crowd(IN_RESERVE));
       case CUT_OFF ->
           world
               .hosts()
@@ -116,7 +112,7 @@ public final class OutageTrial {
 
   private void probe(Site victim, Outage outage) {
     var probes = new ArrayList<Probe>();
-    for (var site : sites()) {
+    for (var site : Subjects.sites(cluster)) {
       for (var group : groups) {
         probes.add(new Probe(site, group, cluster.calls.put(site, group, "trial", "")));
         probes.add(new Probe(site, group, cluster.calls.get(site, group, "trial")));
@@ -127,7 +123,9 @@ public final class OutageTrial {
     for (var probe : probes) {
       // The trial's own puts may fill a small quota.
       boolean isAnswered =
-          probe.call.isDone() || probe.call.error().equals(Failure.NO_SPACE.text());
+          probe.call.isDone()
+              || (cluster.machines.hasQuota()
+                  && probe.call.error().equals(Failure.NO_SPACE.text()));
       check(
           probe.site == victim ? probe.call.isOver() : isAnswered,
           "F1",

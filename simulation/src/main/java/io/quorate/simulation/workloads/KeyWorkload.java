@@ -133,6 +133,7 @@ public final class KeyWorkload implements Workload {
 
   @Override
   public void begin(long until) {
+    new CompactedDeletes(world, history, watched).follow(cluster, group);
     long now = world.timeline().now();
     clients.begin(gap, now, until - SECOND);
     leases.begin(LEASE_GAP, now, until - SECOND);

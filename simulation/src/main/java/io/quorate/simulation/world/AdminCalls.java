@@ -3,6 +3,10 @@ package io.quorate.simulation.world;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.quorate.api.CompactionRequest;
+import io.quorate.api.CompactionResponse;
+import io.quorate.api.DeleteRangeRequest;
+import io.quorate.api.DeleteRangeResponse;
 import io.quorate.api.MemberAddRequest;
 import io.quorate.api.MemberAddResponse;
 import io.quorate.api.MemberPromoteRequest;
@@ -26,6 +30,8 @@ import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.DrainMemberRequest;
 import io.quorate.api.quorate.DrainMemberResponse;
+import io.quorate.api.quorate.InspectStatusRequest;
+import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.RecoverGroupRequest;
 import io.quorate.api.quorate.RecoverGroupResponse;
 import io.quorate.api.quorate.ReplaceMemberRequest;
@@ -85,6 +91,11 @@ public final class AdminCalls {
     return call(at, "quorate.v1.Members/Changes", request, ChangesResponse.parser());
   }
 
+  public AdminCall<InspectStatusResponse> status(Site at) {
+    var request = InspectStatusRequest.newBuilder();
+    return call(at, "quorate.v1.Inspect/Status", request, InspectStatusResponse.parser());
+  }
+
   public AdminCall<SwitchGroupResponse> switchGroup(Site at, SwitchGroupRequest.Builder request) {
     return call(at, "quorate.v1.Groups/Switch", request, SwitchGroupResponse.parser());
   }
@@ -133,6 +144,20 @@ public final class AdminCalls {
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(value));
     return call(at, group, "etcdserverpb.KV/Put", request, PutResponse.parser());
+  }
+
+  /// @param prefix ends with a slash
+  public AdminCall<DeleteRangeResponse> deletePrefix(Site at, String group, String prefix) {
+    var request =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(prefix))
+            .setRangeEnd(ByteString.copyFromUtf8(prefix.substring(0, prefix.length() - 1) + "0"));
+    return call(at, group, "etcdserverpb.KV/DeleteRange", request, DeleteRangeResponse.parser());
+  }
+
+  public AdminCall<CompactionResponse> compact(Site at, String group, long revision) {
+    var request = CompactionRequest.newBuilder().setRevision(revision);
+    return call(at, group, "etcdserverpb.KV/Compact", request, CompactionResponse.parser());
   }
 
   public AdminCall<RecoverGroupResponse> recover(Site at, String name) {

@@ -116,6 +116,10 @@ public final class KvMachines {
     quotaBytes = bytes;
   }
 
+  public boolean hasQuota() {
+    return quotaBytes >= 0;
+  }
+
   /// Sets the interval of the corruption check for nodes that start from now on.
   public void checkCorruption(long interval) {
     corruptionChecks = interval;

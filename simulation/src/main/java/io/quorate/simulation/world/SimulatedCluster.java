@@ -73,6 +73,8 @@ public final class SimulatedCluster {
       sites.add(site);
     }
     world.whenRemoved(host -> onRemoved(host.nodeId()));
+    watch.expectRejoinsOnlyOf(node ->
+        world.hosts().stream().anyMatch(host -> host.nodeId() == node && host.disk().wasCrowded()));
   }
 
   /// Puts the hosts into three zones, for a cluster that uses placement. Its checks then expect

@@ -133,6 +133,7 @@ public final class SimulatedDisk implements Disk {
   private final List<NameChange> unforcedNames = new ArrayList<>();
   private boolean hasBegun;
   private boolean underWay;
+  private boolean wasCrowded;
   private long capacity = Long.MAX_VALUE;
 
   /// The size of the files of other programs on a disk of [#CROWDED_BYTES]; negative if the disk is
@@ -157,7 +158,13 @@ public final class SimulatedDisk implements Disk {
   ///
   /// @return ends that
   public Runnable crowd(long freeBytes) {
+    wasCrowded = true;
     return foreignBytes.begin(Math.max(0, CROWDED_BYTES - used() - freeBytes));
+  }
+
+  /// Whether the disk is crowded, or has been.
+  boolean wasCrowded() {
+    return wasCrowded;
   }
 
   /// Ends all that [#crowd] has begun.

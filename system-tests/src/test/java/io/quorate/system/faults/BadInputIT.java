@@ -10,9 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorate.client.ByteSequence;
-import io.quorate.client.Delete;
-import io.quorate.client.KeyRange;
 import io.quorate.system.Cluster;
 import io.quorate.system.Node;
 import io.quorate.system.SharedCluster;
@@ -255,41 +252,6 @@ class BadInputIT {
       try (var node = Node.at(cluster.endpoint(right))) {
         assertThatThrownBy(() -> node.put("alone", "x")).isInstanceOf(StatusRuntimeException.class);
       }
-    }
-  }
-
-  @Test
-  void fullDiskRefusesGrowthAndTakesDeletes() throws Exception {
-    try (var cluster = Cluster.of(3, "full", "--snapshot-bytes=1048576");
-        var small = SmallDisk.mount(cluster.data(3).resolveSibling("small"), "400m")) {
-      cluster.data(3, small.directory().resolve("n3"));
-      cluster.startAll();
-      try (var node = Node.at(cluster.endpoint(1));
-          var client = cluster.connect()) {
-        assertThatThrownBy(() -> fill(node)).hasMessageContaining("database space exceeded");
-        var status = cluster.command("status");
-        assertThat(status.out() + status.err())
-            .contains(cluster.endpoint(3) + ": the disk is full");
-
-        long revision =
-            client.delete(Delete.of(KeyRange.prefix(ByteSequence.of("fill/")))).revision();
-        client.maintenance().compact(revision, true);
-
-        Awaitility.await("the space returns")
-            .atMost(PATIENCE)
-            .ignoreException(StatusRuntimeException.class)
-            .until(() -> node.put("again", "again") > 0);
-      }
-      has(cluster, 3, "again");
-    }
-  }
-
-  private static void fill(Node node) {
-    var random = new Random(2);
-    for (int i = 0; i < 400; i++) {
-      var value = new byte[1_000_000];
-      random.nextBytes(value);
-      node.put("fill/" + i, ByteString.copyFrom(value));
     }
   }
 

@@ -49,6 +49,7 @@ public final class PeerDisks {
 
   private @Nullable Identity identity;
   private @Nullable Journal journal;
+  private long unreleasedFrame = Long.MAX_VALUE;
   private StartHistory starts = StartHistory.NONE;
 
   /// Adds an item that an earlier life of the node journaled.
@@ -242,6 +243,24 @@ public final class PeerDisks {
 
   /// Writes everything again, at the head of a new journal segment.
   public void checkpoint() {
+    journal().release(NODE_GROUP, writeCheckpoint());
+  }
+
+  /// Writes everything again within a segment. [#onDurable] then releases the older segments, which
+  /// a start otherwise keeps until the next segment begins.
+  public void checkpointNow() {
+    unreleasedFrame = writeCheckpoint();
+  }
+
+  /// More frames of the journal are durable.
+  public void onDurable() {
+    if (unreleasedFrame <= journal().durable()) {
+      journal().release(NODE_GROUP, unreleasedFrame);
+      unreleasedFrame = Long.MAX_VALUE;
+    }
+  }
+
+  private long writeCheckpoint() {
     var out = journal().begin(NODE_GROUP, CHECKPOINT);
     out.varint(starts.incarnation());
     out.varint(peers.size());
@@ -252,6 +271,6 @@ public final class PeerDisks {
     StartHistory.Start.LIST.write(starts.starts(), out);
     peers.values().forEach(its -> write(its, out));
     unsaved.clear();
-    journal().release(NODE_GROUP, journal().end());
+    return journal().end();
   }
 }

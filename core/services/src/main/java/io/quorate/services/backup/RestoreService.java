@@ -112,8 +112,7 @@ public final class RestoreService {
         request.getId(),
         reply,
         replica -> {
-          var era = replica.group().replica().era();
-          if (served.node().diskStates().fullNodeOf(era).isPresent()) {
+          if (!served.node().fullDisks().allowGrowth(replica.group())) {
             reply.fail(Failure.NO_SPACE);
           } else {
             replica.group().propose(command.encode(), whenDone(reply, _ -> answer(reply)));

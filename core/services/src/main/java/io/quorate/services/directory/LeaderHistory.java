@@ -40,6 +40,8 @@ public final class LeaderHistory {
             .setEra(era.number());
     if (event instanceof ElectionEvent.HandedOver || event instanceof ElectionEvent.Relieved) {
       shown.setReason("BALANCE");
+    } else if (event instanceof ElectionEvent.DiskFull) {
+      shown.setReason(ElectionEvent.Reason.TRANSFER.name());
     } else if (event instanceof ElectionEvent.LeaderChanged(var leadership, var cause)
         && cause.reason() != ElectionEvent.Reason.STARTED) {
       var leader = leadership.leader();

@@ -14,7 +14,6 @@ import io.quorate.services.rpc.Right;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.Scope;
 import io.quorate.store.auth.Rights;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -33,7 +32,7 @@ final class InspectService {
   private final String version;
   private final Supplier<List<String>> warnings;
 
-  /// @param warnings gives those of the process
+  /// @param warnings gives those of the process and of its disk
   InspectService(ServedGroup served, String version, Supplier<List<String>> warnings) {
     this.served = served;
     this.version = version;
@@ -56,11 +55,13 @@ final class InspectService {
     var disks = node.diskStates();
     if (disks.hangs()) {
       response.addProblems(disks.describeHang());
-    } else if (why != null && node.refusedBy().isEmpty()) {
+    } else if (why != null
+        && node.refusedBy().isEmpty()
+        && node.group().fitness() != Fitness.DISK_FULL) {
       response.addRefusals(why);
     }
-    if (disks.space().isFull()) {
-      response.addProblems(disks.describeFull());
+    if (disks.isFull(node.id())) {
+      response.addProblems(disks.describeFull(node.id()));
     }
     if (served.group().fitness() == Fitness.BEHIND) {
       response.addProblems(
@@ -75,12 +76,6 @@ final class InspectService {
   }
 
   private void addWarnings(Rights rights, InspectStatusResponse.Builder response) {
-    var shortages = served.node().table().shortages();
-    if (!shortages.isEmpty()) {
-      response.addWarnings(
-          "the disk has no room for a copy of %s MiB, so a replica cannot catch up or move here: enlarge the disk"
-              .formatted(Math.ceilDiv(Collections.max(shortages.values()), 1 << 20)));
-    }
     if (rights.isRoot()) {
       served.sessions().room().warning().ifPresent(response::addWarnings);
     }

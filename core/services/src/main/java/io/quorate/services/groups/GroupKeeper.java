@@ -350,7 +350,7 @@ public final class GroupKeeper {
         && switch (group.fitness()) {
           case FIT, NO_QUORUM -> group.isStopped();
           case GONE -> true;
-          case BEHIND, DISK_HANGS ->
+          case BEHIND, DISK_HANGS, DISK_FULL ->
               node.allSupport(FeatureLevel.PLACEMENT.number())
                   && group.replica().voters().stream()
                       .anyMatch(

@@ -1,6 +1,7 @@
 package io.quorate.services.groups;
 
 import io.quorate.node.Node;
+import io.quorate.replica.DiskRoom;
 import io.quorate.store.KvStore;
 import io.quorate.store.SharedMemory;
 import io.quorate.store.engine.GroupEngines;
@@ -49,10 +50,10 @@ public final class KvStores implements Node.StateMachines<Outcome> {
   }
 
   @Override
-  public KvStore open(int group, String directory) {
+  public KvStore open(int group, String directory, DiskRoom disk) {
     var store =
         group == Node.DEFAULT_GROUP
-            ? KvStore.open(ports, limits, directory)
+            ? KvStore.open(ports, limits, disk, directory)
             : KvStore.open(
                 new KvStore.Ports(
                     ofOthers.of(group),
@@ -61,6 +62,7 @@ public final class KvStores implements Node.StateMachines<Outcome> {
                     shared,
                     ports.pointers().ofGroup(group)),
                 limits.ofOneGroup(),
+                disk,
                 directory);
     unserved.put(group, store);
     onOpened.accept(group, store);

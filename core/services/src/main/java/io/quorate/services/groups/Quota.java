@@ -14,12 +14,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// Keeps a group below its quota, and out of the reserve of any member's disk.
+/// Keeps a group below its quota, and out of the reserve of the disks that it needs.
 ///
 /// At the quota, this node first raises the alarm `NOSPACE`, so that all nodes refuse puts, and
 /// then refuses the put itself (etcd-23, M6). A full disk needs no alarm, because its node tells
-/// the others. So the refusals end by themselves when the disk has room again, or its node is down.
+/// the others: see [io.quorate.node.FullDisks]. So the refusals end by themselves.
 ///
 /// Both are checked only before a request is proposed: entries in the log take effect on all nodes.
 /// The writes that are under way at one node may exceed the quota by an eighth, or by 4 MiB.
@@ -32,6 +33,9 @@ public final class Quota {
   private static final int SLACK_PART = 8;
   private static final long MIN_SLACK_BYTES = 4 << 20;
 
+  /// Between two compactions, the history of deletes may take this fraction of the reserve.
+  private static final int DELETES_PART = 8;
+
   /// Writes that may wait for those under way.
   private static final int MAX_WAITING = 10_000;
 
@@ -43,11 +47,16 @@ public final class Quota {
   /// A write that would reach the quota, unless a compaction has made room.
   private record Doubtful(long cost, long mostBytes, Runnable admit, Runnable refuse) {}
 
+  /// The store at the first delete since the group has lacked disk space, or since a compaction.
+  private record FirstDelete(long compacted, long countedBytes) {}
+
   private final ServedGroup served;
   private final int maxValueBytes;
   private long limitBytes;
   private final List<Runnable> refused = new ArrayList<>();
   private boolean isRaisingAlarm;
+  private @Nullable FirstDelete deletesSince;
+  private boolean hasRefusedDelete;
 
   /// The most that the writes on credit may have stored, since the last verdict without a purge.
   private long creditedBytes;
@@ -88,20 +97,60 @@ public final class Quota {
   public void admit(Request request, Rpc.Reply reply, Runnable then) {
     long cost = QuotaCost.cost(request);
     long mostBytes = cost == 0 ? 0 : QuotaCost.mostStored(request, maxValueBytes);
-    if (cost == 0 || takeRoom(cost, mostBytes)) {
+    if (cost == 0 && isDelete(request) && !takesDelete()) {
+      reply.fail(Failure.NO_SPACE);
+    } else if (cost == 0 || takeRoom(cost, mostBytes)) {
       then.run();
     } else {
       doubt(new Doubtful(cost, mostBytes, then, () -> reply.fail(Failure.NO_SPACE)));
     }
   }
 
-  private boolean hasFullDisk() {
-    return served.node().diskStates().fullNodeOf(served.group().replica().era()).isPresent();
+  private static boolean isDelete(Request request) {
+    return request instanceof Request.DeleteRange
+        || (request instanceof Request.Txn txn && !txn.isReadOnly());
+  }
+
+  /// Small deletes write their history at once. Enough of them would fill the reserve.
+  private boolean takesDelete() {
+    var store = served.store();
+    if (!lacksDiskSpace()) {
+      deletesSince = null;
+    } else if (deletesSince == null || deletesSince.compacted != store.compacted()) {
+      deletesSince = new FirstDelete(store.compacted(), store.space().countedBytes());
+    }
+    boolean wasRefusing = hasRefusedDelete;
+    hasRefusedDelete = refusesDeletes();
+    if (hasRefusedDelete && !wasRefusing) {
+      served.log(describeRefusedDeletes());
+    }
+    return !hasRefusedDelete;
+  }
+
+  /// Whether the history of deletes has taken its share of the reserve, so that a compaction has to
+  /// come first.
+  public boolean refusesDeletes() {
+    var store = served.store();
+    long allowedBytes = served.node().diskStates().space().reserveBytes() / DELETES_PART;
+    return deletesSince != null
+        && deletesSince.compacted == store.compacted()
+        && store.space().countedBytes() - deletesSince.countedBytes > allowedBytes
+        && lacksDiskSpace();
+  }
+
+  public String describeRefusedDeletes() {
+    return ("further deletes are refused, because their history would use up the reserve of a full"
+            + " disk: run quorate compact %s%s, and then delete more")
+        .formatted(served.store().revision(), GroupEntry.option(served.groupName()));
+  }
+
+  private boolean lacksDiskSpace() {
+    return !served.node().fullDisks().allowGrowth(served.group());
   }
 
   /// Whether a write fits, if need be on credit.
   private boolean takeRoom(long cost, long mostBytes) {
-    if (hasFullDisk()) {
+    if (lacksDiskSpace()) {
       return false;
     } else if (limitBytes < 0 || served.store().bytesInUse() + cost < limitBytes) {
       creditedBytes = 0;
@@ -114,7 +163,7 @@ public final class Quota {
   }
 
   private void doubt(Doubtful write) {
-    if (hasFullDisk()) {
+    if (lacksDiskSpace()) {
       write.refuse.run();
     } else {
       served.group().barrier(Callback.of(_ -> judge(write), _ -> write.refuse.run()));
@@ -124,7 +173,7 @@ public final class Quota {
   private void judge(Doubtful write) {
     if (takeRoom(write.cost, write.mostBytes)) {
       write.admit.run();
-    } else if (hasFullDisk() || served.store().isPurging()) {
+    } else if (lacksDiskSpace() || served.store().isPurging()) {
       write.refuse.run();
     } else {
       creditedBytes = 0;

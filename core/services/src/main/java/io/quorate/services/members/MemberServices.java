@@ -2,6 +2,7 @@ package io.quorate.services.members;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
 import io.quorate.journal.DiskId;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
@@ -97,6 +98,12 @@ public final class MemberServices {
   /// Steers a group whenever this node leads it.
   public void steer(Group<?> group) {
     group.onLeadership(_ -> steering.onChange());
+    group.onRejoinRequest(member -> {
+      if (node.fullDisks().sparesReplicas()) {
+        planner.beginIfNeeded();
+        steering.onRejoinRequest(group.number(), member);
+      }
+    });
     steering.onChange();
   }
 
@@ -109,11 +116,20 @@ public final class MemberServices {
     return confirmedEras().filter(era -> !hasQuorum(era)).count();
   }
 
-  /// The groups of the cluster with a voter that this node does not reach.
+  /// The groups of the cluster with a voter that this node does not reach, or that has stopped
+  /// following.
   public long groupsLackingVoter() {
-    return confirmedEras()
-        .filter(era -> !era.voters().stream().allMatch(voter -> node.isReachable(voter.node())))
-        .count();
+    long others =
+        store.groups().groups().stream()
+            .filter(entry -> lacksVoter(entry.number(), store.plan().confirmed(entry)))
+            .count();
+    return others + (lacksVoter(Node.DEFAULT_GROUP, node.group().replica().era()) ? 1 : 0);
+  }
+
+  private boolean lacksVoter(int group, Era era) {
+    return era.voters().stream()
+        .map(ReplicaId::node)
+        .anyMatch(voter -> !node.isReachable(voter) || node.fullDisks().hasStopped(group, voter));
   }
 
   private Stream<Era> confirmedEras() {

@@ -215,10 +215,11 @@ final class MembersService {
     }
     var reasons = placer.explain(check.up());
     addChange(Node.DEFAULT_GROUP, GroupEntry.DEFAULT, check, reasons, response);
-    addIfWeakened(GroupEntry.DEFAULT, served.group().replica().era(), check, response);
+    addIfWeakened(
+        Node.DEFAULT_GROUP, GroupEntry.DEFAULT, served.group().replica().era(), check, response);
     for (var entry : check.groups().groups()) {
       addChange(entry.number(), entry.name(), check, reasons, response);
-      addIfWeakened(entry.name(), plan.confirmed(entry), check, response);
+      addIfWeakened(entry.number(), entry.name(), plan.confirmed(entry), check, response);
     }
     if (!plan.topology().equals(Topology.NONE)) {
       response.addAllPlacements(PlacementMessages.of(plan, check.groups()));
@@ -276,11 +277,13 @@ final class MembersService {
         : NodeState.Stage.MEMBER;
   }
 
-  private static void addIfWeakened(
-      String name, Era era, QuorumCheck check, ChangesResponse.Builder response) {
+  private void addIfWeakened(
+      int number, String name, Era era, QuorumCheck check, ChangesResponse.Builder response) {
+    var disks = served.node().fullDisks();
     if (!check.hasQuorum(era)) {
       response.addGroupsWithoutQuorum(name);
-    } else if (!era.voters().stream().allMatch(voter -> check.isUp(voter.node()))) {
+    } else if (!era.voters().stream()
+        .allMatch(voter -> check.isUp(voter.node()) && !disks.hasStopped(number, voter.node()))) {
       response.addGroupsLackingReplica(name);
     }
   }

@@ -65,6 +65,21 @@ final class NextEra {
     return null;
   }
 
+  /// The era without a member that has asked to join again empty. That member has stopped
+  /// following, so the group loses nothing. The eras after this one add it again.
+  ///
+  /// @return null if the other voters would have no quorum
+  static @Nullable Era without(
+      ReplicaId member, Era era, Target target, ReplicaId leader, Set<ReplicaId> inStep) {
+    var voters = era.voters().stream().filter(each -> !each.equals(member)).toList();
+    var learners = era.learners().stream().filter(each -> !each.equals(member)).toList();
+    var next =
+        era.next(target.protocol(), target.optionsFor(voters.size()), voters, learners, leader);
+    return !inStep.contains(member) && Quorum.ofElectedTerms(next).suffices(inStep::contains)
+        ? next
+        : null;
+  }
+
   private static List<ReplicaId> learners(Era era, Placement wanted, List<ReplicaId> voters) {
     var learners = new ArrayList<ReplicaId>();
     for (long node : wanted.members()) {

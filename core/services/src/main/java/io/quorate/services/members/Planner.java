@@ -157,14 +157,20 @@ final class Planner {
         FeatureLevel.CHANGES,
         Failure.NO_CHANGES_YET,
         step(result, () -> {}),
-        () -> {
-          var addresses =
-              nodes().stream()
-                  .map(each -> new PlanChange.Update(each.id(), each.peerUrls()))
-                  .toList();
-          var begin = new PlanChange.Begin(plan().of(Node.DEFAULT_GROUP).confirmed(), addresses);
-          served.group().propose(begin.command(), step(result, proposing));
-        });
+        () -> served.group().propose(beginning().command(), step(result, proposing)));
+  }
+
+  private PlanChange beginning() {
+    var addresses =
+        nodes().stream().map(each -> new PlanChange.Update(each.id(), each.peerUrls())).toList();
+    return new PlanChange.Begin(plan().of(Node.DEFAULT_GROUP).confirmed(), addresses);
+  }
+
+  /// Begins the plan for a change that no operator has asked for. The attempt may fail.
+  void beginIfNeeded() {
+    if (!store.plan().hasBegun()) {
+      served.group().propose(beginning().command(), Callback.of(_ -> {}, _ -> {}));
+    }
   }
 
   /// The same for a change that takes a node out, unless the others cannot go on without it. If

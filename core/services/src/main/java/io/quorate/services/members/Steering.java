@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Leads the groups whose leader is on this node to their plan, one era at a time.
 ///
@@ -49,6 +50,9 @@ final class Steering {
   /// A stop-sign or a no-op that this node has proposed.
   private record Proposal(long term, long at) {}
 
+  /// A member has asked to join again empty. The request is outdated after two election timeouts.
+  private record Rejoin(ReplicaId member, long at) {}
+
   private final Node<Outcome> node;
   private final KvStore store;
   private final long deadAfterNanos;
@@ -59,6 +63,9 @@ final class Steering {
 
   /// When each group got its turn, by number, until it has reached its plan.
   private final Map<Integer, Long> moving = new TreeMap<>();
+
+  /// By the number of the group.
+  private final Map<Integer, Rejoin> rejoins = new TreeMap<>();
 
   private long intervalNanos = MIN_INTERVAL_NANOS;
 
@@ -79,6 +86,12 @@ final class Steering {
     }
   }
 
+  /// See [Group#onRejoinRequest].
+  void onRejoinRequest(int group, ReplicaId member) {
+    rejoins.put(group, new Rejoin(member, node.now()));
+    onChange();
+  }
+
   private void planIn(long delayNanos) {
     intervalNanos = delayNanos;
     nextLook.planIn(delayNanos);
@@ -87,6 +100,7 @@ final class Steering {
   private void steer() {
     var plan = store.plan();
     stopSigns.entrySet().removeIf(each -> isOver(each.getKey(), each.getValue()));
+    rejoins.values().removeIf(each -> node.now() - each.at > 2 * node.timing().electionNanos());
     var placements = plan.placements();
     var unconfirmed = new TreeMap<Integer, Era>();
     moving.keySet().removeIf(number -> !leads(number));
@@ -127,13 +141,14 @@ final class Steering {
       Group<Outcome> group, GroupPlan plan, Placement wanted, Map<Integer, Era> unconfirmed) {
     var replica = group.replica();
     var era = replica.era();
-    if (era.number() == plan.confirmed().number()
-        && plan.target().isMetBy(era)
-        && Placement.of(era).equals(wanted)) {
-      moving.remove(group.number());
-      return false;
-    } else if (era.number() == plan.confirmed().number() && !mayMove(group, plan, wanted)) {
-      return true;
+    var rejoining = rejoiningMemberOf(group);
+    if (era.number() == plan.confirmed().number() && rejoining == null) {
+      if (plan.target().isMetBy(era) && Placement.of(era).equals(wanted)) {
+        moving.remove(group.number());
+        return false;
+      } else if (!mayMove(group, plan, wanted)) {
+        return true;
+      }
     }
     replica.wake();
     if (replica.decided() == era.base()) {
@@ -150,20 +165,30 @@ final class Steering {
         && stopSigns.size() < MAX_OPEN
         && !stopSigns.containsKey(group.number())) {
       var next =
-          NextEra.after(
-              era,
-              plan.target(),
-              wanted,
-              replica.id(),
-              replica.membersInStep(),
-              this::isGone,
-              voters -> mostComplete(group, voters));
+          rejoining != null
+              ? NextEra.without(
+                  rejoining, era, plan.target(), replica.id(), replica.membersInStep())
+              : NextEra.after(
+                  era,
+                  plan.target(),
+                  wanted,
+                  replica.id(),
+                  replica.membersInStep(),
+                  this::isGone,
+                  voters -> mostComplete(group, voters));
       if (next != null) {
         stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
         replica.proposeStopSign(next);
       }
     }
     return true;
+  }
+
+  private @Nullable ReplicaId rejoiningMemberOf(Group<Outcome> group) {
+    var request = rejoins.get(group.number());
+    return request != null && group.replica().era().isMember(request.member)
+        ? request.member
+        : null;
   }
 
   /// Whether it is the turn of a group. `default` and a switch of protocol never wait.

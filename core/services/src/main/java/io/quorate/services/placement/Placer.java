@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes should vote in the placed groups, and says why.
 ///
-/// Repairs come first: missing and surplus voters, and those on leaving, drained and dead nodes.
-/// Then [Balance] may improve a group that is at rest.
+/// Repairs come first: missing and surplus voters, and those on leaving, drained, dead and full
+/// nodes. Then [Balance] may improve a group that is at rest.
 ///
 /// The placer keeps no state. It derives each move under way again from the voters that the group
 /// has, and prefers the nodes that the plan names. So a move that has lost its reason, or does not
@@ -37,12 +37,14 @@ public final class Placer {
   ///
   /// @param down the nodes that do not answer
   /// @param dead those of them that have been down for so long that they should be replaced
+  /// @param full the nodes whose disk is full, so that their replicas stop following
   /// @param reports those of the nodes that are up
   public record View(
       ClusterPlan plan,
       GroupDirectory directory,
       Set<Long> down,
       Set<Long> dead,
+      Set<Long> full,
       Map<Long, NodeReport> reports) {}
 
   /// @param moves at most one for each group
@@ -175,7 +177,14 @@ public final class Placer {
   }
 
   private boolean shouldGo(long node) {
-    return !plan.isMember(node) || plan.topology().drained().contains(node) || isDead(node);
+    return !plan.isMember(node)
+        || plan.topology().drained().contains(node)
+        || isDead(node)
+        || isFull(node);
+  }
+
+  private boolean isFull(long node) {
+    return view.full.contains(node);
   }
 
   private boolean isDead(long node) {
@@ -211,7 +220,9 @@ public final class Placer {
             .filter(node -> !voters.contains(node) && mayContinue(group, node))
             .findFirst()
             .or(() ->
-                loads.best(voters, node -> !voters.contains(node) && disks.fits(group, node)));
+                loads.best(
+                    voters,
+                    node -> !isFull(node) && !voters.contains(node) && disks.fits(group, node)));
     best.ifPresent(voters::add);
     return best.isPresent();
   }
@@ -219,13 +230,18 @@ public final class Placer {
   /// The figures of a node include a part of its copy. So only the node knows whether the rest
   /// fits.
   private boolean mayContinue(int group, long node) {
-    return plan.undrainedVoters().contains(node) && !isDead(node) && !disks.hasRefused(group, node);
+    return plan.undrainedVoters().contains(node)
+        && !isDead(node)
+        && !isFull(node)
+        && !disks.hasRefused(group, node);
   }
 
   private Reason whyRepaired(Set<Long> present, Set<Long> next) {
     for (long node : without(present, next)) {
       if (!plan.isMember(node)) {
         return new Reason(Kind.LEAVING, node);
+      } else if (isFull(node)) {
+        return new Reason(Kind.FULL, node);
       } else if (shouldGo(node)) {
         return new Reason(isDead(node) ? Kind.DEAD : Kind.DRAINED, node);
       }
@@ -235,7 +251,7 @@ public final class Placer {
 
   /// Why a group gets no further voter; null if the cluster simply has too few nodes.
   private @Nullable Reason obstacle(Set<Long> present) {
-    if (!present.containsAll(loads.eligible())) {
+    if (!present.containsAll(loads.eligible()) || present.stream().anyMatch(this::isFull)) {
       return Reason.of(Kind.NO_ROOM);
     }
     boolean isComplete =

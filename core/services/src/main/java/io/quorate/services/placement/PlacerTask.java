@@ -35,7 +35,7 @@ public final class PlacerTask {
   }
 
   private record Situation(
-      ClusterPlan plan, GroupDirectory groups, Set<Long> down, Set<Long> dead) {}
+      ClusterPlan plan, GroupDirectory groups, Set<Long> down, Set<Long> dead, Set<Long> full) {}
 
   /// Asks all nodes how they are.
   public interface NodeReports {
@@ -129,7 +129,9 @@ public final class PlacerTask {
     var dead = new TreeSet<>(down);
     dead.removeIf(each -> node.downNanos(each) < deadAfterNanos);
     down.addAll(awaitingZone(node.now()));
-    return new Situation(store.plan(), store.groups(), down, dead);
+    Set<Long> full =
+        node.fullDisks().sparesReplicas() ? node.diskStates().fullNodes() : new TreeSet<>();
+    return new Situation(store.plan(), store.groups(), down, dead, full);
   }
 
   /// A node that has not answered gets no replica, because its room is unknown.
@@ -138,7 +140,8 @@ public final class PlacerTask {
     situation.plan.nodes(Seat::hasJoined).stream()
         .filter(each -> !reports.containsKey(each))
         .forEach(down::add);
-    return new Placer.View(situation.plan, situation.groups, down, situation.dead, reports);
+    return new Placer.View(
+        situation.plan, situation.groups, down, situation.dead, situation.full, reports);
   }
 
   private void onReports(SortedMap<Long, NodeReport> reports) {

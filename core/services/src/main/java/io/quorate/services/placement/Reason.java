@@ -12,6 +12,7 @@ public record Reason(Kind kind, long node) {
     LEAVING(true, "%s is leaving"),
     DRAINED(true, "%s is drained"),
     DEAD(true, "%s is dead"),
+    FULL(true, "the disk of %s is full"),
     ZONES(true, "this spreads it better over the zones"),
     SPACE(true, "the disk of %s is fuller than others"),
     COUNT(true, "%s has more replicas than others"),

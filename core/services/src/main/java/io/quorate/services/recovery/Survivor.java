@@ -14,6 +14,7 @@ import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.JournalHistory;
 import io.quorate.replica.LogReplay;
 import io.quorate.replica.StateMachine;
@@ -131,7 +132,7 @@ public final class Survivor {
     if (era == null) {
       throw new MissingReplicaException(name);
     }
-    var store = stores.open(number, history.directory());
+    var store = stores.open(number, history.directory(), DiskRoom.UNLIMITED);
     if (store.origin() != era.origin()) {
       throw new DamageException(
           "store", 0, "it lacks the snapshot with which the group %s began".formatted(name));

@@ -51,6 +51,7 @@ public record RpcError(Code code, String text, @Nullable Failure reason) {
       case NO_QUORUM -> of(Failure.NO_LEADER);
       case BEHIND -> outOfService("its replica of the group is catching up: use another node");
       case DISK_HANGS -> outOfService("its disk does not answer: use another node");
+      case DISK_FULL -> outOfService("its disk is full: use another node");
       case UNKNOWN -> of(Failure.TIMED_OUT);
       case UNKNOWN_LEADER_CHANGED -> of(Failure.TIMED_OUT_AT_LEADER_CHANGE);
       case UNKNOWN_DISCONNECTED -> of(Failure.TIMED_OUT_DISCONNECTED);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Returns the dead space of all groups of a node to the disk, one group at a time. It also keeps
-/// their measured sizes recent.
+/// their measured sizes recent, and continues their work that has waited for space.
 public final class Reclaimer {
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
@@ -24,6 +24,7 @@ public final class Reclaimer {
 
   private final Node<?> node;
   private final Supplier<Collection<GroupServices>> groups;
+  private final DeleteCompactor deletes = new DeleteCompactor();
 
   private int nextToMeasure;
   private int measuring;
@@ -41,6 +42,10 @@ public final class Reclaimer {
 
   private void run() {
     var open = groups.get().stream().filter(each -> !each.group().isStopped()).toList();
+    for (var each : open) {
+      each.store().retryWaitingWork();
+      deletes.check(each);
+    }
     if (measuring == 0) {
       measureSome(open);
     }
@@ -60,11 +65,18 @@ public final class Reclaimer {
     }
   }
 
-  /// An image that arrives takes space beside the store, and is not dead.
+  /// An image that arrives takes space beside the store, and is not dead. A rewrite waits for the
+  /// purge, and so would block this task if the purge waits for a delete.
   private long deadBytes(GroupServices group) {
-    boolean isCrowded = node.diskStates().space().roomBytes() == 0;
-    long slack = group.store().slackBytes() / (isCrowded ? CROWDED_PART : 1);
-    return group.group().replica().isInstalling() ? 0 : group.store().space().deadBytes(slack);
+    var store = group.store();
+    if (group.group().replica().isInstalling()
+        || (store.isPurging() && store.waitingDelete().isPresent())) {
+      return 0;
+    } else if (node.diskStates().space().roomBytes() > 0) {
+      return store.space().deadBytes(store.slackBytes());
+    }
+    long slack = store.slackBytes() / CROWDED_PART;
+    return Math.max(store.space().deadBytes(slack), store.space().purgedBytes(slack));
   }
 
   private void reclaim(GroupServices group) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.PutRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Point;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.Worker;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Command;
@@ -32,7 +33,9 @@ class KvStoresTest {
           new KvStore.Limits(LIMIT, LIMIT, 0, 1024, 1 << 20, 1 << 20, 1000),
           (group, store) -> {});
   private final List<KvStore> stores =
-      IntStream.range(2, 2 + GROUPS).mapToObj(group -> opener.open(group, "1")).toList();
+      IntStream.range(2, 2 + GROUPS)
+          .mapToObj(group -> opener.open(group, "1", DiskRoom.UNLIMITED))
+          .toList();
 
   @BeforeEach
   void settle() {

@@ -42,7 +42,7 @@ class WatchCompactionTest {
     group.delete("k");
     putAndCompact("k/done");
     ofAll.add("put k/done");
-    assertThat(group.store.purgedVersions()).isEqualTo(6_000);
+    assertThat(group.store.purgedVersions()).isEqualTo(3_000);
     host.settle();
 
     assertThat(first.seen).isEqualTo(ofFirst);

@@ -1,8 +1,11 @@
 package io.quorate.store.apply;
 
+import static io.quorate.base.InvariantException.require;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
+import io.quorate.replica.DiskRoom;
 import io.quorate.replica.Worker;
 import io.quorate.store.command.Action;
 import io.quorate.store.command.Command;
@@ -10,28 +13,50 @@ import io.quorate.store.engine.Engine;
 import io.quorate.store.memtable.DeleteSlice;
 import io.quorate.store.mvcc.PendingDelete;
 import io.quorate.store.mvcc.PendingDeletes;
+import io.quorate.store.space.RemovalPacer;
 import io.quorate.store.space.SpaceAccount;
 import io.quorate.store.txn.DeleteRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /// Writes the changes of large deletes to the engine in the background, one [DeleteSlice] after the
 /// other. Their commands are applied already, and reads see their effect through [PendingDeletes].
+///
+/// The changes take about as much space as their keys. So a delete waits while the disk has no room
+/// for them. Once a compaction has discarded the delete, its slices only remove the old versions.
 public final class DeleteWriter {
-  /// Each read of a key looks at all pending deletes. So with more of them, commands wait.
+  /// The space that the slices take or free.
+  ///
+  /// @param compacted gives the compacted revision
+  public record Space(
+      SpaceAccount account, DiskRoom disk, RemovalPacer pacer, LongSupplier compacted) {}
+
+  /// Each read of a key looks at all pending deletes. So with more of them, commands wait, unless
+  /// the slices lack room. One of those commands may be the compaction that makes it.
   private static final int MAX_PENDING = 64;
 
   private final Layers layers;
   private final Worker storage;
-  private final SpaceAccount account;
+  private final Space space;
   private final DeleteRules.Slice size;
   private final LongSupplier featureLevel;
   private final IntConsumer onCounted;
 
   /// Run after the next slice.
   private final List<Runnable> waiters = new ArrayList<>();
+
+  private Runnable onDeleteWritten = () -> {};
+
+  /// The deletes up to this revision write no history.
+  private long discardedUpTo;
+
+  private long discardedVersions;
+
+  /// Whether the first delete waits for room, or for the purge of what precedes it.
+  private boolean isWaiting;
 
   private boolean isHoldingCommand;
   private boolean isWorking;
@@ -43,14 +68,14 @@ public final class DeleteWriter {
   public DeleteWriter(
       Layers layers,
       Worker storage,
-      SpaceAccount account,
+      Space space,
       DeleteRules.Slice size,
       LongSupplier featureLevel,
       IntConsumer onCounted) {
     this.onCounted = onCounted;
     this.layers = layers;
     this.storage = storage;
-    this.account = account;
+    this.space = space;
     this.size = size;
     this.featureLevel = featureLevel;
     layers.memtables().setPending(PendingDeletes.of(layers.engine().engine()));
@@ -77,9 +102,19 @@ public final class DeleteWriter {
     return !pending().isEmpty();
   }
 
-  /// Whether the keys of an ended lease with this id are being deleted. The delete finds them by
-  /// that id, so no key may be attached to it meanwhile.
-  public boolean isEnding(long lease) {
+  /// A lease has been granted. It may have the id of one whose keys are being deleted.
+  public void onGrant(long lease) {
+    if (isEnding(lease)) {
+      require(mayReuseLeases(), "the keys of lease %s are being deleted", lease);
+      layers.memtables().active().addReusedLease(lease);
+    }
+  }
+
+  private boolean mayReuseLeases() {
+    return FeatureLevel.FULL_DISKS.isReachedAt(featureLevel.getAsLong());
+  }
+
+  private boolean isEnding(long lease) {
     return lease != 0 && pending().stream().anyMatch(delete -> delete.lease() == lease);
   }
 
@@ -87,13 +122,16 @@ public final class DeleteWriter {
   /// caller sees the progress.
   boolean admits(Bytes command, Runnable ready) {
     // An earlier version could not complete a delete whose keys were put again.
+    // A lease with a reused id makes the delete search all keys, so it waits if the delete can end.
+    boolean hasRoom = space.disk.roomBytes() > 0;
     isHoldingCommand =
         isBusy()
             && (!FeatureLevel.BACKGROUND_DELETES.isReachedAt(featureLevel.getAsLong())
-                || pending().size() > MAX_PENDING
-                || grantsEndingLease(command));
+                || (hasRoom && pending().size() > MAX_PENDING)
+                || ((hasRoom || !mayReuseLeases()) && grantsEndingLease(command)));
     if (isHoldingCommand) {
       waiters.add(ready);
+      resume();
     }
     return !isHoldingCommand;
   }
@@ -114,18 +152,47 @@ public final class DeleteWriter {
     return isHoldingCommand;
   }
 
-  /// Runs an action on the loop once the deletes up to a revision are completely in the engine.
-  public void whenWritten(long revision, Runnable action) {
-    if (isBusy() && pending().getFirst().revision() <= revision) {
-      waiters.add(() -> whenWritten(revision, action));
-    } else {
-      action.run();
+  /// The revision of the first pending delete; `Long.MAX_VALUE` if there is none.
+  public long firstRevision() {
+    return isBusy() ? pending().getFirst().revision() : Long.MAX_VALUE;
+  }
+
+  /// Sets the action that runs whenever a delete is completely in the engine.
+  public void onDeleteWritten(Runnable action) {
+    onDeleteWritten = action;
+  }
+
+  /// The deletes up to a revision need no history. The engine must have recorded a later
+  /// compaction, and all changes before that revision must be purged.
+  public void discardUpTo(long revision) {
+    discardedUpTo = Math.max(discardedUpTo, revision);
+    resume();
+  }
+
+  /// How many versions the slices of compacted deletes have removed.
+  public long discardedVersions() {
+    return discardedVersions;
+  }
+
+  /// Continues if the first delete has waited, and need not any more.
+  public void resume() {
+    if (isWaiting) {
+      isWaiting = false;
+      writeSlice();
     }
+  }
+
+  /// The delete that waits for room, if there is one.
+  public Optional<DeleteWait> waitForRoom() {
+    return isWaiting && !isFirstCompacted()
+        ? Optional.of(new DeleteWait(firstRevision(), Math.max(1, space.disk.missingRoomBytes())))
+        : Optional.empty();
   }
 
   /// Ends the work, because this state is about to be replaced or closed.
   public void stop() {
     isStopped = true;
+    resume();
   }
 
   private void writeIfNeeded() {
@@ -138,27 +205,63 @@ public final class DeleteWriter {
   private void writeSlice() {
     if (isStopped) {
       runWaiters();
+    } else if (firstRevision() <= discardedUpTo) {
+      space.pacer.whenReady(() -> writeSlice(true));
+    } else if (!isFirstCompacted() && hasRoom()) {
+      writeSlice(false);
     } else {
-      Worker worker = isHoldingCommand ? storage : storage::runGently;
-      layers.engine().run(worker, this::write, this::onWritten);
+      isWaiting = true;
     }
   }
 
-  private DeleteSlice write(Engine to) {
+  /// A compaction at the delete's own revision keeps its changes (etcd-93).
+  private boolean isFirstCompacted() {
+    return firstRevision() < space.compacted.getAsLong();
+  }
+
+  /// Beside nodes of earlier versions, a command may have to wait for the slices. It holds back all
+  /// later commands, so the slices may then use the reserve.
+  private boolean hasRoom() {
+    return space.disk.roomBytes() > 0 || (isHoldingCommand && space.disk.hasReserveLeft());
+  }
+
+  private void writeSlice(boolean isCompacted) {
+    if (isStopped) {
+      runWaiters();
+      return;
+    }
+    Worker worker = isHoldingCommand ? storage : storage::runGently;
+    long maxBytes = space.pacer.stepBytes(size.bytes());
+    layers
+        .engine()
+        .run(
+            worker,
+            to -> write(to, maxBytes, isCompacted),
+            slice -> {
+              if (isCompacted && !isStopped) {
+                space.pacer.onWritten(slice.batch());
+              }
+              onWritten(slice);
+            });
+  }
+
+  private DeleteSlice write(Engine to, long maxBytes, boolean isCompacted) {
     var state = layers.spans().view(to);
-    var slice = DeleteSlice.of(state, size.keys(), size.bytes());
+    var slice = DeleteSlice.of(state, size.keys(), maxBytes, isCompacted);
     layers.spans().beforeWrite(slice.newest().values(), state.revisions().newest());
-    account.write(slice.batch(), slice.countedBytes());
+    space.account.write(slice.batch(), slice.countedBytes());
     return slice;
   }
 
   private void onWritten(DeleteSlice slice) {
     layers.cache().onFlush(slice.newest());
+    discardedVersions += slice.discardedVersions();
     onCounted.accept(slice.uncountedKeys());
     if (slice.isLast()) {
       layers.memtables().setPending(layers.memtables().pending().withoutFirst());
       isWorking = false;
       writeIfNeeded();
+      onDeleteWritten.run();
     } else {
       writeSlice();
     }

@@ -172,6 +172,12 @@ public sealed interface Action {
 
   record Compact(Request.Compact request) implements Keyless {}
 
+  /// Discards the deletions at the compacted revision, which a compaction keeps, by compacting the
+  /// next revision. If there is no next revision yet, it creates one without changes.
+  ///
+  /// @param revision the command has no effect unless this is still the compacted revision
+  record CompactDelete(long revision) implements Keyless {}
+
   record Grant(Request.LeaseGrant request) implements Keyless {}
 
   record BecomeLessor(Lessorship next) implements Keyless {}
@@ -267,6 +273,7 @@ public sealed interface Action {
       case DELETE_RANGE -> new Write(Request.DeleteRange.read(bytes));
       case TXN -> new Write(Request.Txn.read(bytes));
       case COMPACT -> new Compact(Request.Compact.read(bytes));
+      case COMPACT_DELETE -> new CompactDelete(new WireReader(bytes).count());
       case LEASE_GRANT -> new Grant(Request.LeaseGrant.read(bytes));
       case LEASE_REVOKE -> new Revoke(Request.LeaseRevoke.read(bytes));
       case BECOME_LESSOR -> new BecomeLessor(Lessorship.CODEC.decode(bytes));

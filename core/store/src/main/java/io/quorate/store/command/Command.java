@@ -73,7 +73,9 @@ public record Command(
     TREE_RECONNECT(37, "TreeReconnect", Sender.CLIENT, TreeCommand.Reconnect.class),
     TREE_WRITES(38, "TreeWrites", Sender.CLIENT, TreeCommand.Writes.class),
     TREE_CLOSE(39, "TreeClose", Sender.CLIENT, TreeCommand.Close.class),
-    TREE_SWEEP(40, "TreeSweep", Sender.NODE, TreeCommand.Sweep.class);
+    TREE_SWEEP(40, "TreeSweep", Sender.NODE, TreeCommand.Sweep.class),
+    /// Needs the feature level [io.quorate.base.FeatureLevel#FULL_DISKS].
+    COMPACT_DELETE(41, "CompactDelete", Sender.NODE, Action.CompactDelete.class);
 
     private static final @Nullable Type[] BY_NUMBER = new Type[1 << Byte.SIZE];
 

@@ -321,6 +321,11 @@ public final class GroupEngines {
     }
 
     @Override
+    public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+      shared.defragment(prefix.concat(from), prefix.concat(to), done);
+    }
+
+    @Override
     public long bytesOnDisk() {
       return shared.bytesOnDisk(ofGroup, after(ofGroup));
     }

@@ -26,19 +26,24 @@ import java.util.TreeMap;
 /// Nothing else may be written to the engine between the reading of a slice and its batch.
 public final class DeleteSlice {
   private final EngineView engine;
+  private final boolean isCompacted;
   private final Batch batch = new Batch();
   private final TreeMap<Bytes, Change> newest = new TreeMap<>();
   private long countedBytes;
   private boolean isLast;
   private int uncountedKeys;
+  private int discardedVersions;
 
-  private DeleteSlice(EngineView engine) {
+  private DeleteSlice(EngineView engine, boolean isCompacted) {
+    this.isCompacted = isCompacted;
     this.engine = engine;
   }
 
   /// @param state has a pending delete
   /// @param maxBytes limits the total length of the keys. A slice has at least one key
-  public static DeleteSlice of(StoreView state, int maxKeys, long maxBytes) {
+  /// @param isCompacted whether a compaction has discarded the delete, and all changes before its
+  ///   revision are purged. The slice then removes the deleted versions, and writes no history
+  public static DeleteSlice of(StoreView state, int maxKeys, long maxBytes, boolean isCompacted) {
     var pending = state.keys().pending();
     var delete = pending.all().getFirst();
     var found = new ArrayList<Found>();
@@ -58,7 +63,7 @@ public final class DeleteSlice {
         found.add(new Found(walk.key(), walk.version()));
       }
     }
-    var slice = new DeleteSlice(state.engine());
+    var slice = new DeleteSlice(state.engine(), isCompacted);
     slice.isLast = rest.all().size() < pending.all().size();
     require(!slice.isLast || found.size() >= delete.count(), "the engine lacks keys of %s", delete);
     slice.uncountedKeys = delete.isCounted() ? 0 : found.size();
@@ -84,14 +89,21 @@ public final class DeleteSlice {
     var escaped = Layout.escaped(key);
     var keyValue = KeyValues.encode(key, delete, Bytes.EMPTY);
     var version = delete.ofSize(keyValue.length());
-    countedBytes += version.countedBytes();
-    batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), keyValue);
     if (isNewest) {
       batch.remove(Family.IDX, Layout.newest(escaped));
-      Memtable.supersede(escaped, old.version(), batch);
       newest.put(key, new Change(key, version, keyValue, null, old.version()));
     }
-    Memtable.supersede(escaped, version, batch);
+    // The purge has yet to visit a version of the same revision, to find the one that it replaced.
+    if (isCompacted && old.version().mod() < delete.mod()) {
+      discard(escaped, old.version(), isNewest);
+    } else {
+      countedBytes += version.countedBytes();
+      batch.put(Family.REV, Layout.revision(version.mod(), version.sub()), keyValue);
+      if (isNewest) {
+        Memtable.supersede(escaped, old.version(), batch);
+      }
+      Memtable.supersede(escaped, version, batch);
+    }
     if (old.version().lease() != 0) {
       var attached = Layout.attached(old.version().lease(), key);
       // A later put with the same lease has replaced the entry.
@@ -100,6 +112,15 @@ public final class DeleteSlice {
               Version.CODEC.encode(old.version()), engine.get(Family.META, attached))) {
         batch.remove(Family.META, attached);
       }
+    }
+  }
+
+  private void discard(Bytes escaped, Version old, boolean isNewest) {
+    discardedVersions++;
+    countedBytes -= old.countedBytes();
+    batch.remove(Family.REV, Layout.revision(old.mod(), old.sub()));
+    if (!isNewest) {
+      batch.remove(Family.IDX, Layout.history(escaped, old.mod(), old.sub()));
     }
   }
 
@@ -112,7 +133,7 @@ public final class DeleteSlice {
     return newest;
   }
 
-  /// The sum of [Version#countedBytes] over its changes.
+  /// The sum of [Version#countedBytes] over its changes, less that of the versions that it removes.
   public long countedBytes() {
     return countedBytes;
   }
@@ -120,6 +141,10 @@ public final class DeleteSlice {
   /// The number of its keys, if their delete has not counted them; otherwise 0.
   public int uncountedKeys() {
     return uncountedKeys;
+  }
+
+  public int discardedVersions() {
+    return discardedVersions;
   }
 
   /// Whether the delete is complete with this slice.

@@ -25,7 +25,10 @@ final class HiddenVersions {
   /// @param engine the state before the batch
   /// @return the last change of each key, with the version that it replaces in the engine
   static Collection<Change> replace(Memtable memtable, EngineView engine, Batch batch) {
-    var pending = PendingDeletes.of(engine).plus(memtable.pendingDeletes());
+    var pending =
+        PendingDeletes.of(engine)
+            .plus(memtable.pendingDeletes())
+            .withReused(memtable.reusedLeases());
     if (pending.isEmpty()) {
       return memtable.newest().values();
     }

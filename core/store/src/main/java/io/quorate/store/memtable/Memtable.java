@@ -23,7 +23,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Applied changes that are not in the engine yet. They are flushed together, in one batch.
@@ -61,6 +63,9 @@ public final class Memtable {
 
   /// The deletes that have become pending.
   private final List<PendingDelete> pendingDeletes = new ArrayList<>();
+
+  /// The ids that new leases have got while the keys of an ended one were being deleted.
+  private final Set<Long> reusedLeases = new TreeSet<>();
 
   private @Nullable Lessorship lessorship;
   private @Nullable GroupDirectory groups;
@@ -176,6 +181,14 @@ public final class Memtable {
 
   List<PendingDelete> pendingDeletes() {
     return pendingDeletes;
+  }
+
+  public void addReusedLease(long id) {
+    reusedLeases.add(id);
+  }
+
+  Set<Long> reusedLeases() {
+    return reusedLeases;
   }
 
   public void putFeatureLevel(long level) {

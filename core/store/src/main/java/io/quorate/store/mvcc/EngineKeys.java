@@ -45,6 +45,9 @@ public class EngineKeys implements Keys {
   /// version that was deleted.
   public final Walk deletedBy(PendingDelete delete) {
     var before = before(delete);
+    if (delete.isLeaseReused()) {
+      return new OfLease(before.walk(delete.range(), delete.revision()), delete.lease());
+    }
     return delete.lease() == 0
         ? before.walk(delete.range(), delete.revision())
         : before.attached(delete.lease(), delete.range());
@@ -262,6 +265,32 @@ public class EngineKeys implements Keys {
     @Override
     public void close() {
       cursor.close();
+    }
+  }
+
+  /// The keys of a walk that have a lease.
+  private static final class OfLease extends AbstractWalk {
+    private final Walk all;
+    private final long lease;
+
+    OfLease(Walk all, long lease) {
+      this.all = all;
+      this.lease = lease;
+    }
+
+    @Override
+    public boolean next() {
+      while (all.next()) {
+        if (all.version().lease() == lease) {
+          return found(all.key(), all.version());
+        }
+      }
+      return false;
+    }
+
+    @Override
+    public void close() {
+      all.close();
     }
   }
 

@@ -15,7 +15,11 @@ import java.util.List;
 /// @param count the number of keys, at least 1; or [#UNCOUNTED]
 /// @param range contains the keys
 /// @param lease only the keys of this lease are deleted; 0: all keys of the range
-public record PendingDelete(long revision, int sub, int count, KeyRange range, long lease) {
+/// @param isLeaseReused whether a new lease has the same id. Its keys may then replace the entries
+///   that attach the deleted keys, so those have to be searched among all keys. This needs
+///   [io.quorate.base.FeatureLevel#FULL_DISKS]
+public record PendingDelete(
+    long revision, int sub, int count, KeyRange range, long lease, boolean isLeaseReused) {
   /// Counting the keys of a lease would delay all later commands. No other change of its revision
   /// follows them, so their number is not needed.
   public static final int UNCOUNTED = 0;
@@ -28,6 +32,9 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
             out.varint(delete.count);
             KeyRange.LIST_CODEC.write(List.of(delete.range), out);
             out.u64(delete.lease);
+            if (delete.isLeaseReused) {
+              out.bool(true);
+            }
           },
           in -> {
             long revision = in.count();
@@ -37,8 +44,17 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
             if (ranges.size() != 1) {
               throw new MalformedException("a pending delete has " + ranges.size() + " ranges");
             }
-            return new PendingDelete(revision, sub, count, ranges.getFirst(), in.u64());
+            return new PendingDelete(
+                revision, sub, count, ranges.getFirst(), in.u64(), in.remaining() > 0 && in.bool());
           });
+
+  public PendingDelete(long revision, int sub, int count, KeyRange range, long lease) {
+    this(revision, sub, count, range, lease, false);
+  }
+
+  PendingDelete withReusedLease() {
+    return new PendingDelete(revision, sub, count, range, lease, true);
+  }
 
   public boolean isCounted() {
     return count != UNCOUNTED;
@@ -61,6 +77,7 @@ public record PendingDelete(long revision, int sub, int count, KeyRange range, l
         sub + written,
         isCounted() ? count - written : UNCOUNTED,
         new KeyRange(next, range.to(), false),
-        lease);
+        lease,
+        isLeaseReused);
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.store.engine.EngineView;
 import io.quorate.store.request.KeyRange;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,16 @@ public record PendingDeletes(List<PendingDelete> all) {
     return more.isEmpty()
         ? this
         : new PendingDeletes(Stream.concat(all.stream(), more.stream()).sorted(ORDER).toList());
+  }
+
+  /// These deletes after new leases have got some ids. See [PendingDelete#isLeaseReused].
+  public PendingDeletes withReused(Set<Long> leases) {
+    return leases.isEmpty()
+        ? this
+        : new PendingDeletes(
+            all.stream()
+                .map(each -> leases.contains(each.lease()) ? each.withReusedLease() : each)
+                .toList());
   }
 
   /// These deletes after the first is complete.

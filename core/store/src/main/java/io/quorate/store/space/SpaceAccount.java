@@ -17,8 +17,15 @@ public final class SpaceAccount {
   /// @param held dead files that wait for the end of a read
   /// @param live `onDisk` without the dead space that the engine reports
   /// @param changed the counted size of all versions that were written or purged since the opening
+  /// @param purged the part of `changed` that was purged
   public record Sizes(
-      boolean isCounted, long counted, long onDisk, long held, long live, long changed) {
+      boolean isCounted,
+      long counted,
+      long onDisk,
+      long held,
+      long live,
+      long changed,
+      long purged) {
     /// The size to which a quota applies.
     public long inUse() {
       return isCounted ? Math.min(counted, live) : live;
@@ -38,7 +45,7 @@ public final class SpaceAccount {
     this.unmeasuredLimit = unmeasuredLimit;
     var stored = Meta.countedBytes(engine);
     boolean isEmpty = Meta.revisions(engine).newest() == 1;
-    this.sizes = measured(stored.isPresent() || isEmpty, stored.orElse(0), 0);
+    this.sizes = measured(stored.isPresent() || isEmpty, stored.orElse(0), 0, 0);
   }
 
   public Sizes sizes() {
@@ -59,17 +66,19 @@ public final class SpaceAccount {
 
     long added = Math.max(0, change);
     long changed = before.changed + Math.abs(change);
+    long purged = before.purged + Math.max(0, -change);
     unmeasuredBytes += added;
     sizes =
         unmeasuredBytes >= unmeasuredLimit
-            ? measured(before.isCounted, counted, changed)
+            ? measured(before.isCounted, counted, changed, purged)
             : new Sizes(
                 before.isCounted,
                 counted,
                 before.onDisk + added,
                 before.held,
                 before.live + added,
-                changed);
+                changed,
+                purged);
   }
 
   private void addCount(Batch batch, long counted) {
@@ -81,13 +90,13 @@ public final class SpaceAccount {
 
   public void measure() {
     var before = sizes;
-    sizes = measured(before.isCounted, before.counted, before.changed);
+    sizes = measured(before.isCounted, before.counted, before.changed, before.purged);
   }
 
-  private Sizes measured(boolean isCounted, long counted, long changed) {
+  private Sizes measured(boolean isCounted, long counted, long changed, long purged) {
     unmeasuredBytes = 0;
     var disk = engine.diskUse();
-    return new Sizes(isCounted, counted, disk.all(), disk.held(), disk.live(), changed);
+    return new Sizes(isCounted, counted, disk.all(), disk.held(), disk.live(), changed, purged);
   }
 
   /// Completes the count.
@@ -95,7 +104,7 @@ public final class SpaceAccount {
   /// @param missing the counted size of the versions that the engine had before this account
   void onCounted(long missing) {
     var before = sizes;
-    sizes = measured(true, before.counted + missing, before.changed);
+    sizes = measured(true, before.counted + missing, before.changed, before.purged);
     write(new Batch(), 0);
   }
 }

@@ -6,6 +6,8 @@ import java.util.function.LongSupplier;
 
 /// The sizes of a store as its loop sees them. No method reads the disk.
 public final class StoreSpace {
+  private static final int PURGED_PART = 16;
+
   private final SharedEngine engine;
   private final Worker storage;
   private final SpaceAccount account;
@@ -14,6 +16,8 @@ public final class StoreSpace {
 
   /// [SpaceAccount.Sizes#changed] when space was last reclaimed; negative before the first time.
   private long changedAtReclaim = -1;
+
+  private long purgedAtReclaim;
 
   /// @param unflushedBytes the counted size of the versions that are applied, but not written
   /// @param leaseBytes the counted size of the leases
@@ -79,8 +83,18 @@ public final class StoreSpace {
     return sizes.isCounted() && hasChanged && dead > counted + slackBytes ? dead : 0;
   }
 
+  /// The counted size of the versions that were purged since space was last reclaimed; 0 unless it
+  /// is more than a sixteenth of the store and `slackBytes`. On a disk without room, that is worth
+  /// a rewrite.
+  public long purgedBytes(long slackBytes) {
+    var sizes = account.sizes();
+    long purged = sizes.purged() - purgedAtReclaim;
+    return purged > sizes.counted() / PURGED_PART + slackBytes ? purged : 0;
+  }
+
   /// The engine begins to reclaim the space of all versions that are purged by now.
   public void onReclaim() {
     changedAtReclaim = account.sizes().changed();
+    purgedAtReclaim = account.sizes().purged();
   }
 }

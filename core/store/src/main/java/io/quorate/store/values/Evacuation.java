@@ -37,6 +37,10 @@ final class Evacuation {
     files.seal(file);
   }
 
+  long file() {
+    return file;
+  }
+
   boolean isDone() {
     return !files.isLive(file);
   }

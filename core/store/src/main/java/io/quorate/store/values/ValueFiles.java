@@ -208,6 +208,10 @@ final class ValueFiles {
     return requireNonNull(files.get(number)).length();
   }
 
+  long liveBytes(long number) {
+    return files.getOrDefault(number, ValueFile.EMPTY).live();
+  }
+
   /// The files that should be evacuated.
   NavigableSet<Long> due() {
     return due;

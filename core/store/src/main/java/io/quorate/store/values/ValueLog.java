@@ -2,6 +2,7 @@ package io.quorate.store.values;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
+import io.quorate.replica.DiskRoom;
 import io.quorate.store.engine.Batch;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.Folder;
@@ -22,8 +23,23 @@ public final class ValueLog extends ValueView implements Engine {
   /// @param valueBytes smaller values stay in the inner engine
   /// @param appendBytes how many bytes of values are worth an fsync
   /// @param fileBytes a file ends after this length
-  public record Sizes(int valueBytes, int appendBytes, long fileBytes) {
+  /// @param disk limits the copies that evacuations make
+  public record Sizes(int valueBytes, int appendBytes, long fileBytes, DiskRoom disk) {
+    /// A file takes at most this fraction of a disk's reserve, so that its evacuation fits there.
+    private static final int RESERVE_PART = 4;
+
     public static final Sizes DEFAULT = new Sizes(1 << 10, 512 << 10, 64 << 20);
+
+    public Sizes(int valueBytes, int appendBytes, long fileBytes) {
+      this(valueBytes, appendBytes, fileBytes, DiskRoom.UNLIMITED);
+    }
+
+    /// These sizes for the files on a disk.
+    public Sizes on(DiskRoom other) {
+      long part = other.reserveBytes() / RESERVE_PART;
+      return new Sizes(
+          valueBytes, appendBytes, part == 0 ? fileBytes : Math.min(fileBytes, part), other);
+    }
 
     boolean isLarge(@Nullable Bytes value) {
       return value != null && value.length() >= valueBytes;
@@ -58,6 +74,9 @@ public final class ValueLog extends ValueView implements Engine {
 
   private final List<Consumer<Optional<String>>> defragmented = new ArrayList<>();
   private volatile boolean hasWork;
+
+  /// The smallest copy with which a file could be evacuated; `Long.MAX_VALUE` if none is due.
+  private volatile long nextCopyBytes = Long.MAX_VALUE;
 
   /// @throws io.quorate.journal.FormatException if this version does not support the store
   public static ValueLog open(Engine engine, Sizes sizes, PointerCache.Part cache) {
@@ -134,11 +153,11 @@ public final class ValueLog extends ValueView implements Engine {
   // Work in the background
 
   private void noteWork() {
+    nextCopyBytes = files.due().stream().mapToLong(files::liveBytes).min().orElse(Long.MAX_VALUE);
     hasWork =
         sweep != null
             || evacuation != null
             || isSweepDue()
-            || !files.due().isEmpty()
             || files.hasUnused()
             || !defragmented.isEmpty();
   }
@@ -149,7 +168,7 @@ public final class ValueLog extends ValueView implements Engine {
 
   @Override
   public boolean needsTidying() {
-    return hasWork || pins.mayHaveFreeFiles();
+    return hasWork || nextCopyBytes < sizes.disk.rewritableBytes() || pins.mayHaveFreeFiles();
   }
 
   /// Evacuations and sweeps both take a step, so that neither starves the other.
@@ -175,10 +194,17 @@ public final class ValueLog extends ValueView implements Engine {
   ///
   /// @return whether there was something to do
   private boolean evacuate() {
+    toDefragment.removeIf(file -> !fits(file));
+    if (evacuation != null && !fits(evacuation.file())) {
+      evacuation = null; // other writes have taken the space
+    }
     if (evacuation == null && !toDefragment.isEmpty()) {
       evacuation = new Evacuation(engine, files, toDefragment.remove());
-    } else if (evacuation == null && defragmented.isEmpty() && !files.due().isEmpty()) {
-      evacuation = new Evacuation(engine, files, files.due().first());
+    } else if (evacuation == null && defragmented.isEmpty()) {
+      files.due().stream()
+          .filter(this::fits)
+          .findFirst()
+          .ifPresent(file -> evacuation = new Evacuation(engine, files, file));
     }
     if (evacuation == null) {
       return false;
@@ -188,6 +214,11 @@ public final class ValueLog extends ValueView implements Engine {
     }
     evacuation = evacuation.isDone() ? null : evacuation;
     return true;
+  }
+
+  /// A file is deleted only when all its live values are copied.
+  private boolean fits(long file) {
+    return files.liveBytes(file) < sizes.disk.rewritableBytes();
   }
 
   /// Like [#evacuate].
@@ -232,6 +263,13 @@ public final class ValueLog extends ValueView implements Engine {
     toDefragment.addAll(files.withDeadValues());
     defragmented.add(done);
     noteWork();
+  }
+
+  /// Rewrites no value file.
+  @Override
+  public void defragment(Bytes from, Bytes to, Consumer<Optional<String>> done) {
+    sync();
+    engine.defragment(from, to, done);
   }
 
   // The rest of an engine

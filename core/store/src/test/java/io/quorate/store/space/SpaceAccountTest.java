@@ -63,7 +63,7 @@ class SpaceAccountTest {
 
   @Test
   void compressedStoreHasNoLessRoomThanItsSizeOnDiskLeaves() {
-    assertThat(new SpaceAccount.Sizes(true, 900, 400, 0, 300, 0).inUse()).isEqualTo(300);
-    assertThat(new SpaceAccount.Sizes(true, 100, 400, 0, 300, 0).inUse()).isEqualTo(100);
+    assertThat(new SpaceAccount.Sizes(true, 900, 400, 0, 300, 0, 0).inUse()).isEqualTo(300);
+    assertThat(new SpaceAccount.Sizes(true, 100, 400, 0, 300, 0, 0).inUse()).isEqualTo(100);
   }
 }

@@ -1,0 +1,262 @@
+package io.quorate.node;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.consensus.ElectionEvent;
+import io.quorate.consensus.Era;
+import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Status;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// Decides how each group continues while some of its members have a full disk.
+///
+/// Only a leader knows which voters are in step, so each leader gives a *verdict* on its group, and
+/// repeats it to all nodes:
+///
+/// - If the voters that have room and are in step can elect and decide, the group *spares* its full
+///   members. They stop following, and the group keeps growing. A full leader hands over first.
+/// - Otherwise the group *refuses* growth. Its full members follow within their reserve, so that
+///   deletes and compactions still have a quorum.
+///
+/// A verdict expires. So a full voter follows again when the others have lost their quorum. Safety
+/// does not depend on any of this, because a replica that stops following only loses messages.
+public final class FullDisks {
+  /// Election timeouts for which a verdict holds. That is enough for an election among the others.
+  private static final int VALID_TIMEOUTS = 3;
+
+  /// A node with other groups follows `default` until that has grown by this fraction of the
+  /// reserve.
+  private static final int DIRECTORY_PART = 8;
+
+  /// @param leader the node that has given it
+  /// @param spared the full nodes that it has counted; empty if the group refuses growth
+  /// @param sizeBytes the size of the leader's replica
+  private record Verdict(long leader, long at, Set<Long> spared, long sizeBytes) {}
+
+  private final Node<?> node;
+  private final DiskStates disks;
+  private final long timeoutNanos;
+
+  /// By the number of the group.
+  private final Map<Integer, Verdict> verdicts = new TreeMap<>();
+
+  /// When this node last began to hand each group over.
+  private final Map<Integer, Long> handOvers = new TreeMap<>();
+
+  /// The groups led here whose voters with room were not in step at the last look.
+  private Set<Integer> doubted = new TreeSet<>();
+
+  /// The full nodes at the last look.
+  private SortedSet<Long> judged = new TreeSet<>();
+
+  private long judgesAt = Long.MAX_VALUE;
+  private long actsAt = Long.MAX_VALUE;
+
+  /// The size of `default` when this node's disk last had room; negative if it has room now.
+  private long defaultBytes = -1;
+
+  FullDisks(Node<?> node, DiskStates disks) {
+    this.node = node;
+    this.disks = disks;
+    this.timeoutNanos = node.timing().electionNanos();
+  }
+
+  // Questions
+
+  /// Whether a group may grow, as far as the disks of its members are concerned.
+  public boolean allowGrowth(Group<?> group) {
+    if (!disks.hasFullDisks()) {
+      return true;
+    }
+    var era = group.replica().era();
+    if (!sparesReplicas()) {
+      return !disks.isFull(node.id()) && era.members().stream().allMatch(this::hasRoom);
+    } else if (era.voters().stream().allMatch(this::hasRoom)) {
+      return true;
+    }
+    var verdict = verdicts.get(group.number());
+    return verdict == null
+        ? suffice(era, voter -> hasRoom(voter) && node.isReachable(voter.node()))
+        : !verdict.spared.isEmpty() && suffice(era, this::hasRoom);
+  }
+
+  /// Whether the replica of a group on some node has stopped following.
+  public boolean hasStopped(int group, long which) {
+    if (group == Node.DEFAULT_GROUP) {
+      return disks.isOutOfService(which);
+    }
+    var verdict = verdicts.get(group);
+    return verdict != null && verdict.spared.contains(which) && disks.isFull(which);
+  }
+
+  /// Whether all nodes run a version whose replicas can stop following. Until then, one full disk
+  /// stops the growth of all its groups.
+  public boolean sparesReplicas() {
+    return node.allSupport(FeatureLevel.FULL_DISKS.number());
+  }
+
+  private boolean hasRoom(ReplicaId member) {
+    return !disks.isFull(member.node());
+  }
+
+  private static boolean suffice(Era era, Predicate<ReplicaId> voters) {
+    return Quorum.ofElectedTerms(era).suffices(voters);
+  }
+
+  // The turn
+
+  void turn(long now) {
+    if (now >= judgesAt || !disks.fullNodes().equals(judged)) {
+      judged = disks.fullNodes();
+      verdicts.values().removeIf(verdict -> now - verdict.at > VALID_TIMEOUTS * timeoutNanos);
+      if (judged.isEmpty()) {
+        verdicts.clear();
+      } else if (sparesReplicas()) {
+        judge(now);
+      }
+      judgesAt = judged.isEmpty() ? Long.MAX_VALUE : now + timeoutNanos / 4;
+      actsAt = now;
+    }
+    if (now >= actsAt) {
+      actsAt = Long.MAX_VALUE;
+      act(now);
+    }
+  }
+
+  long nextDeadline() {
+    return Math.min(judgesAt, actsAt);
+  }
+
+  // The leader's part
+
+  private void judge(long now) {
+    var sparing = new TreeMap<Integer, Long>();
+    var refusing = new TreeSet<Integer>();
+    var doubtedNow = new TreeSet<Integer>();
+    for (var group : node.groups()) {
+      var era = group.replica().era();
+      if (!group.isLeader() || era.members().stream().allMatch(this::hasRoom)) {
+        continue;
+      }
+      if (era.voters().stream().allMatch(this::hasRoom) || suffice(era, inStepWithRoom(group))) {
+        sparing.put(group.number(), group.replica().sizeBytes());
+      } else if (!suffice(era, this::hasRoom) || isLasting(group.number(), now, doubtedNow)) {
+        refusing.add(group.number());
+      }
+    }
+    doubted = doubtedNow;
+    if (!sparing.isEmpty() || !refusing.isEmpty()) {
+      var message = new GroupMessage.Verdicts(judged, sparing, refusing);
+      node.group().sendToOthers(message);
+      onVerdicts(node.id(), message);
+    }
+  }
+
+  /// A leader sleeps only while all members with room that are up hold all entries.
+  private Predicate<ReplicaId> inStepWithRoom(Group<?> group) {
+    var replica = group.replica();
+    if (replica.isAsleep()) {
+      return member -> hasRoom(member) && !replica.isDown(member);
+    }
+    var inStep = replica.membersInStep();
+    return member -> hasRoom(member) && inStep.contains(member);
+  }
+
+  /// Whether the voters with room have been out of step for more than a moment. They are so after
+  /// each election, and when their group wakes up.
+  private boolean isLasting(int group, long now, Set<Integer> doubtedNow) {
+    doubtedNow.add(group);
+    var last = verdicts.get(group);
+    return doubted.contains(group)
+        && (last == null || last.spared.isEmpty() || now - last.at > timeoutNanos);
+  }
+
+  // Each node's part
+
+  void onVerdicts(long leader, GroupMessage.Verdicts message) {
+    long now = node.now();
+    message
+        .sparing()
+        .forEach(
+            (group, size) -> verdicts.put(group, new Verdict(leader, now, message.full(), size)));
+    for (int group : message.refusing()) {
+      verdicts.put(group, new Verdict(leader, now, Collections.emptySortedSet(), 0));
+    }
+    actsAt = disks.isFull(node.id()) ? now : actsAt;
+  }
+
+  private void act(long now) {
+    boolean isFull = disks.isFull(node.id());
+    if (!isFull || defaultBytes < 0) {
+      defaultBytes = isFull ? node.group().replica().sizeBytes() : -1;
+    }
+    handOvers.values().removeIf(since -> now - since > timeoutNanos);
+    for (var group : node.groups()) {
+      var verdict = verdicts.get(group.number());
+      if (isFull && verdict != null && verdict.spared.contains(node.id())) {
+        spare(group, verdict, now);
+      } else {
+        group.replica().follow(true);
+      }
+    }
+  }
+
+  private void spare(Group<?> group, Verdict verdict, long now) {
+    var replica = group.replica();
+    if (group.isLeader()) {
+      handOver(group, now);
+    }
+    if (group.isLeader() || isElecting(group)) {
+      replica.follow(true);
+      actsAt = now + timeoutNanos / 50; // the group grows meanwhile
+    } else if (group.number() == Node.DEFAULT_GROUP && needsDirectory()) {
+      replica.follow(true);
+    } else {
+      replica.follow(false);
+      var leader = replica.era().memberOn(verdict.leader);
+      if (leader != null && verdict.leader != node.id()) {
+        replica.onGroupSize(leader, verdict.sizeBytes);
+      }
+    }
+  }
+
+  /// Whether the successor of this node may still need its vote.
+  private boolean isElecting(Group<?> group) {
+    return handOvers.containsKey(group.number())
+        && group.replica().isFollowing()
+        && group.leadership().leader() == null;
+  }
+
+  private void handOver(Group<?> group, long now) {
+    if (handOvers.containsKey(group.number())) {
+      return;
+    }
+    var isFit = inStepWithRoom(group);
+    group.replica().status().peers().stream()
+        .filter(peer -> group.replica().voters().contains(peer.id()) && isFit.test(peer.id()))
+        .max(Comparator.comparingLong(Status.Peer::matched))
+        .ifPresent(peer -> {
+          handOvers.put(group.number(), now);
+          group.handOver(peer.id(), new ElectionEvent.DiskFull(peer.id()));
+        });
+  }
+
+  /// A node learns from `default` that a replica has moved away or should join again, and both free
+  /// its disk. It also needs `default` to serve the groups that cannot spare it. So a node with
+  /// other groups follows `default` for as long as that costs little.
+  private boolean needsDirectory() {
+    var space = disks.space();
+    long growth = node.group().replica().sizeBytes() - defaultBytes;
+    return node.groups().size() > 1
+        && space.hasReserveLeft()
+        && (growth < space.reserveBytes() / DIRECTORY_PART
+            || node.groups().stream().anyMatch(Group::wantsToRejoin));
+  }
+}

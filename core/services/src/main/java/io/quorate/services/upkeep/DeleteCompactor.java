@@ -1,0 +1,67 @@
+package io.quorate.services.upkeep;
+
+import io.quorate.base.FeatureLevel;
+import io.quorate.node.Callback;
+import io.quorate.services.groups.GroupServices;
+import io.quorate.store.command.Command;
+import io.quorate.store.request.Outcome;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Completes a compaction that would not make room.
+///
+/// An operator deletes keys, and compacts the newest revision, which is that of the delete. Such a
+/// compaction keeps the deletions (etcd-93), and with long keys they take as much space as the keys
+/// did. So if a disk needs that space, a node compacts one revision more.
+final class DeleteCompactor {
+  /// Deletions are worth a further compaction above this fraction of the group, and this size.
+  private static final int KEPT_PART = 8;
+
+  private static final long MIN_KEPT_BYTES = 64 << 10;
+
+  /// The numbers of the groups with a proposal under way.
+  private final Set<Integer> proposing = new TreeSet<>();
+
+  void check(GroupServices services) {
+    var store = services.store();
+    if (FeatureLevel.FULL_DISKS.isReachedAt(store.featureLevel())
+        && services.group().fitness().refusal() == null
+        && (isWaitingHere(services) || isNeededByMember(services))
+        && proposing.add(services.number())) {
+      propose(services, store.compacted());
+    }
+  }
+
+  private static boolean isWaitingHere(GroupServices services) {
+    var store = services.store();
+    return store.waitingDelete().filter(wait -> wait.revision() == store.compacted()).isPresent();
+  }
+
+  private static boolean isNeededByMember(GroupServices services) {
+    var disks = services.served().node().diskStates();
+    var store = services.store();
+    return disks.hasFullDisks()
+        && store.keptDeletionBytes() > Math.max(MIN_KEPT_BYTES, store.bytesInUse() / KEPT_PART)
+        && services.group().replica().era().members().stream()
+            .anyMatch(member -> disks.isFull(member.node()));
+  }
+
+  private void propose(GroupServices services, long revision) {
+    services
+        .group()
+        .propose(
+            Command.ofNumber(Command.Type.COMPACT_DELETE, revision).encode(),
+            Callback.of(
+                outcome -> {
+                  proposing.remove(services.number());
+                  if (outcome instanceof Outcome.Done) {
+                    services
+                        .served()
+                        .log(
+                            "compacted revision %s too, because a disk has no room for the history of the delete at revision %s"
+                                .formatted(revision + 1, revision));
+                  }
+                },
+                _ -> proposing.remove(services.number())));
+  }
+}

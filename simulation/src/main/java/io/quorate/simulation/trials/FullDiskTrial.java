@@ -1,0 +1,143 @@
+package io.quorate.simulation.trials;
+
+import static io.quorate.simulation.watch.ViolationException.check;
+
+import io.quorate.api.errors.Failure;
+import io.quorate.simulation.world.AdminCall;
+import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.Site;
+import io.quorate.simulation.world.World;
+import io.quorate.store.KvStore;
+import java.util.List;
+import java.util.function.Function;
+
+/// Puts fill one disk, or all of them. One full disk must not stop the puts (F1). The operator then
+/// deletes the keys and compacts, as the manual advises, and each node must return by itself (F6).
+public final class FullDiskTrial {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SECOND = 1_000 * MILLISECOND;
+
+  /// The free space at the start. It is more than 1.5 times the reserve.
+  private static final long FREE_BYTES = 3 << 20;
+
+  /// All puts together would not fit into [#FREE_BYTES].
+  private static final int PUTS = 320;
+
+  private static final int PUT_BYTES = 10_000;
+  private static final String PREFIX = "filler/";
+
+  /// The time for a call of the operator, with its retries.
+  private static final long CALL_NANOS = 15 * SECOND;
+
+  private static final long RETURN_NANOS = 60 * SECOND;
+
+  /// Where the bytes of a put are. Each change of a key stores that key again, even its delete.
+  public enum Bulk {
+    KEY,
+    VALUE
+  }
+
+  private final SimulatedCluster cluster;
+  private final World world;
+
+  public FullDiskTrial(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+  }
+
+  /// Draws the group, the disks and the keys. It does nothing if a quota would end the puts first.
+  public void run(Draw draw) {
+    if (!cluster.machines.hasQuota()) {
+      var sites = Subjects.sites(cluster);
+      run(
+          draw.pick(Subjects.groups(cluster)),
+          draw.chance(0.6) ? List.of(draw.pick(sites)) : sites,
+          draw.pick(List.of(Bulk.values())));
+    }
+  }
+
+  /// @param victims the nodes with small disks
+  public void run(String group, List<Site> victims, Bulk bulk) {
+    world.coverage().record(victims.size() == 1 ? "one disk fills" : "all disks fill");
+    boolean mustGoOn = victims.size() == 1 && cluster.hasSpareNode();
+    var ends = victims.stream().map(site -> site.host.disk().crowd(FREE_BYTES)).toList();
+    world.run(2 * SECOND);
+
+    boolean isRefused = fill(group, bulk);
+    check(!(isRefused && mustGoOn), "F1", "the disk of %s stops group %s", victims, group);
+
+    long revision =
+        repeat(at -> cluster.calls.deletePrefix(at, group, PREFIX)).getHeader().getRevision();
+    compact(group, revision);
+    world.runUntil(() -> obstacle(victims).isEmpty(), SECOND / 4, RETURN_NANOS);
+    var obstacle = obstacle(victims);
+    check(obstacle.isEmpty(), "F6", "after group %s has shrunk (%s), %s", group, bulk, obstacle);
+    for (var site : Subjects.sites(cluster)) {
+      repeat(_ -> cluster.calls.put(site, group, "trial", ""));
+    }
+    ends.forEach(Runnable::run);
+  }
+
+  /// @return whether a put was refused for lack of space
+  private boolean fill(String group, Bulk bulk) {
+    var padding = "x".repeat(PUT_BYTES);
+    for (int i = 0; i < PUTS; i++) {
+      var key = PREFIX + i + (bulk == Bulk.KEY ? padding : "");
+      var call = cluster.calls.put(cluster.serving(), group, key, bulk == Bulk.KEY ? "" : padding);
+      world.run(10 * MILLISECOND);
+      world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+      if (call.error().equals(Failure.NO_SPACE.text())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The nodes may compact by themselves, and an earlier attempt may have taken effect.
+  private void compact(String group, long revision) {
+    for (int attempt = 0; attempt < 10; attempt++) {
+      var call = cluster.calls.compact(cluster.serving(), group, revision);
+      world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+      if (call.isDone() || call.error().equals(Failure.COMPACTED.text())) {
+        return;
+      }
+      world.run(SECOND / 2);
+    }
+    check(false, "F6", "group %s takes no compaction", group);
+  }
+
+  /// Repeats a call until it succeeds, because its node may just be leaving or entering service.
+  private <T> T repeat(Function<Site, AdminCall<T>> begin) {
+    long end = world.timeline().now() + CALL_NANOS;
+    while (true) {
+      var call = begin.apply(cluster.serving());
+      world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+      if (call.isDone()) {
+        return call.response();
+      }
+      check(world.timeline().now() < end, "F6", "a call of the operator ends with: %s", call);
+      world.run(SECOND / 4);
+    }
+  }
+
+  /// What shows that some node has not returned; empty if all have.
+  private String obstacle(List<Site> victims) {
+    for (var site : victims) {
+      if (!hasRoom(site)) {
+        return site + " has no room";
+      }
+    }
+    for (var host : cluster.members()) {
+      if (cluster.machines.all(host).values().stream().anyMatch(KvStore::hasPendingDeletes)) {
+        return host + " has a pending delete";
+      }
+    }
+    return !cluster.isFit() ? "a replica is unfit" : !cluster.isCaughtUp() ? "a replica lags" : "";
+  }
+
+  private static boolean hasRoom(Site site) {
+    var node = site.host.node();
+    return node != null && node.diskStates().space().roomBytes() > 0;
+  }
+}

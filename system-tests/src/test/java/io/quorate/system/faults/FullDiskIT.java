@@ -1,0 +1,252 @@
+package io.quorate.system.faults;
+
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.Node;
+import io.quorate.system.Releases;
+import io.quorate.system.SmallDisk;
+import io.quorate.system.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Fills real file systems, and follows "A full disk" in `docs/operations.md`.
+class FullDiskIT {
+  private static final String[] SMALL_JOURNAL = {
+    "--segment-bytes=4194304", "--snapshot-bytes=4194304"
+  };
+  private static final int DISK_MEBIBYTES = 192;
+  private static final String NO_SPACE = "database space exceeded";
+
+  private final List<SmallDisk> disks = new ArrayList<>();
+  private final Random random = new Random(2);
+  private int keys;
+
+  @AfterEach
+  void unmount() throws IOException {
+    for (var disk : disks) {
+      disk.close();
+    }
+  }
+
+  private void useSmallDisk(Cluster cluster, int node) throws Exception {
+    var disk =
+        SmallDisk.mount(cluster.data(node).resolveSibling("small" + node), DISK_MEBIBYTES + "m");
+    disks.add(disk);
+    cluster.data(node, disk.directory().resolve("data"));
+  }
+
+  private String randomText(int length) {
+    var bytes = new byte[length * 3 / 4];
+    random.nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private void putLargeValue(Node node) {
+    node.put("fill/" + keys++, ByteString.copyFromUtf8(randomText(500_000)));
+  }
+
+  private void putLongKey(Node node) {
+    node.put("fill/%06d/%s".formatted(keys++, randomText(30_000)), "");
+  }
+
+  /// Puts up to twice the size of the disk.
+  private void fillWithValues(Node node, BooleanSupplier isEnough) {
+    for (int i = 0; i < 4 * DISK_MEBIBYTES && !isEnough.getAsBoolean(); i++) {
+      putLargeValue(node);
+    }
+  }
+
+  private void fillWithKeys(Cluster cluster) {
+    Awaitility.await("puts are refused")
+        .atMost(PATIENCE.multipliedBy(3))
+        .ignoreException(StatusRuntimeException.class) // a node may leave service for a moment
+        .until(() -> {
+          try (var node = Node.at(cluster.endpoint(1))) {
+            while (true) {
+              putLongKey(node);
+            }
+          } catch (StatusRuntimeException e) {
+            return String.valueOf(e.getMessage()).contains(NO_SPACE);
+          }
+        });
+  }
+
+  private static void deleteAndCompact(Cluster cluster, int at) throws Exception {
+    Awaitility.await("the delete is answered") // a busy host may need longer than one timeout
+        .atMost(PATIENCE)
+        .until(() -> cluster.command("del", "--prefix", "fill/").exit() == 0);
+    try (var node = Node.at(cluster.endpoint(at))) {
+      cluster
+          .command("compact", String.valueOf(node.get("none").getHeader().getRevision()))
+          .success();
+    }
+  }
+
+  private static void awaitPut(Cluster cluster, int at) {
+    Awaitility.await("n%s takes a put".formatted(at))
+        .atMost(PATIENCE)
+        .ignoreException(StatusRuntimeException.class)
+        .until(() -> {
+          try (var node = Node.at(cluster.endpoint(at))) {
+            return node.put("again", "again") > 0;
+          }
+        });
+  }
+
+  private void awaitFreeDisks() {
+    Awaitility.await("the space returns")
+        .atMost(PATIENCE.multipliedBy(2))
+        .untilAsserted(() -> {
+          for (var disk : disks) {
+            assertThat(Files.getFileStore(disk.directory()).getUsableSpace())
+                .isGreaterThan((DISK_MEBIBYTES << 20) * 2L / 3);
+          }
+        });
+  }
+
+  @Test
+  void oneFullDiskStopsNoPutsAndItsNodeReturns() throws Exception {
+    try (var cluster = Cluster.of(3, "one-full", SMALL_JOURNAL)) {
+      useSmallDisk(cluster, 3);
+      cluster.startAll();
+      try (var node = Node.at(cluster.endpoint(1))) {
+        fillWithValues(node, () -> cluster.log(3).contains("has stopped following"));
+        for (int i = 0; i < 60; i++) {
+          putLargeValue(node); // more than the reserve
+        }
+      }
+      var status = cluster.command("status");
+      assertThat(status.out() + status.err())
+          .contains(cluster.endpoint(3) + ": the disk is full (")
+          .contains("the disk of n3 (", "lacking a replica: default")
+          .doesNotContain("with all replicas");
+
+      deleteAndCompact(cluster, 1);
+
+      awaitPut(cluster, 3);
+      awaitFreeDisks();
+      assertThat(cluster.log(3)).contains("is receiving an image", "has installed an image");
+    }
+  }
+
+  @Test
+  @Tag(Suite.FULL)
+  void threeDisksFullOfLongKeysAreFreed() throws Exception {
+    try (var cluster = Cluster.of(3, "three-full", SMALL_JOURNAL)) {
+      for (int node = 1; node <= 3; node++) {
+        useSmallDisk(cluster, node);
+      }
+      fillWithKeys(cluster.startAll());
+
+      deleteAndCompact(cluster, 1);
+
+      awaitFreeDisks();
+      for (int node = 1; node <= 3; node++) {
+        awaitPut(cluster, node);
+      }
+    }
+  }
+
+  /// Each file of values keeps most of its values, which must be copied within the reserve.
+  @Test
+  @Tag(Suite.FULL)
+  void deleteOfAThirdOfTheValuesMakesRoom() throws Exception {
+    try (var cluster = Cluster.of(1, "third-full", SMALL_JOURNAL)) {
+      useSmallDisk(cluster, 1);
+      try (var node = Node.at(cluster.startAll().endpoint(1))) {
+        assertThatThrownBy(
+                () -> {
+                  for (int i = 0; i < 4 * DISK_MEBIBYTES; i++) {
+                    node.put((i % 3 == 0 ? "fill/" : "stays/") + i, randomText(500_000));
+                  }
+                })
+            .hasMessageContaining(NO_SPACE);
+      }
+
+      deleteAndCompact(cluster, 1);
+
+      Awaitility.await("the space returns")
+          .atMost(PATIENCE)
+          .until(() -> Files.getFileStore(cluster.data(1)).getUsableSpace() > 60 << 20);
+      awaitPut(cluster, 1);
+    }
+  }
+
+  /// Another program has taken the last byte.
+  @Test
+  @Tag(Suite.FULL)
+  void nodeStartsOnADiskWithoutAnySpace() throws Exception {
+    try (var cluster = Cluster.of(1, "no-space", SMALL_JOURNAL)) {
+      useSmallDisk(cluster, 1);
+      try (var node = Node.at(cluster.startAll().endpoint(1))) {
+        fillWithValues(node, () -> keys == 150);
+      }
+      cluster.terminate(1);
+      var foreign = disks.getFirst().directory().resolve("foreign");
+      assertThat(Cluster.run(List.of("cp", "/dev/zero", foreign.toString())).exit()).isOne();
+
+      cluster.start(1);
+      cluster.awaitReady(1);
+      deleteAndCompact(cluster, 1);
+
+      awaitPut(cluster, 1);
+    }
+  }
+
+  @Test
+  @Tag(Suite.UPGRADE)
+  void oneFullDiskRefusesPutsUntilTheLastNodeIsUpgraded() throws Exception {
+    try (var cluster = Cluster.of(3, "full-mixed", SMALL_JOURNAL)) {
+      useSmallDisk(cluster, 3);
+      cluster.useBuild(2, Releases.build("0.5.0"));
+      cluster.startAll();
+      try (var node = Node.at(cluster.endpoint(1))) {
+        assertThatThrownBy(() -> fillWithValues(node, () -> false)).hasMessageContaining(NO_SPACE);
+      }
+      cluster.awaitLog(1, "some node runs a version before 0.6.0");
+
+      cluster.terminate(2);
+      cluster.useBuild(2, Built.ROOT);
+      cluster.start(2);
+
+      awaitPut(cluster, 1);
+    }
+  }
+
+  @Test
+  @Tag(Suite.UPGRADE)
+  void nodeRecoversFromADeleteThatStoppedTheLastRelease() throws Exception {
+    try (var cluster = Cluster.of(1, "full-loop", SMALL_JOURNAL)) {
+      useSmallDisk(cluster, 1);
+      cluster.useBuild(1, Releases.build("0.5.0"));
+      fillWithKeys(cluster.startAll());
+      cluster.command("del", "--prefix", "fill/"); // the node may stop before it answers
+      assertThat(cluster.awaitExit(1)).isOne();
+      cluster.start(1);
+      assertThat(cluster.awaitExit(1)).isOne();
+
+      cluster.useBuild(1, Built.ROOT);
+      cluster.start(1);
+      cluster.awaitLog(1, "run quorate compact");
+      deleteAndCompact(cluster, 1);
+
+      awaitFreeDisks();
+      awaitPut(cluster, 1);
+    }
+  }
+}
