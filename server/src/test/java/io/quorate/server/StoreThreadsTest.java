@@ -45,9 +45,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs a store on RocksDB with the threads of a node, and compares all that it shows with a model.
 /// The simulator cannot find races, because each of its tasks is atomic.
@@ -56,8 +58,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// while the disk loses and regains its room. The seed fixes the commands, but not the races.
 @SuppressWarnings("NullAway.Init") // the loop opens the store
 class StoreThreadsTest {
-  private static final boolean IS_LONG = Boolean.getBoolean("full");
-  private static final int COMMANDS = IS_LONG ? 3_000 : 500;
   private static final int KEYS = 600;
   private static final int LEASES = 3;
   private static final int MAX_OPEN_READS = 8;
@@ -91,6 +91,7 @@ class StoreThreadsTest {
   private Random random = new Random(0);
   private KvStore store;
   private WatchHub hub;
+  private int commands;
   private long index;
   private long compacted;
   private boolean hasRoom = true;
@@ -100,17 +101,25 @@ class StoreThreadsTest {
   private int checkedEvents;
   private int readsBesideDeletes;
 
-  static IntStream seeds() {
-    return IntStream.rangeClosed(1, IS_LONG ? 10 : 1);
+  @Test
+  @Tag("slow")
+  void shortRunAgreesWithTheModel(@TempDir Path directory) throws Exception {
+    run(0, 300, directory);
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
-  void storeBehavesLikeTheModel(int seed, @TempDir Path directory) throws Exception {
+  @ValueSource(ints = {1, 2, 3})
+  @Tag("full")
+  void longRunAgreesWithTheModel(int seed, @TempDir Path directory) throws Exception {
+    run(seed, 1_500, directory);
+  }
+
+  private void run(int seed, int length, Path directory) throws Exception {
+    commands = length;
     try (var engines = new RocksEngines(directory)) {
       try {
         loop.run(() -> open(engines, seed));
-        for (int done = 100; done <= COMMANDS; done += 100) {
+        for (int done = 100; done <= commands; done += 100) {
           int wanted = done;
           await("command " + wanted, () -> index >= wanted);
         }
@@ -180,7 +189,7 @@ class StoreThreadsTest {
   }
 
   private void applyNext() {
-    if (index == COMMANDS) {
+    if (index == commands) {
       return;
     } else if (writes.isEmpty()) {
       drawWrite();

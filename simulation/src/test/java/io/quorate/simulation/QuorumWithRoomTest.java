@@ -13,6 +13,7 @@ import io.quorate.node.Node;
 import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.world.Site;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -210,6 +211,7 @@ class QuorumWithRoomTest {
   }
 
   @Test
+  @Tag("full")
   void smallDeletesAlternateWithCompactions() {
     var padding = "x".repeat(900);
     for (int i = 0; i < 300; i++) {
@@ -233,6 +235,7 @@ class QuorumWithRoomTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void oneFullNodeReturnsByItself(FullDiskTrial.Bulk bulk) {
     new FullDiskTrial(scenario.cluster).run("default", List.of(full), bulk);
     scenario.verify();
@@ -240,12 +243,14 @@ class QuorumWithRoomTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void threeFullNodesReturnByThemselves(FullDiskTrial.Bulk bulk) {
     new FullDiskTrial(scenario.cluster).run("a", List.of(full, second, third), bulk);
     scenario.verify();
   }
 
   @Test
+  @Tag("slow")
   void replicaJoinsAgainIfBothCopiesDoNotFit() {
     full.host.disk().crowd(SOME_ROOM + (2 << 20));
     fill("a", "stays/", 80);
@@ -262,6 +267,7 @@ class QuorumWithRoomTest {
   }
 
   @Test
+  @Tag("full")
   void defaultNeverJoinsAgainByItself() {
     full.host.disk().crowd(SOME_ROOM + (2 << 20));
     fill("default", "stays/", 80);

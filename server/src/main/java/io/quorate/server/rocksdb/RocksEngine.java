@@ -452,8 +452,8 @@ final class RocksEngine implements Engine {
     }
   }
 
-  /// After a failed flush, RocksDB may let writes wait for ever instead of failing them. Called
-  /// once a second, by one thread.
+  /// After a failed flush, RocksDB may let writes block indefinitely instead of failing them.
+  /// Called once a second, by one thread.
   ///
   /// @throws EngineException if memtables have waited for a flush since such a failure
   void checkFlushes() {

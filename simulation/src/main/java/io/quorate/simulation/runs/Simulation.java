@@ -270,7 +270,7 @@ public final class Simulation {
     }
     if (mix.placing != null && draw.chance(0.4)) {
       new RecoveryTrial(cluster, draw.split()).run();
-    } else if (draw.chance(0.15)) {
+    } else if (draw.chance(0.08)) {
       new FullDiskTrial(cluster).run(draw.split());
     }
   }

@@ -40,6 +40,7 @@ public final class FullDiskTrial {
 
   private final SimulatedCluster cluster;
   private final World world;
+  private int failures;
 
   public FullDiskTrial(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -84,9 +85,9 @@ public final class FullDiskTrial {
     var padding = "x".repeat(PUT_BYTES);
     for (int i = 0; i < PUTS; i++) {
       var key = PREFIX + i + (bulk == Bulk.KEY ? padding : "");
-      var call = cluster.calls.put(cluster.serving(), group, key, bulk == Bulk.KEY ? "" : padding);
+      var call = cluster.calls.put(serving(), group, key, bulk == Bulk.KEY ? "" : padding);
       world.run(10 * MILLISECOND);
-      world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+      await(call);
       if (call.error().equals(Failure.NO_SPACE.text())) {
         return true;
       }
@@ -97,8 +98,8 @@ public final class FullDiskTrial {
   /// The nodes may compact by themselves, and an earlier attempt may have taken effect.
   private void compact(String group, long revision) {
     for (int attempt = 0; attempt < 10; attempt++) {
-      var call = cluster.calls.compact(cluster.serving(), group, revision);
-      world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+      var call = cluster.calls.compact(serving(), group, revision);
+      await(call);
       if (call.isDone() || call.error().equals(Failure.COMPACTED.text())) {
         return;
       }
@@ -107,12 +108,23 @@ public final class FullDiskTrial {
     check(false, "F6", "group %s takes no compaction", group);
   }
 
+  /// The node for the next call. As a client does, the trial moves on after a failure.
+  private Site serving() {
+    var sites = Subjects.sites(cluster);
+    return sites.get(failures % sites.size());
+  }
+
+  private void await(AdminCall<?> call) {
+    world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+    failures += call.isDone() ? 0 : 1;
+  }
+
   /// Repeats a call until it succeeds, because its node may just be leaving or entering service.
   private <T> T repeat(Function<Site, AdminCall<T>> begin) {
     long end = world.timeline().now() + CALL_NANOS;
     while (true) {
-      var call = begin.apply(cluster.serving());
-      world.runUntil(call::isOver, 10 * MILLISECOND, CALL_NANOS);
+      var call = begin.apply(serving());
+      await(call);
       if (call.isDone()) {
         return call.response();
       }
