@@ -265,10 +265,18 @@ class BadInputIT {
       cluster.startAll();
       write(cluster, 1, "before");
       var foreign = small.directory().resolve("foreign");
-      assertThat(Cluster.run(List.of("cp", "/dev/zero", foreign.toString())).exit()).isOne();
-      cluster.command("defrag"); // writes new files
+      cluster.kill(2); // so n3 has to follow
+      Awaitility.await("a write of n3 fails")
+          .until(() -> {
+            // The node frees a part of its journal, so the other program has to keep writing.
+            Cluster.run(List.of("sh", "-c", "cat /dev/zero >>\"$0\"", foreign.toString()));
+            cluster.command("del", "none");
+            cluster.command("defrag"); // writes new files
+            return cluster.log(3).contains("this node stops");
+          });
       assertThat(cluster.awaitExit(3)).isEqualTo(1);
       assertThat(cluster.log(3)).contains("No space left on device", "this node stops");
+      cluster.start(2);
       Awaitility.await("the others forget the full disk")
           .atMost(PATIENCE)
           .ignoreException(StatusRuntimeException.class)
