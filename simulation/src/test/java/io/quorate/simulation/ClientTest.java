@@ -73,7 +73,6 @@ class ClientTest extends ClientScenario {
                 task.write(
                     GroupsGrpc.getCreateMethod(),
                     CreateGroupRequest.newBuilder().setProtocol("zab").setName("orders").build())));
-    run(100 * MILLISECOND); // a watch needs a leader
   }
 
   private void deleteOrders() {
@@ -84,6 +83,23 @@ class ClientTest extends ClientScenario {
                 task.write(
                     GroupsGrpc.getDeleteMethod(),
                     DeleteGroupRequest.newBuilder().setName("orders").build())));
+  }
+
+  /// Leaves all nodes without a leader, and lets them elect one again.
+  private void loseTheLeader() {
+    var hosts = scenario.world.hosts();
+    hosts.forEach(scenario::cutOff);
+    run(2_500 * MILLISECOND);
+    scenario.world.timeline().at(now() + SECOND / 2, () -> hosts.forEach(scenario::reconnect));
+  }
+
+  @Test
+  void watchBeginsDuringAnElection() {
+    loseTheLeader();
+    watch(View.DEFAULT);
+    result(put(other, View.DEFAULT, "watched", "1"));
+    run(SECOND);
+    assertThat(heard).containsExactly("1");
   }
 
   @Test

@@ -123,7 +123,9 @@ public final class Call<Q, A> {
     return this;
   }
 
-  /// A node without a leader fails the call.
+  /// A node without a leader refuses the call, so that it goes to another node. The call is
+  /// repeated until its deadline, because other calls also outlast an election: they wait at the
+  /// node.
   Call<Q, A> requiringLeader() {
     return with(Headers.HAS_LEADER, "true");
   }
@@ -525,7 +527,10 @@ public final class Call<Q, A> {
       long now = loop.nanos();
       due = now + pause - loop.random(pause / 2);
       // Once a node has answered, the settings are right, and a node's certificate may be renewed.
-      hasTimeToRetry = now < task.retryUntil() && (!isMisconfigured || task.core().wasAnswered());
+      boolean mayRepeat = !isMisconfigured || task.core().wasAnswered();
+      boolean awaitsLeader =
+          found == Finding.LEADERLESS && metadata.containsKey(Headers.HAS_LEADER);
+      hasTimeToRetry = awaitsLeader || (now < task.retryUntil() && mayRepeat);
       if (equals(newest)) {
         nextStart = now;
       }
