@@ -99,13 +99,20 @@ public final class MachineWorkload<M extends Machine<C, A>, C, A extends @Nullab
     long faultGap = (long) draw.magnitude(200 * MILLISECOND, 3 * SECOND);
     var timeline = world.timeline();
     timeline.repeat(now(), until, () -> draw.delay(gap), this::act);
-    timeline.repeat(now(), until, () -> draw.delay(faultGap), () -> anyProgram().strike());
+    timeline.repeat(now(), until, () -> draw.delay(faultGap), this::strike);
     timeline.repeat(now(), until, () -> draw.delay(SECOND), this::compact);
   }
 
   private void act() {
     lengths.put(now(), (long) history.log().size());
     anyProgram().act();
+  }
+
+  /// The last repetition comes after the end of the faults, perhaps during [#finish].
+  private void strike() {
+    if (hasFaults()) {
+      anyProgram().strike();
+    }
   }
 
   private MachineProgram<M, C, A> anyProgram() {
