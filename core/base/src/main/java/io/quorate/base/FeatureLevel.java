@@ -47,7 +47,10 @@ public enum FeatureLevel {
   TREES(17, "0.5.0"),
   /// A replica with a full disk stops following, if the other voters suffice. A node may compact
   /// the revision of a large delete, to make room.
-  FULL_DISKS(18, "0.6.0");
+  FULL_DISKS(18, "0.6.0"),
+  /// Far nodes count acknowledgements and confirm reads themselves. A group may have a home in some
+  /// zones.
+  DISTANCES(19, "0.6.0");
 
   /// The number of the highest level that this version supports. A node does not join an era, nor
   /// open a state, with a higher one.

@@ -7,7 +7,12 @@ import java.util.random.RandomGenerator;
 /// @param incarnation the number of the node's start, increased durably each time
 /// @param random the member's only source of randomness
 public record Self(
-    ReplicaId id, long incarnation, RandomGenerator random, Timing timing, Limits limits) {
+    ReplicaId id,
+    long incarnation,
+    RandomGenerator random,
+    Timing timing,
+    Limits limits,
+    Links links) {
 
   /// The timing of this member. All members should use the same.
   ///

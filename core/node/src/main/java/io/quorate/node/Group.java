@@ -17,7 +17,6 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.node.peers.KnownGroups;
-import io.quorate.node.peers.Network;
 import io.quorate.replica.ImageEvent;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
@@ -46,9 +45,14 @@ public final class Group<R> {
   interface Sender {
     /// Sends a message, which may be lost. It is dropped if the other node does not understand it.
     void send(ReplicaId to, GroupMessage message);
+  }
 
-    /// See [Network#roundTripNanos].
-    long roundTripNanos(ReplicaId to);
+  /// What the group needs from its node.
+  interface Host extends Sender {
+    Distances distances();
+
+    /// See [io.quorate.replica.Liveness#allKnowDistances].
+    boolean allKnowDistances();
 
     /// The group's replica has fallen asleep or woken up.
     void onSleepChange();
@@ -66,6 +70,8 @@ public final class Group<R> {
     void onVerdicts(long node, GroupMessage.Verdicts verdicts);
 
     void onLeading(long node, GroupMessage.Leading report);
+
+    void onLinksMessage(long node, GroupMessage.OfLinks message);
   }
 
   /// Opens the group's replica.
@@ -119,7 +125,7 @@ public final class Group<R> {
   private final long incarnation;
   private final LongSupplier clock;
   private final Supplier<Moment> clocks;
-  private final Sender sender;
+  private final Host host;
   private final long timeoutNanos;
   private final LeaderTracker leader;
   private final Proposals<R> proposals;
@@ -160,7 +166,7 @@ public final class Group<R> {
       LongSupplier clock,
       LongSupplier wallClock,
       SharedBudget requests,
-      Sender sender,
+      Host host,
       ReplicaOpener<R> opener)
       throws DamageException {
     this.number = number;
@@ -168,7 +174,7 @@ public final class Group<R> {
     this.incarnation = incarnation;
     this.clock = clock;
     this.clocks = () -> new Moment(clock.getAsLong(), wallClock.getAsLong());
-    this.sender = sender;
+    this.host = host;
     this.leader = new LeaderTracker(electionTimeoutNanos);
     this.timeoutNanos = BASE_TIMEOUT_NANOS + 2 * electionTimeoutNanos;
     this.proposals =
@@ -183,18 +189,18 @@ public final class Group<R> {
         new Questions<>(
             self,
             incarnation,
-            sender,
+            host,
             GroupMessage.AskHash::new,
             (_, hash) -> new GroupMessage.HashAnswer(hash));
     this.reports =
         new Questions<>(
-            self, incarnation, sender, GroupMessage.AskReport::new, GroupMessage.Report::new);
+            self, incarnation, host, GroupMessage.AskReport::new, GroupMessage.Report::new);
     this.positions =
         new Questions<>(
-            self, incarnation, sender, GroupMessage.AskPositions::new, GroupMessage.Positions::new);
+            self, incarnation, host, GroupMessage.AskPositions::new, GroupMessage.Positions::new);
     this.activity =
         new Questions<>(
-            self, incarnation, sender, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
+            self, incarnation, host, GroupMessage.AskActivity::new, GroupMessage.Activity::new);
     this.replica = opener.open(new Listener());
     this.judge = new FitnessJudge(replica, electionTimeoutNanos);
     stopIfLeft();
@@ -283,7 +289,7 @@ public final class Group<R> {
   private void sendAwaiting() {
     var to = leadership().leader();
     if (to != null && !to.equals(self)) {
-      sender.send(to, new GroupMessage.Awaiting(awaitedUpTo));
+      host.send(to, new GroupMessage.Awaiting(awaitedUpTo));
     }
   }
 
@@ -390,7 +396,7 @@ public final class Group<R> {
     if (isLeader()) {
       onTransferRequest(node);
     } else if (known != null) {
-      sender.send(known, new GroupMessage.AskTransfer(node));
+      host.send(known, new GroupMessage.AskTransfer(node));
     }
   }
 
@@ -422,7 +428,7 @@ public final class Group<R> {
   void sendToOthers(GroupMessage message, LongPredicate isMeant) {
     for (var member : replica.era().members()) {
       if (!member.equals(self) && isMeant.test(member.node())) {
-        sender.send(member, message);
+        host.send(member, message);
       }
     }
   }
@@ -499,24 +505,23 @@ public final class Group<R> {
       if (to.equals(self)) {
         order(batch);
       } else {
-        sender.send(to, new GroupMessage.Forward(batch));
+        host.send(to, new GroupMessage.Forward(batch));
       }
     }
 
-    /// For the leader's own proposals, this is the round trip to the nearest other voter, which
-    /// completes the quorum.
+    @Override
+    public void check(ReplicaId to, Payload.Batch batch) {
+      if (to.equals(self) || !host.allKnowDistances()) {
+        send(to, batch);
+      } else {
+        host.send(to, new GroupMessage.AskOrdered(batch.id()));
+      }
+    }
+
     @Override
     public long roundTripNanos(ReplicaId to) {
-      if (!to.equals(self)) {
-        return sender.roundTripNanos(to);
-      }
-      long nearest = Long.MAX_VALUE;
-      for (var voter : replica.voters()) {
-        if (!voter.equals(self)) {
-          nearest = Math.min(nearest, sender.roundTripNanos(voter));
-        }
-      }
-      return nearest == Long.MAX_VALUE ? 0 : nearest;
+      var distances = host.distances();
+      return Math.max(distances.to(to.node()), distances.toQuorum(to.node(), replica.era()));
     }
   }
 
@@ -524,7 +529,7 @@ public final class Group<R> {
     if (to.equals(self)) {
       openBarrier(new RequestId(self, number));
     } else {
-      sender.send(to, new GroupMessage.AskBarrier(number));
+      host.send(to, new GroupMessage.AskBarrier(number));
     }
   }
 
@@ -539,7 +544,7 @@ public final class Group<R> {
     if (to.equals(self)) {
       leaseHandler.onRequest(renew, lease, authority, state -> onLeaseAnswer(number, state));
     } else {
-      sender.send(to, new GroupMessage.AskLessor(number, renew, lease, authority));
+      host.send(to, new GroupMessage.AskLessor(number, renew, lease, authority));
     }
   }
 
@@ -555,6 +560,13 @@ public final class Group<R> {
       }
       case GroupMessage.ForwardRefused(var id, var why) ->
           proposals.onRefused(clock.getAsLong(), id, why);
+      case GroupMessage.AskOrdered(var id) -> {
+        if (!replica.hasOrdered(id)) {
+          host.send(from, new GroupMessage.NotOrdered(id));
+        }
+      }
+      case GroupMessage.NotOrdered(var id) -> proposals.onMissing(clock.getAsLong(), id);
+      case GroupMessage.OfLinks message -> owner.onLinksMessage(from.node(), message);
       case GroupMessage.AskBarrier(long number) -> {
         if (openBarriers.size() < MAX_BARRIERS) {
           openBarrier(new RequestId(from, number));
@@ -608,7 +620,7 @@ public final class Group<R> {
           request.authority(),
           state -> {
             openLeaseRequests.remove(id);
-            sender.send(
+            host.send(
                 from,
                 state == null
                     ? new GroupMessage.NoLessor(id.number)
@@ -646,7 +658,7 @@ public final class Group<R> {
       if (id.origin().equals(self)) {
         proposals.onRefused(clock.getAsLong(), id, why);
       } else {
-        sender.send(id.origin(), new GroupMessage.ForwardRefused(id, why));
+        host.send(id.origin(), new GroupMessage.ForwardRefused(id, why));
       }
     }
 
@@ -665,7 +677,7 @@ public final class Group<R> {
       if (request.from.equals(self)) {
         onBarrierReady(request.number, index);
       } else {
-        sender.send(request.from, new GroupMessage.BarrierReady(request.number, index));
+        host.send(request.from, new GroupMessage.BarrierReady(request.number, index));
       }
     }
 
@@ -677,7 +689,7 @@ public final class Group<R> {
       } else if (request.from.equals(self)) {
         barriers.onLost(clock.getAsLong(), request.number);
       } else {
-        sender.send(request.from, new GroupMessage.BarrierLost(request.number));
+        host.send(request.from, new GroupMessage.BarrierLost(request.number));
       }
     }
 
@@ -720,7 +732,7 @@ public final class Group<R> {
       if (wantsToRejoin) {
         sendToOthers(new GroupMessage.AskRejoin());
       }
-      sender.onImage(event);
+      host.onImage(event);
     }
 
     @Override
@@ -734,12 +746,12 @@ public final class Group<R> {
 
     @Override
     public void onSleepChange() {
-      sender.onSleepChange();
+      host.onSleepChange();
     }
 
     @Override
     public void onMemberNeeded(ReplicaId sleeping) {
-      sender.send(sleeping, new GroupMessage.Ping());
+      host.send(sleeping, new GroupMessage.Ping());
     }
 
     @Override

@@ -123,6 +123,25 @@ sealed interface GroupMessage {
   /// Asks the leader to announce each decision at once, up to an index.
   record Awaiting(long upTo) implements GroupMessage {}
 
+  /// Messages for [PeerLinks]. Sent in the group `default`.
+  sealed interface OfLinks extends GroupMessage {}
+
+  /// Measures the [backlog][Backlogs] of the links.
+  ///
+  /// @param sentAt by the sender's clock
+  /// @param isReceiving whether data of the receiver are arriving at the sender
+  record Probe(long sentAt, boolean isReceiving) implements OfLinks {}
+
+  record ProbeReturned(long sentAt) implements OfLinks {}
+
+  /// The sender's row of the [Distances], by node.
+  record RoundTrips(SortedMap<Long, Long> nanos) implements OfLinks {}
+
+  /// Asks the leader whether a batch has arrived. It answers only if it lacks the batch.
+  record AskOrdered(BatchId id) implements GroupMessage {}
+
+  record NotOrdered(BatchId id) implements GroupMessage {}
+
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
@@ -151,6 +170,11 @@ sealed interface GroupMessage {
       case Awaiting _ -> 26;
       case Verdicts _ -> 27;
       case AskRejoin _ -> 28;
+      case Probe _ -> 29;
+      case ProbeReturned _ -> 30;
+      case RoundTrips _ -> 31;
+      case AskOrdered _ -> 32;
+      case NotOrdered _ -> 33;
     };
   }
 
@@ -224,6 +248,20 @@ sealed interface GroupMessage {
               out.bytes(report);
             }
             case Awaiting(long upTo) -> out.varint(upTo);
+            case Probe(long sentAt, boolean isReceiving) -> {
+              out.u64(sentAt);
+              out.bool(isReceiving);
+            }
+            case ProbeReturned(long sentAt) -> out.u64(sentAt);
+            case RoundTrips(var nanos) -> {
+              out.varint(nanos.size());
+              nanos.forEach((node, roundTrip) -> {
+                out.u64(node);
+                out.varint(roundTrip);
+              });
+            }
+            case AskOrdered(var id) -> BatchId.CODEC.write(id, out);
+            case NotOrdered(var id) -> BatchId.CODEC.write(id, out);
             case AskPositions(long number) -> out.varint(number);
             case Positions(long number, NodeProgress(var applied, var recent)) -> {
               out.varint(number);
@@ -270,6 +308,11 @@ sealed interface GroupMessage {
             case 26 -> new Awaiting(in.count());
             case 27 -> verdicts(in);
             case 28 -> new AskRejoin();
+            case 29 -> new Probe(in.u64(), in.bool());
+            case 30 -> new ProbeReturned(in.u64());
+            case 31 -> roundTrips(in);
+            case 32 -> new AskOrdered(BatchId.CODEC.read(in));
+            case 33 -> new NotOrdered(BatchId.CODEC.read(in));
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }
@@ -280,6 +323,14 @@ sealed interface GroupMessage {
           return in.remaining() == 0
               ? new DiskState(isFull, delayNanos, 0, false)
               : new DiskState(isFull, delayNanos, in.count(), in.bool());
+        }
+
+        private static RoundTrips roundTrips(WireReader in) throws MalformedException {
+          var nanos = new TreeMap<Long, Long>();
+          for (long left = in.count(); left > 0; left--) {
+            nanos.put(in.u64(), in.count());
+          }
+          return new RoundTrips(nanos);
         }
 
         private static Verdicts verdicts(WireReader in) throws MalformedException {

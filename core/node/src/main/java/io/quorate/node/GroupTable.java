@@ -5,6 +5,7 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.consensus.Era;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.journal.DamageException;
@@ -60,6 +61,10 @@ public final class GroupTable<R> {
 
     /// Sends a message, unless the other node does not understand it.
     void send(int group, ReplicaId from, ReplicaId to, GroupMessage message);
+
+    Links links();
+
+    Distances distances();
 
     /// A group beside `default` is open now.
     void onOtherGroup();
@@ -269,7 +274,13 @@ public final class GroupTable<R> {
         "group %s is opened twice",
         number);
     var self =
-        new Self(id, node.incarnation(), ports.random(), settings.timing(), settings.limits());
+        new Self(
+            id,
+            node.incarnation(),
+            ports.random(),
+            settings.timing(),
+            settings.limits(),
+            node.links());
     var made =
         new Group<R>(
             number,
@@ -328,7 +339,7 @@ public final class GroupTable<R> {
     return Math.min(most, FULL_WINDOWS * most / Math.max(1, awake().size()));
   }
 
-  private final class ToNodes implements Group.Sender {
+  private final class ToNodes implements Group.Host {
     private final int number;
     private final ReplicaId from;
 
@@ -343,8 +354,13 @@ public final class GroupTable<R> {
     }
 
     @Override
-    public long roundTripNanos(ReplicaId to) {
-      return ports.network().roundTripNanos(to.node());
+    public Distances distances() {
+      return node.distances();
+    }
+
+    @Override
+    public boolean allKnowDistances() {
+      return node.allKnowDistances();
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.quorate.node;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
@@ -164,6 +166,7 @@ public final class Node<R> implements Scheduler {
   private final List<Consumer<Service>> serviceListeners = new ArrayList<>();
   private final PeerCalls calls = new PeerCalls(new ForCalls());
   private final FailureDetector detector;
+  private final PeerLinks links;
   private final Peers peers;
   private final Enrolment enrolment;
   private final FoundingGuard guard;
@@ -188,6 +191,7 @@ public final class Node<R> implements Scheduler {
     this.settings = settings;
     this.ports = ports;
     this.detector = new FailureDetector(settings.timing(), this::sendsHeartbeats, this::onLiveness);
+    this.links = new PeerLinks(this, ports, detector.intervalNanos());
     this.peers = new Peers(settings.self(), settings.members(), ports.network(), detector::add);
     this.enrolment = new Enrolment(settings, ports, peers, this, () -> end(End.JOINED));
     var subject = new ForHandshake();
@@ -246,6 +250,7 @@ public final class Node<R> implements Scheduler {
     }
     lastRound = now();
     startup.begin(lastRound);
+    links.tick();
   }
 
   private void replay(long frame, int groupNumber, int type, Bytes content)
@@ -409,6 +414,26 @@ public final class Node<R> implements Scheduler {
     }
 
     @Override
+    public Links links() {
+      return links;
+    }
+
+    @Override
+    public Distances distances() {
+      return links.distances;
+    }
+
+    @Override
+    public boolean allKnowDistances() {
+      return allSupport(FeatureLevel.DISTANCES.number());
+    }
+
+    @Override
+    public boolean isAmongNearest(long node, Era era) {
+      return links.distances.isAmongNearest(node, era);
+    }
+
+    @Override
     public void onOtherGroup() {
       beginHeartbeats();
     }
@@ -471,6 +496,11 @@ public final class Node<R> implements Scheduler {
     }
 
     @Override
+    public long underWayNanos(long node) {
+      return links.roundTripNanos(node) + links.backlogNanos(node);
+    }
+
+    @Override
     public OptionalLong incarnationOf(long node) {
       return isReachable(node) ? handshake.incarnationForCalls(node) : OptionalLong.empty();
     }
@@ -523,6 +553,21 @@ public final class Node<R> implements Scheduler {
     @Override
     public void onVerdicts(long node, GroupMessage.Verdicts verdicts) {
       fullDisks.onVerdicts(node, verdicts);
+    }
+
+    @Override
+    public void onLinksMessage(long node, GroupMessage.OfLinks message) {
+      links.onMessage(node, message);
+    }
+
+    @Override
+    public void onSent(long node, int frameBytes) {
+      links.backlogs.onSent(node, frameBytes);
+    }
+
+    @Override
+    public void onReceived(long node, int frameBytes) {
+      links.backlogs.onReceived(node, frameBytes);
     }
 
     @Override
@@ -581,6 +626,10 @@ public final class Node<R> implements Scheduler {
   /// How the groups go on while disks are full.
   public FullDisks fullDisks() {
     return fullDisks;
+  }
+
+  public Distances distances() {
+    return links.distances;
   }
 
   /// Calls to and from other nodes.

@@ -18,7 +18,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that this node's callers propose to one group. Gathers them into batches, sends
-/// each batch to the leader until this node has applied it, and then completes the callers.
+/// each batch to the leader, and completes the callers when this node has applied it.
+///
+/// A batch is sent again only to a new leader, after a refusal, or if the leader says that it lacks
+/// the batch. A slow link or log is no reason, because copies would make it slower.
 ///
 /// Usually one batch is in flight, and commands that arrive meanwhile form the next one. Full
 /// batches do not wait for each other, nor do small ones while the round trip to the leader is
@@ -37,20 +40,20 @@ public final class Proposals<R> {
 
   private static final int MAX_IN_FLIGHT_BATCHES = 256;
 
-  /// A batch that this node has not applied is sent again after this time.
-  private static final long RESEND_NANOS = 500_000_000;
+  /// The leader is asked this often about a batch that this node has not applied.
+  private static final long CHECK_NANOS = 500_000_000;
 
-  /// Above this round trip to the leader, small batches do not wait for each other either.
-  private static final long LONG_ROUND_TRIP_NANOS = 1_000_000;
-
-  /// Small batches in one round trip: the longer it is, the further apart they are sent.
-  private static final int MAX_PER_ROUND_TRIP = 32;
+  /// A refused batch is sent again after this time, which doubles up to [#CHECK_NANOS].
+  private static final long BACKOFF_NANOS = 50_000_000;
 
   /// Sends batches to the leader.
   interface Route {
     void send(ReplicaId leader, Payload.Batch batch);
 
-    /// The approximate round trip to the leader.
+    /// Finds out whether the leader has a batch. If not, [Proposals#onMissing] follows.
+    void check(ReplicaId leader, Payload.Batch batch);
+
+    /// The longer of the round trips to the leader, and from there to its quorum.
     long roundTripNanos(ReplicaId leader);
   }
 
@@ -60,12 +63,27 @@ public final class Proposals<R> {
     final Payload.Batch batch;
     final List<Waiting<R>> commands;
     final long cost;
-    long resendAt;
+    long backoff = BACKOFF_NANOS;
+
+    /// When to send it, or to ask about it.
+    long dueAt;
+
+    /// Whether the present leader may have got it.
+    boolean isUnderWay;
+
+    /// Whether the leader was asked about it since it was last sent.
+    boolean isChecked;
 
     SentBatch(Payload.Batch batch, List<Waiting<R>> commands) {
       this.batch = batch;
       this.commands = commands;
       this.cost = commands.stream().mapToLong(each -> cost(each.command)).sum();
+    }
+
+    void sendAgainAt(long time) {
+      isUnderWay = false;
+      isChecked = false;
+      dueAt = time;
     }
 
     /// When its last command arrived.
@@ -163,10 +181,8 @@ public final class Proposals<R> {
   /// When a small batch may be sent although others are in flight.
   private long followsAt() {
     var to = leader.leadership().leader();
-    long way = to == null ? 0 : route.roundTripNanos(to);
-    return way <= LONG_ROUND_TRIP_NANOS
-        ? Long.MAX_VALUE
-        : lastOpenedAt + Math.max(LONG_ROUND_TRIP_NANOS / 2, way / MAX_PER_ROUND_TRIP);
+    long spacing = Distances.spacingNanos(to == null ? 0 : route.roundTripNanos(to));
+    return spacing == Long.MAX_VALUE ? spacing : lastOpenedAt + spacing;
   }
 
   void turn(long now) {
@@ -176,7 +192,7 @@ public final class Proposals<R> {
       send(now, open());
     }
     for (var flight : inFlight.values()) {
-      if (now >= flight.resendAt && leader.isKnown()) {
+      if (now >= flight.dueAt && leader.isKnown()) {
         send(now, flight);
       }
     }
@@ -201,14 +217,21 @@ public final class Proposals<R> {
   }
 
   private void send(long now, SentBatch<R> flight) {
-    flight.resendAt = now + RESEND_NANOS;
-    route.send(requireNonNull(leader.leadership().leader()), flight.batch);
+    var to = requireNonNull(leader.leadership().leader());
+    flight.dueAt = now + CHECK_NANOS;
+    flight.isChecked = flight.isUnderWay;
+    if (flight.isUnderWay) {
+      route.check(to, flight.batch);
+    } else {
+      flight.isUnderWay = true;
+      route.send(to, flight.batch);
+    }
   }
 
   /// The leader changed. Batches in flight are sent to the next leader, under the same ids.
   void onLeaderChange(long now) {
     for (var flight : inFlight.values()) {
-      flight.resendAt = now;
+      flight.sendAgainAt(now);
     }
   }
 
@@ -251,16 +274,23 @@ public final class Proposals<R> {
     return flight;
   }
 
-  /// The replica that was asked did not order a batch.
+  /// The replica that was asked did not order a batch. The batch stays, because an earlier attempt
+  /// may still be ordered.
   void onRefused(long now, BatchId id, Refusal why) {
     var flight = inFlight.get(id.number());
-    if (flight == null || id.incarnation() != incarnation) {
-      return;
+    if (flight != null && id.incarnation() == incarnation) {
+      flight.sendAgainAt(Math.min(flight.dueAt, now + flight.backoff));
+      if (why == Refusal.FULL) {
+        flight.backoff = Math.min(2 * flight.backoff, CHECK_NANOS);
+      }
     }
-    // The batch stays, because an earlier attempt may still be ordered. It is sent again soon.
-    flight.resendAt = Math.min(flight.resendAt, now + RESEND_NANOS / 10);
-    if (why == Refusal.FULL) {
-      flight.resendAt = now + RESEND_NANOS / 10;
+  }
+
+  /// The leader lacks a batch. The answer to a question from before its last copy says nothing.
+  void onMissing(long now, BatchId id) {
+    var flight = inFlight.get(id.number());
+    if (flight != null && id.incarnation() == incarnation && flight.isChecked) {
+      flight.sendAgainAt(now);
     }
   }
 
@@ -296,7 +326,7 @@ public final class Proposals<R> {
     for (var flight : inFlight.values()) {
       deadline = Math.min(deadline, flight.start() + timeoutNanos);
       if (leader.isKnown()) {
-        deadline = Math.min(deadline, flight.resendAt);
+        deadline = Math.min(deadline, flight.dueAt);
       }
     }
     return deadline;

@@ -17,6 +17,7 @@ class ProposalsTest {
 
   private final LeaderTracker leader = new LeaderTracker(1_000_000_000);
   private final List<BatchId> sent = new ArrayList<>();
+  private final List<BatchId> checked = new ArrayList<>();
   private final List<String> answers = new ArrayList<>();
   private final Proposals<String> proposals =
       new Proposals<>(
@@ -29,6 +30,11 @@ class ProposalsTest {
             @Override
             public void send(ReplicaId to, Payload.Batch batch) {
               sent.add(batch.id());
+            }
+
+            @Override
+            public void check(ReplicaId to, Payload.Batch batch) {
+              checked.add(batch.id());
             }
 
             @Override
@@ -83,6 +89,21 @@ class ProposalsTest {
     assertThat(proposals.nextDeadline()).isEqualTo(1_000_000);
 
     proposals.turn(1_000_000);
+    assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void slowBatchIsResentOnlyIfTheLeaderLacksIt() {
+    submit("a");
+    proposals.turn(500_000_000);
+    proposals.turn(1_000_000_000);
+    assertThat(sent).hasSize(1);
+    assertThat(checked).hasSize(2);
+
+    for (var answer : checked) {
+      proposals.onMissing(1_100_000_000, answer);
+      proposals.turn(1_100_000_000);
+    }
     assertThat(sent).hasSize(2);
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
-import io.quorate.replica.ImageEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,15 +91,4 @@ class QuestionsTest implements Scheduler, Group.Sender {
   public void send(ReplicaId to, GroupMessage message) {
     asked.add(to);
   }
-
-  @Override
-  public long roundTripNanos(ReplicaId to) {
-    return 0;
-  }
-
-  @Override
-  public void onImage(ImageEvent event) {}
-
-  @Override
-  public void onSleepChange() {}
 }

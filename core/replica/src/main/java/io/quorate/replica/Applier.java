@@ -3,6 +3,7 @@ package io.quorate.replica;
 import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.Bytes;
+import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
@@ -106,6 +107,11 @@ final class Applier<R> {
   /// The last entry that is known to be decided.
   Point decided() {
     return decided;
+  }
+
+  /// See [BatchWindows#admits].
+  boolean mayTakeEffect(BatchId id) {
+    return windows.admits(id);
   }
 
   /// Whether the queue is full, so that no more batches should be proposed.

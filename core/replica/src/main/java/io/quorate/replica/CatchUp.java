@@ -27,6 +27,9 @@ final class CatchUp implements ImageLimits.Receiver {
     /// See [Liveness#isReceivingFrom].
     boolean isReceivingFrom(ReplicaId other);
 
+    /// See [io.quorate.consensus.Links#backlogNanos].
+    long backlogNanos(ReplicaId other);
+
     /// Whether the replica has no state yet, so that only an image helps.
     boolean isEmpty();
 
@@ -154,6 +157,7 @@ final class CatchUp implements ImageLimits.Receiver {
   private int emptyAnswers;
 
   private long request;
+  private long askedAt;
   private long deadline = Long.MAX_VALUE;
 
   private State state = Waiting.IDLE;
@@ -323,8 +327,9 @@ final class CatchUp implements ImageLimits.Receiver {
       awaitPiece(download);
     } else if (state == Waiting.FOR_ROOM) {
       lookForRoom(now);
-    } else if (replica.isReceivingFrom(source())) {
-      deadline = now + timeoutNanos / 4; // the answer may be in this frame, or after it
+    } else if (replica.isReceivingFrom(source())
+        || now - askedAt < replica.backlogNanos(source()) + timeoutNanos / FIRST_ATTEMPTS) {
+      deadline = now + timeoutNanos / 4; // the request or its answer may wait behind other data
     } else if (retries < (hasAnswered ? MAX_RETRIES : replica.isEmpty() ? FIRST_ATTEMPTS - 1 : 0)) {
       retries++;
       repeat();
@@ -389,7 +394,7 @@ final class CatchUp implements ImageLimits.Receiver {
       ask(new ReplicaMessage.Pull(request, from, answerSize.entryBytes()));
     } else if (mayReceive()) {
       ask(new ReplicaMessage.Pull(request, 0, answerSize.entryBytes()));
-      deadline = clock.getAsLong() + timeoutNanos / FIRST_ATTEMPTS;
+      deadline = askedAt + timeoutNanos / FIRST_ATTEMPTS;
     }
   }
 
@@ -416,7 +421,8 @@ final class CatchUp implements ImageLimits.Receiver {
   }
 
   private void ask(ReplicaMessage question) {
-    deadline = clock.getAsLong() + timeoutNanos;
+    askedAt = clock.getAsLong();
+    deadline = askedAt + timeoutNanos;
     replica.send(source(), question);
   }
 
@@ -577,7 +583,8 @@ final class CatchUp implements ImageLimits.Receiver {
     retries = 0;
     long nextAt = limits.onPiece(clock.getAsLong(), piece.content().length());
     if (!piece.last()) {
-      int bytes = answerSize.onRequest(clock.getAsLong());
+      askedAt = clock.getAsLong();
+      int bytes = answerSize.onRequest(askedAt);
       replica.send(
           source(), new ReplicaMessage.PullPiece(piece.image(), download.nextPiece, bytes));
     }

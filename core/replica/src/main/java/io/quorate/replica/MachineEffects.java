@@ -21,6 +21,7 @@ record MachineEffects(
     Applier<?> applier,
     CatchUp catchUp,
     EraChange eraChange,
+    OrderedBatches ordered,
     ReplicaListener<?> listener)
     implements Effects {
   @Override
@@ -47,6 +48,7 @@ record MachineEffects(
   @Override
   public void refused(Payload payload, Refusal why) {
     if (payload instanceof Payload.Batch batch) {
+      ordered.onRefused(batch.id());
       listener.onRefused(batch.id(), why);
     }
   }

@@ -15,6 +15,7 @@ final class Participation {
   private final Replica.Settings settings;
   private final Replica.Ports ports;
   private final ReplicaListener<?> listener;
+  private final OrderedBatches ordered;
 
   private ReplicaState state;
   private EraMachine machine;
@@ -31,11 +32,13 @@ final class Participation {
       Replica.Settings settings,
       Replica.Ports ports,
       ReplicaListener<?> listener,
+      OrderedBatches ordered,
       @Nullable Era restored,
       Era firstEra) {
     this.settings = settings;
     this.ports = ports;
     this.listener = listener;
+    this.ordered = ordered;
     this.state = restored == null ? new ReplicaState.Created() : ReplicaState.Waiting.FOR_NOBODY;
     this.machine =
         new EraMachine(
@@ -56,6 +59,7 @@ final class Participation {
   }
 
   void replaceMachine(Era next) {
+    ordered.clear();
     machine = new EraMachine(next, settings.protocols(), settings.self());
   }
 
@@ -133,6 +137,7 @@ final class Participation {
     checkOrder(now);
     if (!now.equals(leadership)) {
       leadership = now;
+      ordered.clear();
       listener.onLeadership(now);
     }
   }

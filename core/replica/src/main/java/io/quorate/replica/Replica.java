@@ -4,6 +4,7 @@ import static io.quorate.base.InvariantException.require;
 
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
+import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
@@ -106,6 +107,7 @@ public final class Replica<R> {
   private final Participation participation;
   private final EraChange eraChange;
   private final ImageSwitch imageSwitch;
+  private final OrderedBatches ordered;
   private final Effects effects;
 
   private long lastStep;
@@ -138,7 +140,9 @@ public final class Replica<R> {
     var parts = new Parts();
     this.sleeper = new Sleeper(parts, !settings.isDefault(), self, ports.clock(), ports.liveness());
     this.announcer = new EraAnnouncer(parts, self);
-    this.participation = new Participation(settings, ports, listener, history.era(), firstEra);
+    this.ordered = new OrderedBatches(this::mayTakeEffect);
+    this.participation =
+        new Participation(settings, ports, listener, ordered, history.era(), firstEra);
     this.reader =
         new EntryReader(
             journal, settings.group(), index, eras, settings.protocols(), ports.reader());
@@ -203,7 +207,8 @@ public final class Replica<R> {
             catchUp,
             eraChange);
     this.effects =
-        new MachineEffects(participation, log, gate, applier, catchUp, eraChange, listener);
+        new MachineEffects(
+            participation, log, gate, applier, catchUp, eraChange, ordered, listener);
     if (hasBegun()) {
       eraChange.restore(history, stateMachine.durableState());
     }
@@ -282,18 +287,32 @@ public final class Replica<R> {
 
   // Inputs, handled by the next step
 
-  /// Orders a batch if this replica leads. Otherwise the batch is refused.
+  /// Orders a batch if this replica leads, unless it has done so before. Otherwise the batch is
+  /// refused.
   public void propose(Payload.Batch batch) {
     wake();
     if (!participation.takesRequests()) {
       listener.onRefused(batch.id(), Refusal.NOT_LEADER);
+      return;
+    } else if (hasOrdered(batch.id())) {
       return;
     }
     boolean hasRoom =
         machine().undecidedBytes() == 0 || ports.memory().undecided().fits(batch.size());
     if (!hasRoom || applier.isFull() || !machine().propose(batch)) {
       listener.onRefused(batch.id(), Refusal.FULL);
+    } else {
+      ordered.add(batch.id());
     }
+  }
+
+  /// Whether a batch need not be proposed again: it has taken effect, or this leader holds it.
+  public boolean hasOrdered(BatchId id) {
+    return ordered.contains(id);
+  }
+
+  private boolean mayTakeEffect(BatchId id) {
+    return applier.mayTakeEffect(id);
   }
 
   /// Asks for a read index. The listener gets the answer.
@@ -678,6 +697,11 @@ public final class Replica<R> {
     @Override
     public int group() {
       return settings.group();
+    }
+
+    @Override
+    public long backlogNanos(ReplicaId other) {
+      return settings.self().links().backlogNanos(other.node());
     }
 
     @Override

@@ -44,6 +44,11 @@ class CatchUpTest {
     }
 
     @Override
+    public long backlogNanos(ReplicaId other) {
+      return 0;
+    }
+
+    @Override
     public boolean isReceivingFrom(ReplicaId other) {
       return false;
     }

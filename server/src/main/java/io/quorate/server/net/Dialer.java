@@ -39,6 +39,10 @@ final class Dialer {
   /// Interval between measurements of the round trip.
   private static final long PING_MILLIS = 1_000;
 
+  /// A new link begins with a shorter interval, because the first answers of a new process are
+  /// slow.
+  private static final long FIRST_PING_MILLIS = 16;
+
   private final long node;
   private List<Endpoint> addresses;
   private final NettyNetwork network;
@@ -65,8 +69,7 @@ final class Dialer {
   /// The addresses at which the last connection has timed out.
   private final Set<String> silent = new TreeSet<>();
 
-  /// The shortest TCP handshake. The remote kernel answers it, so a busy node does not distort it.
-  private long roundTrip;
+  private final RoundTrip roundTrip = new RoundTrip();
 
   private @Nullable ScheduledFuture<?> next;
   private boolean stopped;
@@ -116,7 +119,6 @@ final class Dialer {
     if (stopped) {
       return;
     }
-    long start = System.nanoTime();
     network
         .bootstrap()
         .handler(
@@ -129,14 +131,12 @@ final class Dialer {
               }
             })
         .connect(address)
-        .addListener((ChannelFutureListener) dialing -> onDialed(dialing, address, start));
+        .addListener((ChannelFutureListener) dialing -> onDialed(dialing, address));
   }
 
-  private void onDialed(ChannelFuture dialing, InetSocketAddress address, long start) {
+  private void onDialed(ChannelFuture dialing, InetSocketAddress address) {
     noteTimeout(address, dialing.cause() instanceof ConnectTimeoutException);
     if (dialing.isSuccess()) {
-      long took = System.nanoTime() - start;
-      roundTrip = roundTrip == 0 ? took : Math.min(roundTrip, took);
       refusals = 0;
       current = dialing.channel();
       if (stopped) {
@@ -224,6 +224,8 @@ final class Dialer {
     /// The time of the last unanswered ping.
     private OptionalLong pinged = OptionalLong.empty();
 
+    private long pingMillis = FIRST_PING_MILLIS;
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
       context
@@ -269,7 +271,8 @@ final class Dialer {
         context.writeAndFlush(
             FrameDecoder.encode(context.alloc(), Bytes.EMPTY), context.voidPromise());
       }
-      context.executor().schedule(() -> ping(context), PING_MILLIS, TimeUnit.MILLISECONDS);
+      context.executor().schedule(() -> ping(context), pingMillis, TimeUnit.MILLISECONDS);
+      pingMillis = Math.min(2 * pingMillis, PING_MILLIS);
     }
 
     private void pong(ChannelHandlerContext context, Bytes frame) {
@@ -277,7 +280,9 @@ final class Dialer {
         context.close(); // after the hello, only the connecting side sends
         return;
       }
-      counts.recordRoundTrip(System.nanoTime() - pinged.getAsLong());
+      long took = System.nanoTime() - pinged.getAsLong();
+      counts.recordRoundTrip(took);
+      roundTrip.onPing(took, counts.sentBytes() + counts.receivedBytes());
       pinged = OptionalLong.empty();
     }
 
@@ -312,7 +317,7 @@ final class Dialer {
   }
 
   long roundTrip() {
-    return roundTrip;
+    return roundTrip.nanos();
   }
 
   boolean isReady() {

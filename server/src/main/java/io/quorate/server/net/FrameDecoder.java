@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class FrameDecoder extends ByteToMessageDecoder {
   private static final int HELLO_BYTES = 16 << 10;
 
-  /// A frame no longer counts as arriving after this time without a byte of it.
-  private static final long STALL_NANOS = 2_000_000_000;
+  /// A frame no longer counts as arriving after this time without a byte of it. It is below the
+  /// usual election timeout, because an election waits while a frame of the leader arrives.
+  private static final long STALL_NANOS = 700_000_000;
 
   private int limit = HELLO_BYTES;
 

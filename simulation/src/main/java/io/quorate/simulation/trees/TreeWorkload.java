@@ -64,7 +64,14 @@ public final class TreeWorkload implements Workload {
     var timeline = world.timeline();
     timeline.repeat(timeline.now(), until, () -> draw.delay(gap), () -> act(draw.pick(clients)));
     timeline.repeat(
-        timeline.now(), until, () -> draw.delay(faultGap), () -> strike(draw.pick(clients)));
+        timeline.now(),
+        until,
+        () -> draw.delay(faultGap),
+        () -> {
+          if (timeline.now() < until) { // the last repetition comes after the end of the faults
+            strike(draw.pick(clients));
+          }
+        });
   }
 
   private TreeClient newClient() {

@@ -1,5 +1,6 @@
 package io.quorate.consensus.paxos;
 
+import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -14,6 +15,7 @@ final class AcceptorProgress {
   /// The slots that the member accepted durably under this ballot.
   final SlotSet accepted;
 
+  private final Links links;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private long inFlightBytes;
   private long sent;
@@ -23,6 +25,9 @@ final class AcceptorProgress {
 
   /// When the member last accepted something new, or had nothing to accept.
   private long acceptedAt;
+
+  /// No proposal from this slot on was sent yet.
+  private long unsent;
 
   /// The next slot to send.
   long next;
@@ -39,16 +44,19 @@ final class AcceptorProgress {
   long lastSent = Long.MIN_VALUE;
   long lastHeard;
 
-  AcceptorProgress(ReplicaId id, long next, long now) {
+  AcceptorProgress(ReplicaId id, Links links, long next, long now) {
     this.id = id;
+    this.links = links;
+    this.unsent = next;
     this.next = next;
     this.accepted = new SlotSet(next - 1);
     this.lastHeard = now;
     this.acceptedAt = now;
   }
 
+  /// Whether to send the proposal of a slot. A decided one is sent once, and not repeated.
   boolean lacks(long slot) {
-    return slot > decided && !accepted.contains(slot);
+    return slot > decided && (slot >= unsent || !accepted.contains(slot));
   }
 
   boolean hasRoom(long inFlightLimit) {
@@ -61,17 +69,22 @@ final class AcceptorProgress {
     }
     inFlight.addLast(new Sent(++sent, slots, bytes, now));
     inFlightBytes += bytes;
+    unsent = Math.max(unsent, slots.last() + 1);
   }
 
   /// The member has accepted these slots, and has decided all slots up to `decidedThere`.
   void onAccepted(long now, List<Slots> runs, long decidedThere) {
     decided = Math.max(decided, decidedThere);
     for (var run : runs) {
-      for (long slot = run.first(); slot <= run.last(); slot++) {
+      for (long slot = run.first(); slot <= Math.min(run.last(), unsent - 1); slot++) {
         accepted.add(slot);
       }
     }
-    if (inFlight.removeIf(this::isAccepted)) {
+    // A decided slot needs no acceptance, but it fills the link until it has arrived.
+    long arrived = Math.max(decided, runs.isEmpty() ? 0 : runs.getLast().last());
+    long overdue = now - links.underWayNanos(id);
+    if (inFlight.removeIf(
+        each -> (each.slots.first() <= arrived || each.at <= overdue) && isAccepted(each))) {
       acceptedAt = now;
       inFlightBytes = 0;
       inFlight.forEach(each -> inFlightBytes += each.bytes);
@@ -89,14 +102,15 @@ final class AcceptorProgress {
   }
 
   /// Whether a message must have been lost: the member answers, but for `patience` nanoseconds it
-  /// has accepted nothing in flight, or only later messages.
+  /// has accepted nothing in flight, or only later messages, and the message cannot be under way
+  /// any more.
   boolean isStuck(long now, long patience) {
     var oldest = inFlight.peekFirst();
     if (oldest == null || now - lastHeard >= patience) {
       return false;
     }
     long since = oldest.number < newestAccepted ? oldest.at : acceptedAt;
-    return now - since >= patience;
+    return now - since >= patience && now - oldest.at >= patience + links.underWayNanos(id);
   }
 
   /// Sends the missing slots again, from a slot on.

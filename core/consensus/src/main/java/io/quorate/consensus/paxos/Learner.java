@@ -29,7 +29,9 @@ final class Learner {
   /// The highest slot that any member reported as decided.
   private long known;
 
-  private long askedFrom;
+  /// The last slot and the time of the request that awaits its answer.
+  private long askedUpTo;
+
   private long askedAt = NEVER;
 
   Learner(MultiPaxos paxos) {
@@ -61,20 +63,21 @@ final class Learner {
     ask(now, from, out);
   }
 
-  /// Asks for the first missing values, at most once per heartbeat interval.
+  /// Asks for the first missing values, unless they may be under way.
   private void ask(long now, ReplicaId from, Effects out) {
     var log = paxos.log;
     long first = log.decided() + 1;
     boolean asked =
         askedAt != NEVER
-            && askedFrom == first
-            && now - askedAt < paxos.self.timing().heartbeatNanos();
+            && first <= askedUpTo
+            && now - askedAt
+                < paxos.self.timing().heartbeatNanos() + paxos.self.links().underWayNanos(from);
     if (first > known || asked || log.ended()) {
       return;
     }
     askedAt = now;
-    askedFrom = first;
-    out.send(from, new PaxosMessage.Learn(first, Math.min(known, log.firstChosen() - 1)));
+    askedUpTo = Math.min(known, log.firstChosen() - 1);
+    out.send(from, new PaxosMessage.Learn(first, askedUpTo));
   }
 
   void learn(ReplicaId from, PaxosMessage.Learn learn, Effects out) {
@@ -102,8 +105,10 @@ final class Learner {
   }
 
   void onLearnt(long now, ReplicaId from, List<Entry> entries, Effects out) {
+    long before = paxos.log.decided();
     learn(entries, out);
     paxos.advance(out);
+    askedAt = paxos.log.decided() > before ? NEVER : askedAt;
     onChosenElsewhere(now, from, entries.getLast().index(), out);
   }
 
@@ -132,6 +137,7 @@ final class Learner {
   /// The replica has caught up to this slot. Drops all slots up to it.
   void onCaughtUp(long point, Effects out) {
     if (point > paxos.log.decided()) {
+      askedAt = NEVER;
       paxos.log.resetTo(point);
       paxos.advance(out);
     }

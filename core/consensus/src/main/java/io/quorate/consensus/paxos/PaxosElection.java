@@ -44,6 +44,7 @@ final class PaxosElection {
 
   void tick(long now, Effects out) {
     var leader = paxos.leader();
+    timer.awaitBacklog(now, leader);
     if (leader != null && isFollowingLearner() && timer.isDue(now)) {
       paxos.stepDown(now, timer.causeOfExpiry(now, leader), out);
     }
@@ -172,7 +173,7 @@ final class PaxosElection {
     timer.extend();
     var phase1 = new Phase1(paxos, suspected, transfer, now);
     paxos.role(phase1);
-    phase1.begin(out);
+    phase1.begin(now, out);
   }
 
   static Cause causeOfBid(ReplicaId proposer, boolean transfer) {

@@ -12,6 +12,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.DecisionNotices;
+import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class PaxosLeader implements PaxosRole {
   private final Ballot ballot;
   private final Replicator replicator;
   private final SlotSet acceptedHere;
+  private final QuorumContact contact;
   private final ReadIndexRounds reads = new ReadIndexRounds();
   private final DecisionNotices notices = new DecisionNotices();
 
@@ -51,7 +53,6 @@ final class PaxosLeader implements PaxosRole {
   private long round;
 
   private long now;
-  private long quorumCheckAt;
 
   private @Nullable ReplicaId transferTo;
   private long transferToldAt;
@@ -63,7 +64,7 @@ final class PaxosLeader implements PaxosRole {
     this.now = now;
     this.next = paxos.log.decided() + 1;
     this.acceptedHere = new SlotSet(next - 1);
-    this.quorumCheckAt = now + paxos.self.timing().electionNanos();
+    this.contact = new QuorumContact(paxos.self, paxos.quorum, now);
     this.replicator = new Replicator(paxos, now);
   }
 
@@ -164,7 +165,7 @@ final class PaxosLeader implements PaxosRole {
       }
     } else {
       var peer = recordAnswer(from, answer.round(), out);
-      peer.onAccepted(now, runs, answer.decided());
+      peer.onAccepted(now, answer.slots(), answer.decided());
       paxos.learner.onChosenElsewhere(now, from, answer.decided(), out);
     }
     choose(runs, out);
@@ -241,7 +242,8 @@ final class PaxosLeader implements PaxosRole {
   // Time
 
   void tick(Effects out) {
-    if (now >= quorumCheckAt && !reachesQuorum()) {
+    long election = paxos.self.timing().electionNanos();
+    if (contact.isLost(now, election, id -> replicator.get(id).lastHeard)) {
       paxos.stepDown(now, Reason.NO_QUORUM.cause(), out);
       return;
     }
@@ -256,14 +258,6 @@ final class PaxosLeader implements PaxosRole {
       notices.onAllTold();
       replicator.tellChosen(out);
     }
-  }
-
-  /// Whether a quorum was heard within an election timeout.
-  private boolean reachesQuorum() {
-    long election = paxos.self.timing().electionNanos();
-    long lastContact = replicator.quorumHeard(now);
-    quorumCheckAt = lastContact + election;
-    return now - lastContact < election;
   }
 
   /// Accepts all proposals of this step in one record, and sends them to the voters at the same
@@ -296,7 +290,8 @@ final class PaxosLeader implements PaxosRole {
 
   long nextDeadline() {
     long deadline =
-        Math.min(replicator.nextDeadline(), Math.min(quorumCheckAt, notices.nextDeadline()));
+        Math.min(
+            replicator.nextDeadline(), Math.min(contact.nextDeadline(), notices.nextDeadline()));
     return transferTo == null ? deadline : Math.min(deadline, transferEnds);
   }
 

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Phase 1 of a bid, for all slots at once ("Paxos Made Simple" 3).
 ///
-/// Each promise reports a range of slots, and the proposer then asks for the next range. A range
-/// counts only if it adjoins the slots reported so far. So lost, repeated and reordered messages do
-/// no harm.
+/// A promise comes in parts, each with a range of slots. A range counts only if it adjoins the
+/// slots reported so far. So lost, repeated and reordered messages do no harm. An acceptor answers
+/// the first request with all parts, and each further request with one.
 final class Phase1 implements PaxosRole {
   private final MultiPaxos paxos;
   private final Ballot ballot;
@@ -28,6 +28,12 @@ final class Phase1 implements PaxosRole {
 
     /// All slots before this one are reported.
     long next;
+
+    /// When the acceptor was last asked, or has sent a part.
+    long heardAt;
+
+    /// Whether a request was repeated, so that each further part must be asked for.
+    boolean isRepeated;
 
     PartialPromise(long first) {
       this.next = first;
@@ -69,15 +75,16 @@ final class Phase1 implements PaxosRole {
     return askAgainAt;
   }
 
-  void begin(Effects out) {
-    paxos.era.voters().forEach(voter -> prepare(voter, out));
+  void begin(long now, Effects out) {
+    paxos.era.voters().forEach(voter -> prepare(now, voter, out));
   }
 
   private PartialPromise promiseOf(ReplicaId acceptor) {
     return promises.computeIfAbsent(acceptor, a -> new PartialPromise(first));
   }
 
-  private void prepare(ReplicaId acceptor, Effects out) {
+  private void prepare(long now, ReplicaId acceptor, Effects out) {
+    promiseOf(acceptor).heardAt = now;
     long from = promiseOf(acceptor).next;
     if (acceptor.equals(paxos.self.id())) {
       paxos.acceptor.answer(acceptor, from, out);
@@ -91,13 +98,18 @@ final class Phase1 implements PaxosRole {
     return paxos.quorum.elects(complete::contains) && compactedUpTo > paxos.log.decided();
   }
 
-  /// Repeats requests whose answers may be lost.
+  /// Repeats requests whose answers cannot be under way any more.
   void tick(long now, Effects out) {
     if (now >= askAgainAt) {
-      askAgainAt = now + paxos.self.timing().heartbeatNanos();
+      long heartbeat = paxos.self.timing().heartbeatNanos();
+      askAgainAt = now + heartbeat;
       for (var voter : paxos.era.voters()) {
-        if (!complete.contains(voter) && !voter.equals(paxos.self.id())) {
-          prepare(voter, out);
+        var its = promiseOf(voter);
+        if (!complete.contains(voter)
+            && !voter.equals(paxos.self.id())
+            && now - its.heardAt >= heartbeat / 2 + paxos.self.links().underWayNanos(voter)) {
+          its.isRepeated = true;
+          prepare(now, voter, out);
         }
       }
     }
@@ -118,7 +130,10 @@ final class Phase1 implements PaxosRole {
     its.next = promise.next();
     if (promise.next() != PaxosMessage.Promise.END) {
       paxos.election.restartTimer(now);
-      prepare(from, out);
+      its.heardAt = now;
+      if (its.isRepeated || from.equals(paxos.self.id())) {
+        prepare(now, from, out);
+      }
       return;
     }
     complete.add(from);

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 
 /// Sends a leader's proposals to the other members, and tracks their progress.
 ///
-/// Proposals to a voter are pipelined, up to a limit in bytes. Lost ones are sent again while their
-/// slots are open. The learners of the era get no proposals. All members learn decided values by
-/// themselves, see [Learner].
+/// Proposals to a voter are pipelined in order, up to a limit in bytes. Lost ones are sent again
+/// while their slots are open. The learners of the era get no proposals. All members learn decided
+/// values by themselves, see [Learner].
 final class Replicator {
   private final MultiPaxos paxos;
   private final Ballot ballot;
@@ -24,7 +24,8 @@ final class Replicator {
     this.paxos = paxos;
     this.ballot = paxos.promised();
     for (var other : paxos.others) {
-      progress.put(other, new AcceptorProgress(other, paxos.log.decided() + 1, now));
+      progress.put(
+          other, new AcceptorProgress(other, paxos.self.links(), paxos.log.decided() + 1, now));
     }
   }
 
@@ -68,8 +69,10 @@ final class Replicator {
   }
 
   private void stream(long now, AcceptorProgress peer, long round, long end, Effects out) {
-    if (peer.next <= paxos.log.base() || peer.isStuck(now, 2 * heartbeat())) {
+    if (peer.isStuck(now, 2 * heartbeat())) {
       peer.restart(now, paxos.log.decided() + 1);
+    } else if (peer.next <= paxos.log.base()) {
+      peer.next = paxos.log.decided() + 1; // it fetches the slots that the window has lost
     }
     while (peer.next < end && peer.hasRoom(paxos.self.limits().inFlightBytes())) {
       var entries = slice(peer, end);
@@ -162,11 +165,6 @@ final class Replicator {
   }
 
   // Time
-
-  /// When a quorum, including this member, was last heard.
-  long quorumHeard(long now) {
-    return paxos.quorum.decidedUpTo(id -> id.equals(paxos.self.id()) ? now : get(id).lastHeard);
-  }
 
   long nextDeadline() {
     long deadline = Long.MAX_VALUE;

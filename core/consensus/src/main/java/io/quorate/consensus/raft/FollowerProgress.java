@@ -37,8 +37,10 @@ final class FollowerProgress {
   /// While behind: the member's decided index.
   long position;
 
-  /// While probing: whether a message is in flight.
+  /// While probing: whether entries are in flight, and since when.
   boolean probeSent;
+
+  long probedAt;
 
   long lastSent;
   long lastHeard;
@@ -59,9 +61,10 @@ final class FollowerProgress {
     };
   }
 
-  void onSent(long last, long bytes) {
+  void onSent(long now, long last, long bytes) {
     if (state == State.PROBING) {
       probeSent = true;
+      probedAt = now;
     } else {
       next = last + 1;
       inFlight.addLast(new Sent(last, bytes));

@@ -47,6 +47,7 @@ final class RaftElection {
 
   void tick(long now, Effects out) {
     var leader = raft.leader();
+    timer.awaitBacklog(now, leader);
     if (leader != null && isFollowingLearner() && timer.isDue(now)) {
       raft.stepDown(now, raft.term(), timer.causeOfExpiry(now, leader), out);
     }

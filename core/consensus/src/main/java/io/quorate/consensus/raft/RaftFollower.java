@@ -116,6 +116,7 @@ final class RaftFollower {
   void onBehind(long now, ReplicaId from, RaftMessage.Behind behind, Effects out) {
     onLeaderContact(now, from);
     behindInRound = behind.round();
+    decideUpTo(behind.decided(), out); // so that it does not fetch the entries that it holds
     long decided = raft.log.decided();
     if (behind.decided() > decided) {
       out.behind(from, behind.decided());

@@ -11,6 +11,7 @@ import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.DecisionNotices;
+import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class RaftLeader implements RaftRole {
   private final Map<ReplicaId, FollowerProgress> progress = new TreeMap<>();
   private final ReadIndexRounds reads = new ReadIndexRounds();
   private final DecisionNotices notices = new DecisionNotices();
+  private final QuorumContact contact;
   private final Lease lease;
 
   /// The first entry of the term. Older entries are not decided by counting (3.6.2), and no read is
@@ -44,7 +46,6 @@ final class RaftLeader implements RaftRole {
   private long round;
 
   private long now;
-  private long quorumCheckAt;
 
   private @Nullable ReplicaId transferTo;
   private boolean transferTold;
@@ -56,7 +57,7 @@ final class RaftLeader implements RaftRole {
     this.now = now;
     this.journaled = raft.log.lastIndex();
     this.firstIndex = journaled + 1;
-    this.quorumCheckAt = now + raft.self.timing().electionNanos();
+    this.contact = new QuorumContact(raft.self, raft.quorum, now);
     this.lease = new Lease(raft.era, heartbeat());
     for (var other : raft.others) {
       progress.put(other, new FollowerProgress(other, firstIndex, now));
@@ -226,7 +227,7 @@ final class RaftLeader implements RaftRole {
   // Sending
 
   void tick(Effects out) {
-    if (now >= quorumCheckAt && !reachesQuorum()) {
+    if (contact.isLost(now, raft.self.timing().electionNanos(), id -> peer(id).lastHeard)) {
       raft.stepDown(now, raft.term(), Reason.NO_QUORUM.cause(), out);
       return;
     }
@@ -241,15 +242,6 @@ final class RaftLeader implements RaftRole {
       notices.onAllTold();
       progress.values().forEach(peer -> tellDecided(peer, out));
     }
-  }
-
-  /// Whether a quorum was heard within an election timeout (thesis 6.2).
-  private boolean reachesQuorum() {
-    long election = raft.self.timing().electionNanos();
-    long lastContact =
-        raft.quorum.decidedUpTo(id -> id.equals(raft.self.id()) ? now : peer(id).lastHeard);
-    quorumCheckAt = lastContact + election;
-    return now - lastContact < election;
   }
 
   /// Journals all entries of this step in one record, and sends them to the followers at the same
@@ -308,7 +300,8 @@ final class RaftLeader implements RaftRole {
       return;
     }
     if (silent) {
-      peer.probeSent = false;
+      peer.probeSent &=
+          now - peer.probedAt < heartbeat() + raft.self.links().underWayNanos(peer.id);
       askForLife(peer, out);
     }
     while (peer.next <= log.lastIndex() && peer.maySend(raft.self.limits().inFlightBytes())) {
@@ -335,7 +328,7 @@ final class RaftLeader implements RaftRole {
     peer.decidedTold = log.decided();
     out.send(peer.id, new RaftMessage.Append(raft.term(), round, previous, entries, log.decided()));
     if (!entries.isEmpty()) {
-      peer.onSent(entries.getLast().index(), Entry.size(entries));
+      peer.onSent(now, entries.getLast().index(), Entry.size(entries));
     }
   }
 
@@ -349,7 +342,7 @@ final class RaftLeader implements RaftRole {
   }
 
   long nextDeadline() {
-    long deadline = Math.min(quorumCheckAt, notices.nextDeadline());
+    long deadline = Math.min(contact.nextDeadline(), notices.nextDeadline());
     for (var peer : progress.values()) {
       deadline = Math.min(deadline, peer.lastSent + heartbeat());
     }

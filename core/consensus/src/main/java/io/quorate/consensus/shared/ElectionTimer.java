@@ -4,6 +4,7 @@ import io.quorate.consensus.ElectionEvent.Cause;
 import io.quorate.consensus.ElectionEvent.Reason;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import java.util.List;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///   (Raft thesis 3.4).
 /// - Only a message from the leader resets the timer.
 /// - An attempt lasts until the next timeout, which leaves time for slow networks and disks.
+/// - A timeout is longer by the [backlog][Links#backlogNanos] of the links, because a heartbeat or
+///   a vote may wait behind data.
 /// - A broken connection to the leader expires the timer early. The members then start their
 ///   elections in the order of the era, so that the first one wins.
 /// - With leader leases, a member starts no election while a lease may rely on it (thesis 6.4.1).
@@ -40,6 +43,9 @@ public final class ElectionTimer {
 
   /// When to act next: at the timeout or earlier.
   private long deadline;
+
+  /// The timeout without a backlog; `NEVER` if the timer must not wait for one.
+  private long usualTimeout = NEVER;
 
   private long leaderHeard = NEVER;
   private long boundUntil = NEVER;
@@ -76,6 +82,21 @@ public final class ElectionTimer {
     return isRunning ? deadline : Long.MAX_VALUE;
   }
 
+  /// Postpones a timeout while the awaited messages may wait behind data.
+  ///
+  /// @param leader null during an election
+  public void awaitBacklog(long now, @Nullable ReplicaId leader) {
+    if (now < timeout || usualTimeout == NEVER || (leader != null && isSuspected(leader))) {
+      return;
+    }
+    var awaited = leader == null ? era.voters() : List.of(leader);
+    long end = usualTimeout + self.links().backlogNanos(awaited);
+    if (now < end) {
+      timeout = Math.min(end, now + self.timing().heartbeatNanos());
+      deadline = timeout;
+    }
+  }
+
   /// Whether to begin a new attempt, or to repeat the requests of the current one.
   public boolean isDue(long now) {
     return now >= deadline;
@@ -90,6 +111,7 @@ public final class ElectionTimer {
   public void restart(long now) {
     long election = self.timing().electionNanos();
     timeout = Math.max(now + election, boundUntil) + random(election);
+    usualTimeout = timeout;
     deadline = timeout;
   }
 
@@ -97,12 +119,14 @@ public final class ElectionTimer {
   /// arrives in it.
   public void expire(long now) {
     timeout = Math.max(now, boundUntil);
+    usualTimeout = NEVER;
     deadline = timeout;
   }
 
   /// Extends the current attempt by an election timeout.
   public void extend() {
     timeout += self.timing().electionNanos();
+    usualTimeout = timeout;
     deadline = timeout;
   }
 

@@ -169,6 +169,7 @@ final class ZabFollower implements ZabRole {
 
   /// The follower opens another link once it holds the entries that the leader lacks in memory.
   private void onBehind(long committed, Effects out) {
+    onCommit(committed, out); // so that it does not fetch the entries that it holds
     phase = Phase.SYNCHRONIZATION;
     isSynchronized = false;
     behindUpTo = committed;
@@ -289,10 +290,20 @@ final class ZabFollower implements ZabRole {
 
   @Override
   public void tick(Effects out) {
+    awaitBacklog();
     if (zab.now() >= leavesAt) {
       zab.look(null, causeOfLeaving(), out);
     } else if (received == 0 && zab.now() >= askAgainAt) {
       ask(out);
+    }
+  }
+
+  /// The leader's next message may wait behind data.
+  private void awaitBacklog() {
+    long now = zab.now();
+    if (now >= leavesAt && leavesAt >= silentAt) {
+      long end = silentAt + zab.self.links().backlogNanos(leader.node());
+      leavesAt = Math.min(end, now + zab.self.timing().heartbeatNanos());
     }
   }
 

@@ -8,6 +8,7 @@ import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
+import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
 import io.quorate.consensus.shared.TransferTarget;
 import io.quorate.consensus.zab.ZabMessage.Ack;
@@ -49,7 +50,7 @@ final class ZabLeader implements ZabRole {
   private long discoveryEnds;
 
   private final long began;
-  private long quorumCheckAt;
+  private final QuorumContact contact;
   private @Nullable ReplicaId transferTo;
   private long transferEnds;
 
@@ -58,7 +59,7 @@ final class ZabLeader implements ZabRole {
     this.discovery = new Discovery(zab);
     this.began = zab.now();
     this.discoveryEnds = began + zab.self.timing().electionNanos();
-    this.quorumCheckAt = discoveryEnds;
+    this.contact = new QuorumContact(zab.self, zab.quorum, began);
     for (var other : zab.others) {
       learners.put(other, new LearnerHandler(other, zab.now()));
     }
@@ -338,7 +339,7 @@ final class ZabLeader implements ZabRole {
   @Override
   public void tick(Effects out) {
     boolean late = synchronization == null && zab.now() >= discoveryEnds;
-    if (late || (zab.now() >= quorumCheckAt && !reachesQuorum())) {
+    if (late || contact.isLost(zab.now(), patience(), id -> learner(id).lastHeard)) {
       zab.look(null, Reason.NO_QUORUM.cause(), out);
       return;
     }
@@ -354,19 +355,11 @@ final class ZabLeader implements ZabRole {
     }
   }
 
-  /// Whether a quorum was heard in time. A follower that is synchronized is silent while it writes
-  /// its currentEpoch to disk, so the leader then waits longer.
-  private boolean reachesQuorum() {
+  /// How long a quorum may be silent. A follower that is synchronized is silent while it writes its
+  /// currentEpoch to disk, so the leader then waits longer.
+  private long patience() {
     long election = zab.self.timing().electionNanos();
-    long patience = synchronization != null && broadcast == null ? 2 * election : election;
-    long lastContact = zab.quorum.decidedUpTo(this::lastHeard);
-    quorumCheckAt = lastContact + patience;
-    return zab.now() - lastContact < patience;
-  }
-
-  private long lastHeard(ReplicaId id) {
-    var learner = learners.get(id);
-    return learner == null ? zab.now() : learner.lastHeard;
+    return synchronization != null && broadcast == null ? 2 * election : election;
   }
 
   // Leadership transfer and end
@@ -423,7 +416,7 @@ final class ZabLeader implements ZabRole {
   @Override
   public long nextDeadline() {
     long deadline =
-        synchronization == null ? Math.min(quorumCheckAt, discoveryEnds) : quorumCheckAt;
+        Math.min(contact.nextDeadline(), synchronization == null ? discoveryEnds : Long.MAX_VALUE);
     for (var learner : learners.values()) {
       if (learner.isSpokenTo()) {
         deadline = Math.min(deadline, learner.pingAt(heartbeat()));

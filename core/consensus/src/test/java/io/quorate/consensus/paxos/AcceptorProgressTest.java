@@ -2,6 +2,7 @@ package io.quorate.consensus.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class AcceptorProgressTest {
   private static final long PATIENCE = 200;
 
-  private final AcceptorProgress peer = new AcceptorProgress(new ReplicaId(2, 1), 1, 0);
+  private final AcceptorProgress peer =
+      new AcceptorProgress(new ReplicaId(2, 1), Links.INSTANT, 1, 0);
 
   private void accepts(long now, long first, long last) {
     peer.lastHeard = now;

@@ -9,6 +9,7 @@ import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.JournalRecord;
 import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
@@ -76,7 +77,7 @@ final class RandomMember implements Effects {
     lives++;
     inbox.clear();
     barriers.clear();
-    var self = new Self(id, lives, random, Self.Timing.DEFAULT, group.limits());
+    var self = new Self(id, lives, random, Self.Timing.DEFAULT, group.limits(), Links.INSTANT);
     decided = journal.stream().mapToLong(Item::decided).max().orElse(0);
     machine =
         journal.isEmpty()

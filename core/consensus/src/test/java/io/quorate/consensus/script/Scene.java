@@ -7,6 +7,7 @@ import io.quorate.consensus.Consensus;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.JournalRecord;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
@@ -61,7 +62,8 @@ public final class Scene {
   }
 
   Self self(long node, long life) {
-    return new Self(id(node), life, new ScriptedRandom(node), Self.Timing.DEFAULT, limits);
+    return new Self(
+        id(node), life, new ScriptedRandom(node), Self.Timing.DEFAULT, limits, Links.INSTANT);
   }
 
   /// Adds a line to the transcript.

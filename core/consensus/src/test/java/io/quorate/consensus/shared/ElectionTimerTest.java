@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Input.Suspicion;
+import io.quorate.consensus.Links;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import java.util.List;
@@ -29,7 +30,12 @@ final class ElectionTimerTest {
     return new ElectionTimer(
         Era.first("raft", VOTERS, List.of(), options),
         new Self(
-            new ReplicaId(node, 1), 1, new Random(node), Self.Timing.DEFAULT, Self.Limits.DEFAULT));
+            new ReplicaId(node, 1),
+            1,
+            new Random(node),
+            Self.Timing.DEFAULT,
+            Self.Limits.DEFAULT,
+            Links.INSTANT));
   }
 
   private static long nanos(long millis) {

@@ -83,6 +83,10 @@ final class Connection {
     return id;
   }
 
+  long peer() {
+    return peer;
+  }
+
   boolean isClosed() {
     return isClosed;
   }
@@ -124,9 +128,10 @@ final class Connection {
     }
   }
 
-  void tick() {
+  /// @param underWay the ticks that a piece and its acknowledgement may spend on the links
+  void tick(long underWay) {
     silentTicks++;
-    if (unacknowledged.isEmpty() || ++ticksWithoutProgress < TICKS_TO_REPEAT) {
+    if (unacknowledged.isEmpty() || ++ticksWithoutProgress < TICKS_TO_REPEAT + underWay) {
       send(new Segment.Ack());
       return;
     }

@@ -30,6 +30,9 @@ public final class PeerCalls {
     /// That of another node; empty if it is down, or if its version takes no calls.
     OptionalLong incarnationOf(long node);
 
+    /// See [io.quorate.consensus.Links#underWayNanos].
+    long underWayNanos(long node);
+
     /// The segment may be lost, repeated or overtaken.
     void send(long node, Segment segment);
   }
@@ -132,10 +135,11 @@ public final class PeerCalls {
     all.addAll(incoming.values());
     all.removeIf(Connection::isIdle);
     for (var connection : all) {
-      if (connection.silentTicks() >= patience) {
+      long underWay = links.underWayNanos(connection.peer()) / timing.heartbeatNanos();
+      if (connection.silentTicks() >= patience + underWay) {
         connection.reset();
       } else {
-        connection.tick();
+        connection.tick(underWay);
         planTick();
       }
     }

@@ -33,8 +33,9 @@ public final class PeerTransport implements Network.Owner {
   /// The segments of calls between nodes, in [PeerDisks#NODE_GROUP].
   public static final int CALL_LAYER = 4;
 
-  /// A frame of this size is sent at once, even within a turn.
-  static final int FULL_FRAME_BYTES = 4 << 20;
+  /// A frame of this size is sent at once, even within a turn. The receiver handles only whole
+  /// frames, so a narrow link would stand still after a frame with all data that may be in flight.
+  static final int FULL_FRAME_BYTES = 256 << 10;
 
   private static final int HEADER_BYTES = 4;
 
@@ -48,6 +49,10 @@ public final class PeerTransport implements Network.Owner {
     void onLinkFrom(long node);
 
     void onSuspicion(long node, Suspicion suspicion);
+
+    default void onSent(long node, int frameBytes) {}
+
+    default void onReceived(long node, int frameBytes) {}
   }
 
   private final LongSupplier self;
@@ -153,6 +158,7 @@ public final class PeerTransport implements Network.Owner {
     endMessage(frame);
     frame.u32At(0, checksum(frame.array(), HEADER_BYTES, frame.length() - HEADER_BYTES));
     network.send(node, Bytes.of(frame.array(), 0, frame.length()));
+    owner.onSent(node, frame.length());
     frame.clear();
   }
 
@@ -166,6 +172,7 @@ public final class PeerTransport implements Network.Owner {
 
   @Override
   public void onFrame(long from, Bytes frame) {
+    owner.onReceived(from, frame.length());
     try {
       var in = new WireReader(frame);
       int expected = in.u32();

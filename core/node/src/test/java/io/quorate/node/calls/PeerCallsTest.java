@@ -83,6 +83,11 @@ class PeerCallsTest {
     }
 
     @Override
+    public long underWayNanos(long node) {
+      return 0;
+    }
+
+    @Override
     public long incarnation() {
       return incarnation;
     }

@@ -1,0 +1,45 @@
+package io.quorate.consensus;
+
+import java.util.Collection;
+
+/// Port that tells how long messages to other nodes take.
+///
+/// A link delivers in order or breaks. So nothing is repeated while it may still arrive: each wait
+/// for an answer is longer by [#underWayNanos]. These times are hints, and safety never depends on
+/// them.
+public interface Links {
+  /// Links without any delay.
+  Links INSTANT =
+      new Links() {
+        @Override
+        public long roundTripNanos(long node) {
+          return 0;
+        }
+
+        @Override
+        public long backlogNanos(long node) {
+          return 0;
+        }
+      };
+
+  /// The round trip to a node on idle links; 0 if unknown.
+  long roundTripNanos(long node);
+
+  /// How long a message to a node and its answer may wait behind other data. It is 0 unless the
+  /// links with that node carry data now, so it ends soon after the node has failed.
+  long backlogNanos(long node);
+
+  /// The longest backlog towards one of these members.
+  default long backlogNanos(Collection<ReplicaId> members) {
+    long longest = 0;
+    for (var member : members) {
+      longest = Math.max(longest, backlogNanos(member.node()));
+    }
+    return longest;
+  }
+
+  /// How long a message to a member and its answer may be under way.
+  default long underWayNanos(ReplicaId to) {
+    return roundTripNanos(to.node()) + backlogNanos(to.node());
+  }
+}
