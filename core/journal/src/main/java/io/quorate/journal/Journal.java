@@ -66,6 +66,10 @@ public final class Journal {
   private WireWriter underWay = new WireWriter(1 << 16);
   private boolean flushing;
   private long flushingSince;
+
+  /// The size of the checkpoints in the first frame of the present segment; 0 after a start.
+  private long checkpointBytes;
+
   private int itemStart;
 
   private long nextFrame;
@@ -196,7 +200,7 @@ public final class Journal {
   }
 
   private void write(boolean mayBlock) {
-    if (!segments.current().hasRoomFor(Frame.space(pendingBytes())) && segments.roll(nextFrame)) {
+    if (isSegmentFull() && segments.roll(nextFrame)) {
       checkpoint();
     }
     boolean full = pendingBytes() > 0;
@@ -212,6 +216,13 @@ public final class Journal {
     }
   }
 
+  /// A segment grows to twice its checkpoints. If those were larger than a segment, each frame
+  /// would otherwise begin a new one, and write them again.
+  private boolean isSegmentFull() {
+    var segment = segments.current();
+    return !segment.hasRoomFor(Frame.space(pendingBytes())) && segment.end() >= 2 * checkpointBytes;
+  }
+
   /// The first frame of a segment begins with checkpoints of the groups whose items were waiting.
   /// These items follow. They are part of the checkpoints already, and replaying them again has no
   /// effect.
@@ -221,6 +232,7 @@ public final class Journal {
     pending.clear();
     pending.zeros(Frame.HEAD);
     owner.onNewSegment();
+    checkpointBytes = pendingBytes();
     pending.raw(waited.array(), Frame.HEAD, waited.length() - Frame.HEAD);
     underWay = waited;
   }
