@@ -108,7 +108,7 @@ final class Shutdown {
     parts.node.keepLeaders(LEADERS_STAY_MILLIS * MILLISECOND);
     boolean isUnderWay = false;
     for (var group : parts.node.groups()) {
-      isUnderWay |= group.transferToMostUpToDate();
+      isUnderWay |= parts.node.leaderChoice().resign(group);
     }
     return isUnderWay;
   }

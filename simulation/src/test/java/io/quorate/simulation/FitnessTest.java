@@ -156,7 +156,7 @@ class FitnessTest {
     // flushes.
     scenario.world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     scenario.world.network().apart(MILLISECOND / 10);
-    scenario.world.hosts().forEach(host -> host.slowFlushes(2_500 * MILLISECOND));
+    scenario.world.hosts().forEach(host -> host.slowFlushes(2_250 * MILLISECOND));
     var leader = requireNonNull(scenario.world.leader());
     var site = scenario.followerOf(Node.DEFAULT_GROUP);
 

@@ -8,6 +8,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Group;
 import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.SimulatedDisk;
+import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.World;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
@@ -145,7 +146,9 @@ class GroupSleepTest extends GroupFixture {
       var before = group(leader);
       world.host(hung).pause(15 * SECOND);
       assertSleeps(leader, healthy);
-      world.host(leader).onLoop(before::transferToMostUpToDate);
+      world
+          .host(leader)
+          .onLoop(() -> Scenario.nodeOf(world.host(leader)).leaderChoice().resign(before));
       world.run(SECOND);
       assertThat(group(healthy).isLeader()).isTrue();
       world.host(healthy).onLoop(() -> group(healthy).transferTo(before.replica().id()));
@@ -169,6 +172,9 @@ class GroupSleepTest extends GroupFixture {
     int follower = (createSleeping(protocol) + 1) % 3;
     var changes = new ArrayList<Leadership>();
     group(follower).onLeadership(changes::add);
+    // As on TCP, the notice of sleep overtakes no heartbeat. That would wake the group again.
+    world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
+    world.network().apart(SECOND / 10_000);
     world.host(follower).onLoop(group(follower).replica()::wake);
     world.run(10 * SECOND);
     assertThat(changes).isEmpty();

@@ -246,6 +246,10 @@ public enum Failure {
       "quorate: the cluster supports restores once all nodes have started with a version that"
           + " does"),
   /// Some nodes run an earlier version.
+  NO_ZONES_YET(
+      Code.UNAVAILABLE,
+      REFUSED_FOR_NOW,
+      "quorate: a group can name zones once all nodes have started with version 0.6.0 or later"),
   NO_PLACEMENT_YET(
       Code.UNAVAILABLE,
       REFUSED_FOR_NOW,

@@ -46,7 +46,9 @@ public final class GroupCommand extends CommandGroup {
 
   @Command(
       name = "create",
-      description = "Creates a group. Without --replicas, it is on the same nodes as default.",
+      description =
+          "Creates a group. Without --replicas or zones for its replicas, it is on the same nodes"
+              + " as default.",
       exitCodeList = {"0:created", "1:failed, or the group exists already", "2:wrong usage"})
   static final class Create extends ClusterCommand {
 
@@ -83,7 +85,8 @@ public final class GroupCommand extends CommandGroup {
   @Command(
       name = "set",
       description =
-          "Changes the owner, the replicas, the quota or the automatic compaction of a group.",
+          "Changes the owner, the replicas, the zones, the quota or the automatic compaction of a"
+              + " group.",
       exitCodeList = {"0:changed", "1:failed, or there is no such group", "2:wrong usage"})
   static final class Configure extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
@@ -96,7 +99,8 @@ public final class GroupCommand extends CommandGroup {
       requireName(name);
       if (settings.isEmpty()) {
         throw new UsageException(
-            "nothing to change: give --owner, --replicas, --quota or --auto-compaction-retention");
+            "nothing to change: give --owner, --replicas, --zones, --learner-zones, --leader-zone,"
+                + " --quota or --auto-compaction-retention");
       }
       var options = settings.parse();
       try (var client = cluster.connectToAllGroups()) {

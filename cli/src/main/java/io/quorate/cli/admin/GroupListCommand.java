@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.quorate.cli.options.ClusterCommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Table;
@@ -9,6 +10,7 @@ import io.quorate.client.Alarm;
 import io.quorate.client.ByteSequence;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.GroupUsage;
+import io.quorate.client.GroupZones;
 import io.quorate.client.Member;
 import io.quorate.client.QuorateClient;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Command;
     description = {
       "Lists all groups with their protocols, leaders, sizes, owners and limits.",
       "SIZE is what the quota limits. CALLS/S is the load at the node that answers; quorate"
-          + " status adds up all nodes. REPLICAS appears if a group has a number of them."
+          + " status adds up all nodes. REPLICAS and ZONES appear if a group sets them."
     },
     exitCodeList = {"0:listed", "1:failed", "2:wrong usage"})
 final class GroupListCommand extends ClusterCommand {
@@ -35,17 +37,21 @@ final class GroupListCommand extends ClusterCommand {
     try (var client = cluster.connectToAllGroups()) {
       var groups = client.groups().listUsage();
       var sizes = client.groups().sizesInUse();
+      var zones = client.groups().zones();
       if (output.isJson()) {
-        output.json(Json.object("groups", Json.array(groups, usage -> json(usage, sizes))));
+        output.json(Json.object("groups", Json.array(groups, usage -> json(usage, sizes, zones))));
       } else {
-        output.table(table(groups, sizes, names(client)));
+        output.table(table(groups, sizes, zones, names(client)));
       }
       return 0;
     }
   }
 
   private static Table table(
-      List<GroupUsage> groups, Map<String, Long> sizes, Map<Long, String> names) {
+      List<GroupUsage> groups,
+      Map<String, Long> sizes,
+      Map<String, GroupZones> zones,
+      Map<Long, String> names) {
     boolean showsReplicas = groups.stream().anyMatch(usage -> usage.replicas() > 0);
     var heads =
         new ArrayList<>(
@@ -63,15 +69,36 @@ final class GroupListCommand extends ClusterCommand {
     if (showsReplicas) {
       heads.add(REPLICAS_COLUMN, "REPLICAS");
     }
+    if (!zones.isEmpty()) {
+      heads.add("ZONES");
+    }
     var table = new Table(heads.toArray(String[]::new));
     for (var usage : groups) {
       var cells = new ArrayList<>(cells(usage, sizes, names));
       if (showsReplicas) {
         cells.add(REPLICAS_COLUMN, usage.replicas() == 0 ? "default" : usage.replicas());
       }
+      if (!zones.isEmpty()) {
+        var its = zones.get(usage.status().name());
+        cells.add(its == null ? "" : describe(its));
+      }
       table.row(cells.toArray());
     }
     return table;
+  }
+
+  private static String describe(GroupZones zones) {
+    var parts = new ArrayList<String>();
+    if (!zones.zones().isEmpty()) {
+      parts.add("voters in " + String.join(",", zones.zones()));
+    }
+    if (!zones.learnerZones().isEmpty()) {
+      parts.add("learners in " + String.join(",", zones.learnerZones()));
+    }
+    if (!zones.leaderZone().isEmpty()) {
+      parts.add("leader in " + zones.leaderZone());
+    }
+    return String.join("; ", parts);
   }
 
   private static List<Object> cells(
@@ -119,7 +146,8 @@ final class GroupListCommand extends ClusterCommand {
     return names;
   }
 
-  private static JsonObject json(GroupUsage usage, Map<String, Long> sizes) {
+  private static JsonObject json(
+      GroupUsage usage, Map<String, Long> sizes, Map<String, GroupZones> zones) {
     var group = usage.status();
     var object = new JsonObject();
     object.addProperty("group", group.name());
@@ -136,6 +164,12 @@ final class GroupListCommand extends ClusterCommand {
     object.addProperty("callsPerSecond", usage.callsPerSecond());
     if (usage.replicas() > 0) {
       object.addProperty("replicas", usage.replicas());
+    }
+    var its = zones.get(group.name());
+    if (its != null) {
+      object.add("zones", Json.array(its.zones(), JsonPrimitive::new));
+      object.add("learnerZones", Json.array(its.learnerZones(), JsonPrimitive::new));
+      object.addProperty("leaderZone", its.leaderZone());
     }
     return object;
   }

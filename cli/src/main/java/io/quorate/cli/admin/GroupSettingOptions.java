@@ -6,6 +6,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.client.Changes;
 import io.quorate.client.GroupOptions;
 import io.quorate.client.GroupUsage;
+import io.quorate.client.GroupZones;
 import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -15,12 +16,16 @@ import io.quorate.server.config.UsageException;
 import io.quorate.store.directory.GroupEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that set the owner, the replicas and the limits of a group.
+/// The options that set the owner, the replicas, the zones and the limits of a group.
 final class GroupSettingOptions {
   private static final long SMALL_QUOTA = 64 << 10;
   private static final String BY_FLAGS = "default";
@@ -39,6 +44,28 @@ final class GroupSettingOptions {
           "The number of voters, usually 3 or 5. The cluster chooses their nodes. \"default\" for"
               + " the voters of the group default.")
   @Nullable String replicas;
+
+  @Option(
+      names = "--zones",
+      paramLabel = "ZONE,...",
+      description =
+          "Keep the voters in these zones, so that writes stay there. The group has three voters"
+              + " unless --replicas says otherwise. \"\" for all zones.")
+  @Nullable String zones;
+
+  @Option(
+      names = "--learner-zones",
+      paramLabel = "ZONE,...",
+      description =
+          "Give each of these zones a learner, which serves weak reads there. The group has three"
+              + " voters unless --replicas says otherwise. \"\" for none.")
+  @Nullable String learnerZones;
+
+  @Option(
+      names = "--leader-zone",
+      paramLabel = "ZONE",
+      description = "Move the leader to this zone whenever a voter there is up. \"\" for any zone.")
+  @Nullable String leaderZone;
 
   @Option(
       names = "--quota",
@@ -63,7 +90,8 @@ final class GroupSettingOptions {
   @Nullable String mode;
 
   boolean isEmpty() {
-    return owner == null && replicas == null && quota == null && retention == null && mode == null;
+    return Stream.of(owner, replicas, zones, learnerZones, leaderZone, quota, retention, mode)
+        .allMatch(Objects::isNull);
   }
 
   /// Shows what the options mean for a group that has taken them.
@@ -72,7 +100,69 @@ final class GroupSettingOptions {
     if (count > 0) {
       replicaWarnings(name, count, undrainedVoters(client)).forEach(output::note);
     }
+    zoneWarnings(client, name).forEach(output::note);
     showLimits(client, name, output);
+  }
+
+  /// A zone may get its nodes later, so a lack of nodes is only a warning.
+  private List<String> zoneWarnings(QuorateClient client, String name) {
+    if (Stream.of(replicas, zones, learnerZones, leaderZone).allMatch(Objects::isNull)) {
+      return List.of();
+    }
+    try {
+      var wanted = client.groups().zones().get(name);
+      if (wanted == null) {
+        return List.of();
+      }
+      var placement = client.membership().placement();
+      return zoneWarnings(
+          wanted,
+          placement.group(name).map(Placement.Group::replicas).orElse(0),
+          placement.nodes().stream().map(Placement.Node::zone).toList(),
+          replicas != null && count(replicas.strip()) == 0);
+    } catch (QuorateException e) {
+      return List.of(); // the change has taken effect, so only the warning is missing
+    }
+  }
+
+  /// @param voters the group's number of voters; 0 if it has those of `default`
+  /// @param ofNodes the zone of each node
+  /// @param wantsDefault whether the command has asked for the voters of `default`
+  static List<String> zoneWarnings(
+      GroupZones wanted, int voters, List<String> ofNodes, boolean wantsDefault) {
+    var known = new TreeSet<>(ofNodes);
+    known.remove("");
+    var hint =
+        known.isEmpty()
+            ? "Start the nodes with --zone NAME."
+            : "The zones are: %s. Separate several with commas."
+                .formatted(String.join(", ", known));
+    var warnings = new ArrayList<String>();
+    Stream.of(wanted.zones(), wanted.learnerZones(), List.of(wanted.leaderZone()))
+        .flatMap(List::stream)
+        .filter(zone -> !zone.isEmpty() && !known.contains(zone))
+        .distinct()
+        .forEach(
+            zone -> warnings.add("Warning: no node is in zone \"%s\". %s".formatted(zone, hint)));
+    long inside = ofNodes.stream().filter(wanted.zones()::contains).count();
+    if (inside > 0 && inside < Math.min(voters, ofNodes.size())) {
+      warnings.add(
+          "Warning: the zones have nodes for only %s of the %s voters, so the others go to other zones. Add nodes there, or lower --replicas."
+              .formatted(inside, voters));
+    }
+    if (wantsDefault && voters > 0) {
+      warnings.add(
+          "Warning: the group keeps %s voters of its own, because it has zones. To end that, add --zones \"\" --learner-zones \"\"."
+              .formatted(voters));
+    }
+    return warnings;
+  }
+
+  private static String[] names(String list) {
+    return Arrays.stream(list.split(","))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toArray(String[]::new);
   }
 
   private static long undrainedVoters(QuorateClient client) {
@@ -146,6 +236,18 @@ final class GroupSettingOptions {
     }
     if (replicas != null) {
       options = options.replicas(count(replicas.strip()));
+    }
+    if (zones != null) {
+      options = options.zones(names(zones));
+    }
+    if (learnerZones != null) {
+      options = options.learnerZones(names(learnerZones));
+    }
+    if (leaderZone != null) {
+      if (names(leaderZone).length > 1) {
+        throw UsageException.mustBe("leader-zone", "the name of one zone", leaderZone);
+      }
+      options = options.leaderZone(leaderZone.strip());
     }
     if (quota != null) {
       options = options.quota(bytes(quota.strip()));

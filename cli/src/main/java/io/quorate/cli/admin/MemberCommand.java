@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
       MemberDrainCommand.class,
       MemberCommand.Remove.class,
       MemberCommand.Update.class,
-      MemberReplaceCommand.class
+      MemberReplaceCommand.class,
+      MemberRetireCommand.class
     })
 public final class MemberCommand extends CommandGroup {
   static final String NAME_OR_ID = "Its name or hexadecimal ID. See quorate member list.";

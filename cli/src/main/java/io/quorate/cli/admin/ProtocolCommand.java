@@ -65,8 +65,8 @@ public final class ProtocolCommand extends CommandGroup {
         arity = "0..1",
         paramLabel = "true|false",
         description =
-            "Has no effect at present: nodes still ask the leader. The group stores it, for reads"
-                + " without the leader (paxos only).")
+            "For a linearizable read, a node asks the nearest quorum instead of a leader that is"
+                + " far or silent (paxos only).")
     @Nullable Boolean leaderlessReads;
 
     @Override

@@ -15,6 +15,7 @@ import io.quorate.client.Placement;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.TreeStatus;
+import io.quorate.client.ZoneDistance;
 import io.quorate.node.Protocols;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,6 +41,8 @@ import picocli.CommandLine.Option;
           + " each node is, and the moves of the last hour.",
       "If the cluster uses placement or zones, a map shows which groups are on which nodes. It"
           + " appears while a node is down or drained, or a change is under way.",
+      "If nodes are far apart, a table shows the round trips between the zones, and what a write to"
+          + " the group takes from each.",
       "Each tree of ZooKeeper's clients gets a line with its sessions and znodes.",
       "Warnings, such as for certificates that expire soon, do not change the exit code.",
       "With --group, it shows only the replicas and problems of that group."
@@ -66,7 +69,11 @@ public final class StatusCommand extends ClusterCommand {
   @Option(names = "--watch", description = "Refresh every second until interrupted.")
   boolean watch;
 
-  @Option(names = "--map", description = "Show the map also if all is well. --group does that too.")
+  @Option(
+      names = "--map",
+      description =
+          "Show the map also if all is well, and short round trips too. --group shows the map as"
+              + " well.")
   boolean showsMap;
 
   /// What one node said.
@@ -96,7 +103,8 @@ public final class StatusCommand extends ClusterCommand {
       List<String> warnings,
       Placement placement,
       Optional<SummaryReport> summary,
-      List<TreeStatus> trees) {}
+      List<TreeStatus> trees,
+      DistanceTable distances) {}
 
   @Override
   public Integer call() throws InterruptedException {
@@ -180,7 +188,8 @@ public final class StatusCommand extends ClusterCommand {
             new ArrayList<>(),
             placement,
             summary(client, rows, placement),
-            trees);
+            trees,
+            distances(client, rows));
     var asked = rows.stream().map(row -> row.node.nodeId()).toList();
     for (var answer : answers) {
       answer.warnings.forEach(warning ->
@@ -195,6 +204,14 @@ public final class StatusCommand extends ClusterCommand {
     view.warnings.addAll(map(view).warnings());
     view.warnings.addAll(waitingGroups(client, rows, placement));
     return view;
+  }
+
+  private DistanceTable distances(QuorateClient client, List<Row> rows) {
+    var group = cluster.groupName();
+    return new DistanceTable(
+        group,
+        askFurthest(
+            client, rows, node -> node.membership().distances(group), List.<ZoneDistance>of()));
   }
 
   /// Asks a node again that seems to lag. In a busy group, it may only have been asked earlier.
@@ -278,7 +295,7 @@ public final class StatusCommand extends ClusterCommand {
     return new PlacementMap(view.placement, cluster::covers);
   }
 
-  /// The summary, the trees, the changes under way, and the map of groups and nodes.
+  /// The summary, the trees, the changes under way, the map of groups and nodes, and the distances.
   private List<String> planLines(View view) {
     var lines = new ArrayList<String>();
     view.summary.ifPresent(summary -> lines.addAll(summary.lines()));
@@ -294,6 +311,9 @@ public final class StatusCommand extends ClusterCommand {
     var map = map(view);
     if (showsMap || !cluster.coversAll() || !map.isAtRest()) {
       lines.addAll(map.lines(view.groups::leaderOf));
+    }
+    if (showsMap || view.distances.isNotable()) {
+      lines.addAll(view.distances.lines());
     }
     return lines;
   }
@@ -417,6 +437,9 @@ public final class StatusCommand extends ClusterCommand {
     object.add("changes", Json.array(changing.toList(), ChangeReport::json));
     if (!view.placement.groups().isEmpty()) {
       object.add("placement", map(view).json());
+    }
+    if (!view.distances.zones().isEmpty()) {
+      object.add("distances", view.distances.json());
     }
     if (!view.trees.isEmpty()) {
       object.add(

@@ -7,6 +7,7 @@ import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Terminal;
 import io.quorate.cli.output.TextFiles;
 import io.quorate.node.Protocols;
+import io.quorate.simulation.world.Regions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -39,6 +40,9 @@ public final class CompareCommand extends BaseCommand {
   private static final List<Integer> DEFAULT_NODES = List.of(3, 5, 7);
   private static final List<Integer> QUICK_NODES = List.of(3, 5);
   private static final int WIDTH = 100;
+
+  /// Half of the simulated election timeout.
+  private static final int MAX_ROUND_TRIP_MILLIS = 500;
 
   /// From this time on, a quick run simulates only what it needs. So it takes about a minute on a
   /// busy machine, too.
@@ -76,6 +80,16 @@ public final class CompareCommand extends BaseCommand {
       split = ",",
       description = "Sizes of simulated clusters, 3 to 9 (default: 3,5,7, with --quick 3,5).")
   @Nullable List<Integer> nodes;
+
+  @Option(
+      names = "--round-trips",
+      paramLabel = "MS",
+      split = ",",
+      description =
+          "Also simulate your regions, with these round trips in milliseconds: a-b for two regions;"
+              + " a-b,a-c,b-c for three; then a-d,b-d,c-d and so on. The leader is in a. The"
+              + " verdict then uses these figures.")
+  @Nullable List<String> roundTrips;
 
   @Option(names = "--quick", description = "Fewer and shorter runs, in about a minute.")
   boolean quick;
@@ -134,6 +148,9 @@ public final class CompareCommand extends BaseCommand {
     if (sizes().stream().distinct().count() < sizes().size()) {
       throw new IllegalArgumentException("--nodes contains a size twice");
     }
+    if (regions() != null && realOnly) {
+      throw new IllegalArgumentException("--round-trips are simulated, so leave out --real-only");
+    }
     requireWritable("--output", output);
     if (json != null) {
       requireWritable("--json", json);
@@ -174,6 +191,23 @@ public final class CompareCommand extends BaseCommand {
     return nodes != null ? nodes : quick ? QUICK_NODES : DEFAULT_NODES;
   }
 
+  private @Nullable Regions regions() {
+    if (roundTrips == null) {
+      return null;
+    }
+    return new Regions(roundTrips.stream().map(CompareCommand::nanosOf).toList());
+  }
+
+  private static long nanosOf(String roundTrip) {
+    var number = roundTrip.replaceFirst("ms\\s*$", "").strip();
+    if (!number.matches("\\d+(\\.\\d+)?") || Double.parseDouble(number) > MAX_ROUND_TRIP_MILLIS) {
+      throw new IllegalArgumentException(
+          "--round-trips must be milliseconds from 0 to %s, such as 30,80,100, and not \"%s\""
+              .formatted(MAX_ROUND_TRIP_MILLIS, roundTrip));
+    }
+    return Math.round(Double.parseDouble(number) * 1e6);
+  }
+
   private int seeds() {
     return seeds > 0 ? seeds : quick ? QUICK_SEEDS : DEFAULT_SEEDS;
   }
@@ -197,7 +231,7 @@ public final class CompareCommand extends BaseCommand {
           quick && seeds == 0
               ? QUICK_LIMIT.minusNanos(System.nanoTime() - start)
               : Duration.ofDays(1);
-      var simulated = new SimulatedPart(sizes(), seed, seeds(), limit, progress());
+      var simulated = new SimulatedPart(sizes(), regions(), seed, seeds(), limit, progress());
       simulated.run(Runtime.getRuntime().availableProcessors());
       metrics.addAll(0, simulated.metrics());
       partitions.addAll(simulated.partitions());

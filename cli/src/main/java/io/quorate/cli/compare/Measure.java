@@ -8,13 +8,13 @@ public enum Measure {
       "time of a write at the leader",
       "one-way delays",
       Better.LESS,
-      "Nodes far apart, clients near the leader"),
+      "Latency of writes, clients near the leader"),
   DELAYS_AT_FOLLOWER(
       Part.WRITES,
       "time of a write at a follower",
       "one-way delays",
       Better.LESS,
-      "Nodes far apart, clients near a follower"),
+      "Latency of writes, clients near a follower"),
   MESSAGES_ALONE(
       Part.WRITES,
       "messages per write, one client",
@@ -56,13 +56,13 @@ public enum Measure {
       "linearizable read at the leader",
       "one-way delays",
       Better.LESS,
-      "Nodes far apart, linearizable reads near the leader"),
+      "Linearizable reads near the leader"),
   READ_AT_FOLLOWER(
       Part.READS,
       "linearizable read at a follower",
       "one-way delays",
       Better.LESS,
-      "Nodes far apart, linearizable reads near a follower"),
+      "Linearizable reads near a follower"),
   BOUNDED_READ(
       Part.READS,
       "bounded read at a follower (100 ms)",
@@ -112,6 +112,39 @@ public enum Measure {
       "one-way delays",
       Better.LESS,
       "Nodes far apart, leaders that change often"),
+  // In the simulator, with the round trips of the command line.
+  REGION_PUT(
+      Part.REGIONS, "put, mean of all nodes", "ms", Better.LESS, "Writes from all your regions"),
+  REGION_PUT_SLOWEST(
+      Part.REGIONS,
+      "put at the slowest node",
+      "ms",
+      Better.LESS,
+      "Writes from your farthest region"),
+  REGION_GET(
+      Part.REGIONS,
+      "linearizable get, mean of all nodes",
+      "ms",
+      Better.LESS,
+      "Linearizable reads from all your regions"),
+  REGION_GET_SLOWEST(
+      Part.REGIONS,
+      "linearizable get at the slowest node",
+      "ms",
+      Better.LESS,
+      "Linearizable reads from your farthest region"),
+  REGION_TAKEOVER_PROCESS(
+      Part.REGIONS,
+      "time without writes when the leader's process ends",
+      "ms",
+      Better.LESS,
+      "Leaders that are killed or restarted, in your regions"),
+  REGION_TAKEOVER_HOST(
+      Part.REGIONS,
+      "time without writes when the leader's host is cut off",
+      "ms",
+      Better.LESS,
+      "Hosts and links that fail silently, in your regions"),
   // On a real cluster.
   PUTS_ALONE(
       Part.REAL, "puts/s, one client", "puts/s", Better.MORE, "One client that waits for each put"),
@@ -156,9 +189,10 @@ public enum Measure {
   public enum Part {
     WRITES(
         "What a write costs, simulated",
-        "A cluster without faults. A message takes exactly a millisecond, and a value has 256"
-            + " bytes. With one client, disks take no time, so the latency shows only how often the"
-            + " protocol waits for a message. With 64 clients, a flush takes about a millisecond."),
+        "A cluster without faults. A message takes exactly a millisecond, which is too short for"
+            + " the shortcuts between regions. A value has 256 bytes. With one client, disks take"
+            + " no time, so the latency shows only how often the protocol waits for a message. With"
+            + " 64 clients, a flush takes about a millisecond."),
     READS(
         "What a read costs at each consistency level, simulated",
         "The mean latency of reads every 7 ms, while another client writes every 5 ms. A message"
@@ -168,6 +202,11 @@ public enum Measure {
         "Time from the loss of the leader until a write that began afterwards is answered. The"
             + " election timeout is a second. When a process ends, the other nodes see its"
             + " connections close. A host that is cut off is only silent."),
+    REGIONS(
+        "In your regions, simulated",
+        "The nodes are dealt to the regions in turn, and the leader is in the first region. Eight"
+            + " clients call one node at a time, and disks take no time. The verdict uses these"
+            + " figures instead of those for other distances."),
     REAL(
         "Real processes on this machine",
         "Three nodes, and one client process that is connected to the leader over loopback;"

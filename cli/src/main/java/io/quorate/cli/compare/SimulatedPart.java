@@ -7,11 +7,14 @@ import io.quorate.simulation.experiment.Cost;
 import io.quorate.simulation.experiment.Partition;
 import io.quorate.simulation.experiment.Partitions;
 import io.quorate.simulation.experiment.ReadCost;
+import io.quorate.simulation.experiment.RegionCost;
 import io.quorate.simulation.experiment.Takeover;
+import io.quorate.simulation.world.Regions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// Measures clusters in the simulator. The same seeds give the same figures.
 public final class SimulatedPart {
@@ -33,6 +37,9 @@ public final class SimulatedPart {
   /// Few seeds are enough, because the message delay dominates.
   private static final int APART_SEEDS = 10;
 
+  /// The times of calls between regions hardly depend on the seed.
+  private static final int REGION_SEEDS = 4;
+
   private static final double MILLISECOND = 1e6;
 
   /// The runs in their order. Later rounds skip the runs that would begin after the time limit.
@@ -43,6 +50,7 @@ public final class SimulatedPart {
   private volatile boolean isShortened;
 
   private final List<Integer> sizes;
+  private final @Nullable Regions regions;
   private final long[] seeds;
   private final Progress progress;
   private final List<Metric> metrics = new ArrayList<>();
@@ -51,12 +59,19 @@ public final class SimulatedPart {
   private final AtomicInteger all = new AtomicInteger();
 
   /// @param sizes the cluster sizes
+  /// @param regions null for none
   /// @param first the first seed
   /// @param count the number of seeds
   /// @param limit after this time, only runs that are needed for a recommendation begin
   public SimulatedPart(
-      List<Integer> sizes, long first, long count, Duration limit, Progress progress) {
+      List<Integer> sizes,
+      @Nullable Regions regions,
+      long first,
+      long count,
+      Duration limit,
+      Progress progress) {
     this.sizes = sizes;
+    this.regions = regions;
     this.endNanos = System.nanoTime() + limit.toNanos();
     this.seeds = LongStream.range(first, first + count).toArray();
     for (int i = 0; i < seeds.length; i++) {
@@ -186,6 +201,8 @@ public final class SimulatedPart {
               (seed, one) -> Partitions.measure(seed, one.nodes, one.agreeing(), partition)));
     }
 
+    var inRegions = regions == null ? null : new RegionRuns(regions);
+
     rounds.forEach(round -> round.forEach(pool::execute));
 
     for (var entry : costs.entrySet()) {
@@ -199,6 +216,9 @@ public final class SimulatedPart {
     metric(Measure.TAKEOVER_APART, apart100, nanos -> nanos / MILLISECOND);
     metric(Measure.TAKEOVER_FAR, apart500, nanos -> nanos / MILLISECOND);
     metric(Measure.ELECTION_DELAYS, elections, delays -> delays);
+    if (inRegions != null) {
+      inRegions.addMetrics();
+    }
     for (int nodes : sizes) {
       for (var entry : apart.entrySet()) {
         for (var protocol : Protocols.names()) {
@@ -206,6 +226,46 @@ public final class SimulatedPart {
           partitions.add(partition(entry.getKey(), nodes, protocol, runs));
         }
       }
+    }
+  }
+
+  private record RegionTimes(LongSummaryStatistics puts, LongSummaryStatistics gets) {}
+
+  /// The runs with the user's round trips.
+  private final class RegionRuns {
+    private static final int CLIENTS = 8;
+
+    private final Results<RegionTimes> calls;
+    private final Results<Long> processEnds;
+    private final Results<Long> hostIsCutOff;
+
+    RegionRuns(Regions layout) {
+      calls =
+          plan(
+              true,
+              REGION_SEEDS,
+              (seed, one) -> times(new RegionCost(seed, one.nodes, one.agreeing(), layout)));
+      processEnds = plan(true, APART_SEEDS, takeover(Takeover.Cause.PROCESS_ENDS, layout));
+      hostIsCutOff = plan(true, APART_SEEDS, takeover(Takeover.Cause.HOST_IS_CUT_OFF, layout));
+    }
+
+    private static RegionTimes times(RegionCost cost) {
+      return new RegionTimes(
+          cost.measure(RegionCost.Call.PUT, CLIENTS), cost.measure(RegionCost.Call.GET, CLIENTS));
+    }
+
+    private static Experiment<Long> takeover(Takeover.Cause cause, Regions layout) {
+      return (seed, one) ->
+          found(Takeover.measure(seed, one.nodes, one.agreeing(), cause, layout), seed, one);
+    }
+
+    void addMetrics() throws InterruptedException {
+      metric(Measure.REGION_PUT, calls, times -> times.puts.getAverage() / MILLISECOND);
+      metric(Measure.REGION_PUT_SLOWEST, calls, times -> times.puts.getMax() / MILLISECOND);
+      metric(Measure.REGION_GET, calls, times -> times.gets.getAverage() / MILLISECOND);
+      metric(Measure.REGION_GET_SLOWEST, calls, times -> times.gets.getMax() / MILLISECOND);
+      metric(Measure.REGION_TAKEOVER_PROCESS, processEnds, nanos -> nanos / MILLISECOND);
+      metric(Measure.REGION_TAKEOVER_HOST, hostIsCutOff, nanos -> nanos / MILLISECOND);
     }
   }
 

@@ -56,12 +56,16 @@ public record Verdict(String protocol, List<Reason> strengths, List<Reason> weak
   }
 
   /// Only differences that every cluster size shows. The size of the code is no reason to choose a
-  /// protocol.
+  /// protocol. With the user's own round trips, times at other distances are none either.
   private static List<Reason> reasons(Figures figures, String protocol, boolean isStrength) {
     var reasons = new ArrayList<Reason>();
+    boolean hasRegions =
+        figures.metrics().stream().anyMatch(each -> each.measure().part() == Part.REGIONS);
+    var ignored =
+        hasRegions ? List.of(Part.CODE, Part.READS, Part.TAKEOVER, Part.REAL) : List.of(Part.CODE);
     for (var measure : Measure.values()) {
       var metrics = figures.of(measure);
-      if (measure.part() != Part.CODE
+      if (!ignored.contains(measure.part())
           && !metrics.isEmpty()
           && metrics.stream()
               .allMatch(
@@ -139,6 +143,14 @@ public record Verdict(String protocol, List<Reason> strengths, List<Reason> weak
           case TAKEOVER_APART -> "It replaces a leader %s if round trips take 100 ms.";
           case TAKEOVER_FAR -> "It replaces a leader %s if round trips take 500 ms.";
           case ELECTION_DELAYS -> "It ends an election %s.";
+          case REGION_PUT -> "It answers a put in your regions %s.";
+          case REGION_PUT_SLOWEST -> "It answers a put in your farthest region %s.";
+          case REGION_GET -> "It answers a linearizable read in your regions %s.";
+          case REGION_GET_SLOWEST -> "It answers a linearizable read in your farthest region %s.";
+          case REGION_TAKEOVER_PROCESS ->
+              "In your regions, it resumes writes %s after the leader's process ends.";
+          case REGION_TAKEOVER_HOST ->
+              "In your regions, it resumes writes %s after the leader's host is cut off.";
           case PUTS_ALONE -> "It serves %s to one client.";
           case PUT_P50_ALONE -> "It answers the typical put of one client %s.";
           case PUT_P99_ALONE -> "It answers the slowest puts of one client %s.";

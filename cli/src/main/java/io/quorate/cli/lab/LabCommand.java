@@ -46,6 +46,8 @@ public final class LabCommand extends BaseCommand {
           "--users",
           "--machines",
           "--trees",
+          "--placement",
+          "--regions",
           "--at");
 
   static final class SceneNames implements Iterable<String> {

@@ -83,6 +83,12 @@ public final class PlanOptions {
       description = "Place groups on some of the nodes, in zones, in each run. Includes --changes.")
   boolean placement;
 
+  @Option(
+      names = "--regions",
+      description =
+          "Spread the nodes of each run over regions at different distances (default: in some).")
+  boolean regions;
+
   public void check() {
     if (protocol != null && !Protocols.names().contains(protocol)) {
       throw new IllegalArgumentException(
@@ -108,6 +114,7 @@ public final class PlanOptions {
               case USERS -> users;
               case MACHINES -> machines;
               case TREES -> trees;
+              case REGIONS -> regions;
               case PLACEMENT -> placement;
             })
         .toList();

@@ -28,4 +28,10 @@ public interface Consensus {
   void limitWindow(long bytes);
 
   Status status();
+
+  Standing standing();
+
+  /// The leader lets an origin [count][Input.Counted] the acknowledgements of an entry. That origin
+  /// may know the decision first, so each later read index of this term is at least `index`.
+  void mark(long index);
 }

@@ -41,6 +41,26 @@ public sealed interface ElectionEvent {
     }
   }
 
+  /// This member hands leadership over to a voter in the group's leader zone.
+  record ToLeaderZone(ReplicaId to) implements ElectionEvent {
+    @Override
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
+      return "handing leadership over to %s, which is in the leader zone"
+          .formatted(names.apply(to));
+    }
+  }
+
+  /// This member hands leadership over, because it is far from a quorum.
+  ///
+  /// @param nanosThere the round trip from the other member to a quorum
+  record ToNearer(ReplicaId to, long nanosThere, long nanosHere) implements ElectionEvent {
+    @Override
+    public String describe(Function<ReplicaId, String> names, LongFunction<String> terms) {
+      return "handing leadership over to %s, which is nearer to a quorum (%s ms) than this node (%s ms)"
+          .formatted(names.apply(to), nanosThere / 1_000_000, nanosHere / 1_000_000);
+    }
+  }
+
   /// This member hands leadership over, so that each node leads about as many groups.
   ///
   /// @param ledThere the number of groups that the other node leads

@@ -16,6 +16,10 @@ public sealed interface Input {
   /// durable.
   record CaughtUp(Point decided) implements Input {}
 
+  /// A deciding quorum has [held][Standing#held] the log of this term's leader durably up to an
+  /// entry that the leader has [marked][Consensus#mark].
+  record Counted(long term, long upTo) implements Input {}
+
   /// Transfers leadership if this member leads.
   record Transfer(ReplicaId to) implements Input {}
 

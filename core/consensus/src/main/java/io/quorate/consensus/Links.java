@@ -2,11 +2,11 @@ package io.quorate.consensus;
 
 import java.util.Collection;
 
-/// Port that tells how long messages to other nodes take.
+/// Port that reports how long messages to other nodes take.
 ///
-/// A link delivers in order or breaks. So nothing is repeated while it may still arrive: each wait
-/// for an answer is longer by [#underWayNanos]. These times are hints, and safety never depends on
-/// them.
+/// A link delivers in order or breaks. So no message is repeated while it may still arrive: each
+/// wait for an answer is longer by [#underWayNanos]. These times are hints, and safety never
+/// depends on them.
 public interface Links {
   /// Links without any delay.
   Links INSTANT =

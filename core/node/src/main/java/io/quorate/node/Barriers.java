@@ -8,51 +8,76 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The linearizable reads that wait on this node for one group. All waiting reads share one
-/// barrier: a request to the leader for the read index. Reads that arrive while it is under way
-/// wait for the next barrier, so a barrier always begins after the reads that it serves (R11). A
-/// read may proceed once this node has applied its read index.
+/// The linearizable reads that wait on this node for one group. The reads that have collected share
+/// one barrier: a request for the read index. A barrier always begins after the reads that it
+/// serves (R11). A read may proceed once this node has applied its read index.
+///
+/// Usually one barrier is under way, and reads that arrive meanwhile wait for the next one. Over a
+/// long round trip, barriers do not wait for each other.
 final class Barriers {
-  /// A barrier without an answer is repeated under another number after this time.
+  /// A barrier without an answer is repeated under another number after this time, and a round
+  /// trip.
   private static final long RETRY_NANOS = 500_000_000;
 
   private static final long BACKOFF_NANOS = 20_000_000;
 
-  /// Asks the leader for a read index.
+  /// Gets read indexes.
   interface Route {
-    void ask(ReplicaId leader, long number);
+    /// @param leader null only if the route does not [need][#needsLeader] one
+    /// @param isOverdue whether an earlier request has got no answer in time
+    void ask(long now, @Nullable ReplicaId leader, long number, boolean isOverdue);
+
+    default boolean needsLeader() {
+      return true;
+    }
+
+    /// About how long an answer takes.
+    default long roundTripNanos(@Nullable ReplicaId leader) {
+      return 0;
+    }
   }
 
   private record Read(Callback<Long> call, long start) {}
 
-  /// Reads that wait until their read index is applied.
-  ///
-  /// @param begun when their barrier began
-  private record IndexedReads(long index, Moment begun, List<Read> reads) {}
+  private static final class Barrier {
+    final Moment begun;
+    final List<Read> reads;
+
+    /// Its first request. An answer to any request since then is valid, because all its reads began
+    /// before. Without this rule a distant leader could never answer in time.
+    long firstNumber;
+
+    long overdueAt;
+    long index;
+
+    Barrier(Moment begun, List<Read> reads) {
+      this.begun = begun;
+      this.reads = reads;
+    }
+  }
 
   private final long timeoutNanos;
   private final LeaderTracker leader;
+  private final Supplier<Moment> clocks;
   private final Route route;
 
   /// Waiting reads. If there is no room, new ones are refused.
   private final SharedBudget.Part room;
 
-  private final ArrayDeque<IndexedReads> indexed = new ArrayDeque<>();
-
   private List<Read> collecting = new ArrayList<>();
-  private List<Read> asking = new ArrayList<>();
-  private final Supplier<Moment> clocks;
-  private Moment begun;
+
+  /// The barriers that wait for their index, and those that wait until it is applied.
+  private final ArrayDeque<Barrier> asking = new ArrayDeque<>();
+
+  private final ArrayDeque<Barrier> indexed = new ArrayDeque<>();
+
   private @Nullable Moment current;
   private long number;
+  private long lastBegunAt;
 
-  /// The first request for the present barrier. An answer to any request since then is valid,
-  /// because all reads of the barrier began before it. Without this rule a distant leader could
-  /// never answer in time.
-  private long firstNumber;
+  /// When to ask again because a request was lost, or the leader has changed.
+  private long repeatAt = Long.MAX_VALUE;
 
-  private long retryAt;
-  private boolean hasAsked;
   private long retries;
   private long failures;
 
@@ -66,7 +91,6 @@ final class Barriers {
       SharedBudget.Part room,
       Route route) {
     this.clocks = clocks;
-    this.begun = clocks.get();
     this.number = incarnation << 32;
     this.timeoutNanos = timeoutNanos;
     this.leader = leader;
@@ -91,55 +115,95 @@ final class Barriers {
   }
 
   boolean wantsTurn(long now) {
-    return now >= nextDeadline() || (leader.isKnown() && asking.isEmpty() && !collecting.isEmpty());
+    return now >= nextDeadline() || mayBegin(now);
+  }
+
+  private boolean canAsk() {
+    return leader.isKnown() || !route.needsLeader();
+  }
+
+  private boolean mayBegin(long now) {
+    return !collecting.isEmpty() && canAsk() && (asking.isEmpty() || now >= followsAt());
+  }
+
+  /// When a barrier may begin although others are under way.
+  private long followsAt() {
+    long spacing = Distances.spacingNanos(roundTrip());
+    return spacing == Long.MAX_VALUE ? spacing : lastBegunAt + spacing;
+  }
+
+  private long roundTrip() {
+    return route.roundTripNanos(leader.leadership().leader());
+  }
+
+  private long retryAt() {
+    return asking.isEmpty() ? Long.MAX_VALUE : Math.min(repeatAt, asking.getFirst().overdueAt);
   }
 
   void turn(long now) {
     expire(now);
-    if (asking.isEmpty() && !collecting.isEmpty() && leader.isKnown()) {
-      take(now);
-      begun = clocks.get();
-      hasAsked = false;
-      firstNumber = number + 1;
+    if (now >= retryAt() && canAsk()) {
+      boolean isOverdue = now < repeatAt;
+      retries++;
+      repeatAt = Long.MAX_VALUE;
+      asking.forEach(each -> each.overdueAt = now + RETRY_NANOS + roundTrip());
+      route.ask(now, leader.leadership().leader(), ++number, isOverdue);
     }
-    var to = leader.leadership().leader();
-    if (!asking.isEmpty() && to != null && (!hasAsked || now >= retryAt)) {
-      retries += hasAsked ? 1 : 0;
-      hasAsked = true;
-      retryAt = now + RETRY_NANOS;
-      route.ask(to, ++number);
+    if (mayBegin(now)) {
+      begin(now);
     }
   }
 
   /// Begins a barrier for the reads that came before the turn began. Later ones wait for the next
   /// barrier, because the leader may answer as of the turn's time.
-  private void take(long now) {
+  private void begin(long now) {
     int taken = collecting.size();
     while (taken > 0 && collecting.get(taken - 1).start > now) {
       taken--;
     }
+    if (taken == 0) {
+      return;
+    }
     var late = new ArrayList<>(collecting.subList(taken, collecting.size()));
     collecting.subList(taken, collecting.size()).clear();
-    asking = collecting;
+    var barrier = new Barrier(clocks.get(), collecting);
     collecting = late;
+    barrier.firstNumber = ++number;
+    barrier.overdueAt = now + RETRY_NANOS + roundTrip();
+    asking.addLast(barrier);
+    lastBegunAt = now;
+    repeatAt = Long.MAX_VALUE; // this request serves the earlier barriers too
+    route.ask(now, leader.leadership().leader(), number, false);
   }
 
-  void onLeaderChange(long now) {
-    retryAt = now;
-  }
-
-  /// The leader answered a request with a read index.
-  void onReady(long answered, long index) {
-    if (answered < firstNumber || answered > number || asking.isEmpty()) {
-      return; // an answer for an earlier barrier
+  /// Begins the open barriers again. A read index may name an entry that is not decided, and that
+  /// the next leader lacks. The log might then never reach it.
+  ///
+  /// @param decided the index that is known here to be decided
+  void onLeaderChange(long now, long decided) {
+    for (var older = indexed.descendingIterator(); older.hasNext(); ) {
+      var barrier = older.next();
+      if (barrier.index > decided) {
+        older.remove();
+        asking.addFirst(barrier);
+      }
     }
-    indexed.addLast(new IndexedReads(index, begun, asking));
-    asking = new ArrayList<>();
+    asking.forEach(each -> each.firstNumber = number + 1);
+    repeatAt = now;
+  }
+
+  /// A request has its read index.
+  void onReady(long answered, long index) {
+    while (answered <= number && !asking.isEmpty() && asking.getFirst().firstNumber <= answered) {
+      var barrier = asking.removeFirst();
+      barrier.index = index;
+      indexed.addLast(barrier);
+    }
   }
 
   void onLost(long now, long answered) {
-    if (answered == number && hasAsked) {
-      retryAt = Math.min(retryAt, now + BACKOFF_NANOS);
+    if (answered == number) {
+      repeatAt = Math.min(repeatAt, now + BACKOFF_NANOS);
     }
   }
 
@@ -154,13 +218,19 @@ final class Barriers {
   }
 
   private void expire(long now) {
-    expire(now, collecting);
+    expire(now, indexed);
     expire(now, asking);
-    for (var each : indexed) {
-      expire(now, each.reads);
-    }
-    while (!indexed.isEmpty() && indexed.getFirst().reads.isEmpty()) {
-      indexed.removeFirst();
+    expire(now, collecting);
+  }
+
+  private void expire(long now, ArrayDeque<Barrier> barriers) {
+    while (!barriers.isEmpty()) {
+      var oldest = barriers.getFirst();
+      expire(now, oldest.reads);
+      if (!oldest.reads.isEmpty()) {
+        return;
+      }
+      barriers.remove(oldest);
     }
   }
 
@@ -179,12 +249,16 @@ final class Barriers {
   }
 
   long nextDeadline() {
-    long deadline = Math.min(earliest(collecting), earliest(asking));
+    long deadline = earliest(collecting);
     if (!indexed.isEmpty()) {
       deadline = Math.min(deadline, earliest(indexed.getFirst().reads));
     }
-    if (!asking.isEmpty() && leader.isKnown()) {
-      deadline = Math.min(deadline, retryAt);
+    if (!asking.isEmpty()) {
+      deadline = Math.min(deadline, earliest(asking.getFirst().reads));
+      if (canAsk()) {
+        deadline = Math.min(deadline, retryAt());
+        deadline = Math.min(deadline, collecting.isEmpty() ? Long.MAX_VALUE : followsAt());
+      }
     }
     return deadline;
   }
@@ -211,7 +285,7 @@ final class Barriers {
   /// The node stops: all waiting calls fail.
   void stop() {
     var all = new ArrayList<Read>(collecting);
-    all.addAll(asking);
+    asking.forEach(each -> all.addAll(each.reads));
     indexed.forEach(each -> all.addAll(each.reads));
     collecting.clear();
     asking.clear();

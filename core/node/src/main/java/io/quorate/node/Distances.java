@@ -3,9 +3,11 @@ package io.quorate.node;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.replica.Proximity;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -14,7 +16,7 @@ import java.util.function.LongSupplier;
 ///
 /// Each node measures its own row. It tells the others only while some node is far, so a cluster in
 /// one room sends no message for this. An unknown round trip counts as 0.
-public final class Distances {
+public final class Distances implements Proximity {
   /// A longer round trip is far: saving it is worth additional messages.
   private static final long FAR_NANOS = 2_000_000;
 
@@ -34,6 +36,7 @@ public final class Distances {
 
   private final LongSupplier self;
   private final LongPredicate isReachable;
+  private final BooleanSupplier isSupported;
   private final Consumer<GroupMessage> toOthers;
   private final Map<Long, Row> rows = new TreeMap<>();
   private SortedMap<Long, Long> own = new TreeMap<>();
@@ -43,9 +46,15 @@ public final class Distances {
 
   private long reportAt = Long.MIN_VALUE;
 
-  Distances(LongSupplier self, LongPredicate isReachable, Consumer<GroupMessage> toOthers) {
+  /// @param isSupported whether all nodes support [io.quorate.base.FeatureLevel#DISTANCES]
+  Distances(
+      LongSupplier self,
+      LongPredicate isReachable,
+      BooleanSupplier isSupported,
+      Consumer<GroupMessage> toOthers) {
     this.self = self;
     this.isReachable = isReachable;
+    this.isSupported = isSupported;
     this.toOthers = toOthers;
   }
 
@@ -86,9 +95,15 @@ public final class Distances {
     rows.put(node, new Row(nanos, now));
   }
 
-  /// Whether any two nodes are far apart.
+  /// Whether all nodes understand the messages that came with this table.
+  boolean isSupported() {
+    return isSupported.getAsBoolean();
+  }
+
+  /// Whether any two nodes are far apart. False while a node of an earlier version is a member,
+  /// because it reports no distances.
   public boolean hasFar() {
-    return isFar(longest);
+    return isFar(longest) && isSupported();
   }
 
   /// The round trip from this node to another one.
@@ -121,8 +136,16 @@ public final class Distances {
     return voter.node() == asking || isReachable.test(voter.node());
   }
 
-  /// Whether no other voter is up and much nearer to this node than the given one.
-  boolean isAmongNearest(long node, Era era) {
+  @Override
+  public boolean shouldCountItself(long node, Era era) {
+    return hasFar()
+        && isFar(to(node))
+        && era.hasVoterOn(node)
+        && isFar(toQuorum(self.getAsLong(), era));
+  }
+
+  @Override
+  public boolean isAmongNearest(long node, Era era) {
     return era.voters().stream()
         .filter(voter -> voter.node() != self.getAsLong() && isReachable.test(voter.node()))
         .noneMatch(voter -> isMuchFarther(to(node), to(voter.node())));

@@ -5,9 +5,7 @@ import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.Status;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -238,13 +236,11 @@ public final class FullDisks {
     if (handOvers.containsKey(group.number())) {
       return;
     }
-    var isFit = inStepWithRoom(group);
-    group.replica().status().peers().stream()
-        .filter(peer -> group.replica().voters().contains(peer.id()) && isFit.test(peer.id()))
-        .max(Comparator.comparingLong(Status.Peer::matched))
-        .ifPresent(peer -> {
+    node.leaderChoice()
+        .successor(group, inStepWithRoom(group))
+        .ifPresent(voter -> {
           handOvers.put(group.number(), now);
-          group.handOver(peer.id(), new ElectionEvent.DiskFull(peer.id()));
+          group.handOver(voter, new ElectionEvent.DiskFull(voter));
         });
   }
 

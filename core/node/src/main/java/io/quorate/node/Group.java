@@ -14,7 +14,6 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.node.peers.KnownGroups;
 import io.quorate.replica.ImageEvent;
@@ -22,7 +21,6 @@ import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaListener;
 import io.quorate.replica.SharedBudget;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -50,9 +48,6 @@ public final class Group<R> {
   /// What the group needs from its node.
   interface Host extends Sender {
     Distances distances();
-
-    /// See [io.quorate.replica.Liveness#allKnowDistances].
-    boolean allKnowDistances();
 
     /// The group's replica has fallen asleep or woken up.
     void onSleepChange();
@@ -129,6 +124,7 @@ public final class Group<R> {
   private final long timeoutNanos;
   private final LeaderTracker leader;
   private final Proposals<R> proposals;
+  private final ReadRoute readRoute;
   private final Barriers barriers;
   private final LessorRequests lessorRequests;
   private final Questions<StateHash> hashes;
@@ -180,9 +176,9 @@ public final class Group<R> {
     this.proposals =
         new Proposals<>(
             self, incarnation, timeoutNanos, leader, requests.part(), new LeaderRoute());
+    this.readRoute = new ReadRoute(self, new ForReads(), host.distances());
     this.barriers =
-        new Barriers(
-            incarnation, timeoutNanos, leader, clocks, requests.part(), this::askForBarrier);
+        new Barriers(incarnation, timeoutNanos, leader, clocks, requests.part(), readRoute);
     this.lessorRequests =
         new LessorRequests(incarnation, timeoutNanos, leader, requests.part(), this::askLessor);
     this.hashes =
@@ -455,21 +451,9 @@ public final class Group<R> {
     return leadersStayUntil;
   }
 
-  /// Transfers leadership to the most up-to-date voter, if this replica leads.
-  ///
-  /// @return whether there is such a voter
-  public boolean transferToMostUpToDate() {
-    if (!isLeader()) {
-      return false;
-    }
-    var best =
-        replica.status().peers().stream()
-            .filter(peer -> replica.voters().contains(peer.id()) && !replica.isDown(peer.id()))
-            .max(
-                Comparator.comparingLong(Status.Peer::matched)
-                    .thenComparing(Status.Peer::silenceNanos, Comparator.reverseOrder()));
-    best.ifPresent(peer -> transferTo(peer.id()));
-    return best.isPresent();
+  /// Since when this node has known the present leader.
+  long ledSince() {
+    return leader.foundAt();
   }
 
   // For metrics
@@ -511,7 +495,7 @@ public final class Group<R> {
 
     @Override
     public void check(ReplicaId to, Payload.Batch batch) {
-      if (to.equals(self) || !host.allKnowDistances()) {
+      if (to.equals(self) || !host.distances().isSupported()) {
         send(to, batch);
       } else {
         host.send(to, new GroupMessage.AskOrdered(batch.id()));
@@ -525,11 +509,34 @@ public final class Group<R> {
     }
   }
 
-  private void askForBarrier(ReplicaId to, long number) {
-    if (to.equals(self)) {
-      openBarrier(new RequestId(self, number));
-    } else {
-      host.send(to, new GroupMessage.AskBarrier(number));
+  private final class ForReads implements ReadRoute.Owner {
+    @Override
+    public Replica<?> replica() {
+      return replica;
+    }
+
+    @Override
+    public void send(ReplicaId to, GroupMessage message) {
+      host.send(to, message);
+    }
+
+    @Override
+    public void askMachine(ReplicaId member, long number) {
+      if (member.equals(self)) {
+        openBarrier(new RequestId(self, number));
+      } else {
+        host.send(member, new GroupMessage.AskBarrier(number));
+      }
+    }
+
+    @Override
+    public void onReady(long number, long index) {
+      onBarrierReady(number, index);
+    }
+
+    @Override
+    public void onLost(long number) {
+      barriers.onLost(clock.getAsLong(), number);
     }
   }
 
@@ -572,6 +579,11 @@ public final class Group<R> {
           openBarrier(new RequestId(from, number));
         }
       }
+      case GroupMessage.AskTerm(long number) -> {
+        leaderLoad += isLeader() ? 1 : 0;
+        host.send(from, readRoute.answer(number));
+      }
+      case GroupMessage.Term answer -> readRoute.onAnswer(from, answer);
       case GroupMessage.BarrierReady(long number, long index) -> onBarrierReady(number, index);
       case GroupMessage.BarrierLost(long number) -> barriers.onLost(clock.getAsLong(), number);
       case GroupMessage.AskLessor request -> onLeaseRequest(from, request);
@@ -604,7 +616,7 @@ public final class Group<R> {
   }
 
   private void onBarrierReady(long number, long index) {
-    if (index > replica.decided()) {
+    if (index > replica.decided() && !isLeader()) {
       awaitDecisions();
     }
     barriers.onReady(number, index);
@@ -701,7 +713,7 @@ public final class Group<R> {
       }
       leader.onLeadership(now, leadership);
       proposals.onLeaderChange(now);
-      barriers.onLeaderChange(now);
+      barriers.onLeaderChange(now, replica.decided());
       lessorRequests.onLeaderChange(now);
       if (awaitedUpTo > 0 && awaitedUpTo > replica.decided()) {
         sendAwaiting();

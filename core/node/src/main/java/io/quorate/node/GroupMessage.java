@@ -8,6 +8,7 @@ import io.quorate.base.WireWriter;
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Refusal;
+import io.quorate.consensus.Standing;
 import io.quorate.node.peers.FailureDetector;
 import io.quorate.node.peers.Hello;
 import io.quorate.node.peers.KnownGroups;
@@ -142,6 +143,15 @@ sealed interface GroupMessage {
 
   record NotOrdered(BatchId id) implements GroupMessage {}
 
+  /// A far reader asks a voter for its term, and the leader for a read index too: see [ReadRoute].
+  ///
+  /// @param number echoed by the answer
+  record AskTerm(long number) implements GroupMessage {}
+
+  /// @param term see [Standing#term]
+  /// @param readIndex see [Standing#readIndex]
+  record Term(long number, long era, long term, long readIndex) implements GroupMessage {}
+
   /// The number of the message's type on the wire. A new kind also raises [Hello#KINDS].
   default int kind() {
     return switch (this) {
@@ -175,6 +185,8 @@ sealed interface GroupMessage {
       case RoundTrips _ -> 31;
       case AskOrdered _ -> 32;
       case NotOrdered _ -> 33;
+      case AskTerm _ -> 34;
+      case Term _ -> 35;
     };
   }
 
@@ -260,6 +272,13 @@ sealed interface GroupMessage {
                 out.varint(roundTrip);
               });
             }
+            case AskTerm(long number) -> out.varint(number);
+            case Term(long number, long era, long term, long readIndex) -> {
+              out.varint(number);
+              out.varint(era);
+              out.varint(term);
+              out.varint(readIndex + 1);
+            }
             case AskOrdered(var id) -> BatchId.CODEC.write(id, out);
             case NotOrdered(var id) -> BatchId.CODEC.write(id, out);
             case AskPositions(long number) -> out.varint(number);
@@ -313,6 +332,8 @@ sealed interface GroupMessage {
             case 31 -> roundTrips(in);
             case 32 -> new AskOrdered(BatchId.CODEC.read(in));
             case 33 -> new NotOrdered(BatchId.CODEC.read(in));
+            case 34 -> new AskTerm(in.count());
+            case 35 -> new Term(in.count(), in.count(), in.count(), in.count() - 1);
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

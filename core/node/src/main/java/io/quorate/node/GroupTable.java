@@ -321,6 +321,7 @@ public final class GroupTable<R> {
             ports.reader(),
             ports.clock(),
             node,
+            node.distances(),
             new Replica.Memory(undecided.part(), unapplied.part(), early.part(), this::windowBytes),
             images),
         history,
@@ -356,11 +357,6 @@ public final class GroupTable<R> {
     @Override
     public Distances distances() {
       return node.distances();
-    }
-
-    @Override
-    public boolean allKnowDistances() {
-      return node.allKnowDistances();
     }
 
     @Override

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// load is about half of the difference. A busy group moves for the sake of the numbers only if
 /// that also evens out the load.
 ///
+/// Before all that, a group leaves a node that does not [suit][LeaderChoice#suits] it, and no group
+/// is handed to such a node. That also holds for `default`.
+///
 /// Groups that sleep are handed over, too. That wakes each of them once, for a few seconds. If they
 /// stayed, many groups that wake up together would meet on one node, and would have to move while
 /// their clients wait.
@@ -40,8 +43,8 @@ final class LeaderSpread<R> {
   /// again and again would otherwise stop the writes of the same groups each time.
   private static final long TROUBLE_NANOS = 60_000_000_000L;
 
-  /// Decided entries that a voter may lack. It gets them while the old leader refuses proposals.
-  private static final long MAX_LAG = 100;
+  /// The groups that may leave an unsuited node in one turn.
+  private static final int MAX_RETURNS = 16;
 
   /// A smaller load is not worth a hand-over, and does not prevent one.
   private static final long MIN_LOAD = 100;
@@ -55,6 +58,7 @@ final class LeaderSpread<R> {
   /// What each other node has last said about its leaders.
   private final Map<Long, GroupMessage.Leading> reports = new TreeMap<>();
 
+  private boolean hasBegun;
   private int busyTurns;
   private long loadHandOvers;
 
@@ -73,10 +77,13 @@ final class LeaderSpread<R> {
     this.node = node;
   }
 
-  /// The node has opened its first group beside `default`.
+  /// Later calls do nothing.
   void begin() {
-    changedAt = node.now();
-    waitForNext();
+    if (!hasBegun) {
+      hasBegun = true;
+      changedAt = node.now();
+      waitForNext();
+    }
   }
 
   /// A hand-over lasts an election timeout at most. The random part lets nodes take turns, so that
@@ -113,11 +120,53 @@ final class LeaderSpread<R> {
       staysUntil = now + TROUBLE_NANOS;
     }
     handedOver = null;
-    if (now >= staysUntil
-        && now >= node.group().leadersStayUntil()
-        && now - changedAt >= QUIET_TIMEOUTS * node.timing().electionNanos()) {
-      if (busyTurns < BUSY_TURNS || !relieve()) {
-        handOverOne();
+    if (now < staysUntil || !isQuietSince(changedAt)) {
+      return;
+    }
+    boolean mayMove = now >= node.group().leadersStayUntil();
+    leaveUnsuitedNode(mayMove);
+    if (handedOver == null && mayMove && (busyTurns < BUSY_TURNS || !relieve())) {
+      handOverOne();
+    }
+  }
+
+  private boolean isQuietSince(long time) {
+    return node.now() - time >= QUIET_TIMEOUTS * node.timing().electionNanos();
+  }
+
+  /// A new leader waits, because its predecessor may have handed over in order to stop.
+  ///
+  /// @param mayMove false while an operator's move keeps the leaders. A leader zone still applies
+  private void leaveUnsuitedNode(boolean mayMove) {
+    var choice = node.leaderChoice();
+    int left = MAX_RETURNS;
+    for (var group : node.groups()) {
+      if (left == 0 || !group.isLeader() || choice.suits(group, node.id())) {
+        continue;
+      }
+      boolean isForZone = choice.hasLeaderZone(group);
+      var to =
+          choice.successor(
+              group,
+              voter ->
+                  canLead(group, voter.node())
+                      && node.diskStates().delayNanosOf(voter.node()) == 0);
+      if (to.isPresent()
+          && (isForZone || mayMove)
+          && isQuietSince(group.ledSince())
+          && !group.hasLeaseRunningOut()) {
+        var era = group.replica().era();
+        var distances = node.distances();
+        left--;
+        handedOver = group;
+        group.handOver(
+            to.get(),
+            isForZone
+                ? new ElectionEvent.ToLeaderZone(to.get())
+                : new ElectionEvent.ToNearer(
+                    to.get(),
+                    distances.toQuorum(to.get().node(), era),
+                    distances.toQuorum(node.id(), era)));
       }
     }
   }
@@ -243,12 +292,13 @@ final class LeaderSpread<R> {
     var status = group.replica().status();
     return to != null
         && group.replica().voters().contains(to)
+        && node.leaderChoice().suits(group, other)
         && !group.replica().isDown(to)
         && !node.diskStates().isFull(other)
         && status.peers().stream()
             .anyMatch(peer ->
                 peer.id().equals(to)
                     && peer.silenceNanos() < node.timing().electionNanos()
-                    && peer.matched() >= status.decided() - MAX_LAG);
+                    && peer.matched() >= status.decided() - LeaderChoice.MAX_LAG);
   }
 }

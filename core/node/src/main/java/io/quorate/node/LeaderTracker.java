@@ -29,6 +29,10 @@ final class LeaderTracker {
     return leadership.leader() != null;
   }
 
+  long foundAt() {
+    return foundAt;
+  }
+
   /// How often a new leader was found.
   long changes() {
     return changes;

@@ -3,7 +3,6 @@ package io.quorate.node;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.FeatureLevel;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.consensus.Era;
@@ -31,6 +30,7 @@ import io.quorate.node.peers.Network;
 import io.quorate.node.peers.PeerDisks;
 import io.quorate.node.peers.PeerTransport;
 import io.quorate.node.peers.Peers;
+import io.quorate.node.peers.Retirement;
 import io.quorate.node.peers.Roster;
 import io.quorate.replica.DiskRoom;
 import io.quorate.replica.DiskSpace;
@@ -161,6 +161,7 @@ public final class Node<R> implements Scheduler {
   private final Admission admission = new Admission();
   private final Timers timers = new Timers();
   private final LeaderSpread<R> leaderSpread = new LeaderSpread<>(this);
+  private final LeaderChoice leaderChoice = new LeaderChoice(this);
   private final Checkpoints<R> checkpoints = new Checkpoints<>(this);
   private final List<Consumer<End>> endListeners = new ArrayList<>();
   private final List<Consumer<Service>> serviceListeners = new ArrayList<>();
@@ -170,6 +171,7 @@ public final class Node<R> implements Scheduler {
   private final Peers peers;
   private final Enrolment enrolment;
   private final FoundingGuard guard;
+  private final Retirement retirement;
   private final Handshake handshake;
   private final PeerTransport transport;
   private final GroupTable<R> groups;
@@ -196,8 +198,10 @@ public final class Node<R> implements Scheduler {
     this.enrolment = new Enrolment(settings, ports, peers, this, () -> end(End.JOINED));
     var subject = new ForHandshake();
     this.guard = new FoundingGuard(subject, peers, ports.disk(), ports.clock(), ports.log());
+    this.retirement = new Retirement(ports.disk(), ports.log());
     this.handshake =
-        new Handshake(subject, peers, peerDisks, admission, settings.version(), ports.log());
+        new Handshake(
+            subject, peers, peerDisks, admission, retirement, settings.version(), ports.log());
     this.transport =
         new PeerTransport(
             peers::self, ports.network(), peerDisks, handshake, new FromPeers(), ports.log());
@@ -210,7 +214,14 @@ public final class Node<R> implements Scheduler {
             settings,
             groups,
             new Startup.Contacts(
-                peers, enrolment, handshake, admission, guard, peerDisks, this::isReachable),
+                peers,
+                enrolment,
+                handshake,
+                admission,
+                guard,
+                retirement,
+                peerDisks,
+                this::isReachable),
             () -> end(End.REMOVED));
   }
 
@@ -222,6 +233,7 @@ public final class Node<R> implements Scheduler {
   /// @throws DiskException if the directory belongs to another node or cluster, or the disk fails
   public void start() throws DamageException {
     var identity = enrolment.open();
+    retirement.open();
     var opened =
         Journal.open(
             ports.disk(),
@@ -293,6 +305,16 @@ public final class Node<R> implements Scheduler {
     group().keepLeaders(nanos);
   }
 
+  public LeaderChoice leaderChoice() {
+    return leaderChoice;
+  }
+
+  /// From now on, checks regularly whether a group should have another leader. A node with one
+  /// group needs that only if there are zones or distances.
+  public void watchLeaders() {
+    leaderSpread.begin();
+  }
+
   private boolean sendsHeartbeats(long node) {
     return handshake.understands(node, new GroupMessage.Ping().kind());
   }
@@ -301,7 +323,7 @@ public final class Node<R> implements Scheduler {
     if (!sendsHeartbeats) {
       sendsHeartbeats = true;
       after(0, this::heartbeat);
-      leaderSpread.begin();
+      watchLeaders();
     }
   }
 
@@ -421,16 +443,6 @@ public final class Node<R> implements Scheduler {
     @Override
     public Distances distances() {
       return links.distances;
-    }
-
-    @Override
-    public boolean allKnowDistances() {
-      return allSupport(FeatureLevel.DISTANCES.number());
-    }
-
-    @Override
-    public boolean isAmongNearest(long node, Era era) {
-      return links.distances.isAmongNearest(node, era);
     }
 
     @Override
@@ -630,6 +642,10 @@ public final class Node<R> implements Scheduler {
 
   public Distances distances() {
     return links.distances;
+  }
+
+  public Retirement retirement() {
+    return retirement;
   }
 
   /// Calls to and from other nodes.

@@ -18,7 +18,11 @@ final class PeerLinks implements Links {
     this.network = ports.network();
     this.tickNanos = tickNanos;
     this.distances =
-        new Distances(node::id, node::isReachable, message -> node.group().sendToOthers(message));
+        new Distances(
+            node::id,
+            node::isReachable,
+            () -> node.allSupport(FeatureLevel.DISTANCES.number()),
+            message -> node.group().sendToOthers(message));
     this.backlogs =
         new Backlogs(
             network,
@@ -39,6 +43,9 @@ final class PeerLinks implements Links {
       }
     }
     distances.onMeasured(node.now(), measured);
+    if (distances.hasFar()) {
+      node.watchLeaders();
+    }
   }
 
   void onMessage(long from, GroupMessage.OfLinks message) {

@@ -6,6 +6,7 @@ import io.quorate.node.peers.Handshake;
 import io.quorate.node.peers.Hello.Answer.Cause;
 import io.quorate.node.peers.PeerDisks;
 import io.quorate.node.peers.Peers;
+import io.quorate.node.peers.Retirement;
 import io.quorate.replica.Replica;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +27,7 @@ final class Startup {
   private final Handshake handshake;
   private final Admission admission;
   private final FoundingGuard guard;
+  private final Retirement retirement;
   private final PeerDisks disks;
   private final LongPredicate isReachable;
   private final Runnable onRemoved;
@@ -49,6 +51,7 @@ final class Startup {
       Handshake handshake,
       Admission admission,
       FoundingGuard guard,
+      Retirement retirement,
       PeerDisks disks,
       LongPredicate isReachable) {}
 
@@ -61,6 +64,7 @@ final class Startup {
     this.handshake = contacts.handshake();
     this.admission = contacts.admission();
     this.guard = contacts.guard();
+    this.retirement = contacts.retirement();
     this.disks = contacts.disks();
     this.isReachable = contacts.isReachable();
     this.onRemoved = onRemoved;
@@ -123,7 +127,10 @@ final class Startup {
       isRemoved = true;
       onRemoved.run();
     }
-    if (isRemoved || handshake.outdatedReason() != null || guard.disownedReason() != null) {
+    if (isRemoved
+        || handshake.outdatedReason() != null
+        || guard.disownedReason() != null
+        || retirement.reason() != null) {
       isListening = false;
       groups.withhold(true);
     } else if (isListening && (now >= listensUntil() || hasHeardVoters())) {
@@ -197,7 +204,9 @@ final class Startup {
   /// See [Node#outOfService].
   @Nullable String outOfService() {
     var obstacle = enrolment.obstacle();
-    if (guard.sign() != null && !replica().hasBegun()) {
+    if (retirement.reason() != null) {
+      return retirement.reason();
+    } else if (guard.sign() != null && !replica().hasBegun()) {
       return guard.sign();
     } else if (obstacle != null && !replica().hasBegun()) {
       var wiped = admission.exclusion(Cause.OTHER_DISK);

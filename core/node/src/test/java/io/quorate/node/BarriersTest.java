@@ -28,7 +28,7 @@ class BarriersTest {
               leader,
               () -> new Moment(0, 0),
               new SharedBudget(2 * 100_000 * Group.REQUEST_BYTES).part(),
-              (to, number) -> asked.add(number));
+              (_, _, number, _) -> asked.add(number));
       leader.onLeadership(0, new Leadership(new ReplicaId(1, 1), 1));
     }
 
@@ -69,6 +69,21 @@ class BarriersTest {
     after.barriers.onReady(after.asked.getFirst(), 11);
     after.barriers.onApplied(11);
     assertThat(after.released).containsExactly(11L);
+  }
+
+  /// The next leader may lack a marked entry, and its log may never reach that index.
+  @Test
+  void readWithAnUndecidedIndexBeginsAgainUnderANewLeader() {
+    var life = new Life(1);
+    life.read();
+    life.barriers.onReady(life.asked.getFirst(), 12);
+
+    life.barriers.onLeaderChange(1, 9);
+    life.barriers.turn(1);
+    assertThat(life.asked).hasSize(2);
+    life.barriers.onReady(life.asked.getLast(), 10);
+    life.barriers.onApplied(10);
+    assertThat(life.released).containsExactly(10L);
   }
 
   @Test

@@ -51,6 +51,8 @@ class GroupMessageTest {
                       new TreeMap<>(Map.of(1, 70_000L, 300, 0L)),
                       new TreeSet<>(List.of(2, 999))),
                   new GroupMessage.AskRejoin(),
+                  new GroupMessage.AskTerm(7),
+                  new GroupMessage.Term(7, 2, 1_025, -1),
                   new GroupMessage.Probe(-5, true),
                   new GroupMessage.ProbeReturned(-5),
                   new GroupMessage.RoundTrips(new TreeMap<>(Map.of(-7L, 30_000_000L, 9L, 0L))),

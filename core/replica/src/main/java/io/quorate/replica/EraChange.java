@@ -89,12 +89,11 @@ final class EraChange {
   /// A voter that is up and near, and if possible not the leader, which has more to do than the
   /// others.
   private ReplicaId firstSource() {
-    var liveness = ports.liveness();
     return replica.others().stream()
         .max(
-            Comparator.comparing((ReplicaId each) -> liveness.isReachable(each.node()))
+            Comparator.comparing((ReplicaId each) -> ports.liveness().isReachable(each.node()))
                 .thenComparing(each -> era().voters().contains(each))
-                .thenComparing(each -> liveness.isAmongNearest(each.node(), era()))
+                .thenComparing(each -> ports.proximity().isAmongNearest(each.node(), era()))
                 .thenComparing(each -> !each.equals(era().firstLeader())))
         .orElseThrow();
   }

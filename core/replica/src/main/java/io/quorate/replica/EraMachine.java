@@ -18,6 +18,7 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,14 @@ final class EraMachine {
         public Status status() {
           return new Status("waiting", "", Leadership.NONE, 0, 0, List.of());
         }
+
+        @Override
+        public Standing standing() {
+          throw new IllegalStateException("the era has not been entered");
+        }
+
+        @Override
+        public void mark(long index) {}
       };
 
   private final Era era;
@@ -217,6 +226,14 @@ final class EraMachine {
 
   Status status() {
     return consensus.status();
+  }
+
+  Standing standing() {
+    return consensus.standing();
+  }
+
+  void mark(long index) {
+    consensus.mark(index);
   }
 
   /// Writes a message as other replicas [receive] it.

@@ -1,7 +1,5 @@
 package io.quorate.replica;
 
-import io.quorate.consensus.Era;
-
 /// What a node knows about the other nodes, for all its groups. A sleeping replica relies on it,
 /// because it gets no heartbeats of its own group.
 public interface Liveness {
@@ -28,12 +26,6 @@ public interface Liveness {
   /// How long the disk of this or another node has recently taken to answer; 0 unless that was
   /// long.
   long diskDelayNanos(long node);
-
-  /// Whether all nodes support [io.quorate.base.FeatureLevel#DISTANCES].
-  boolean allKnowDistances();
-
-  /// Whether no other voter of an era is up and much nearer to this node than the given one.
-  boolean isAmongNearest(long node, Era era);
 
   /// Whether a frame of a node has begun to arrive, and is not complete yet.
   boolean isReceivingFrom(long node);

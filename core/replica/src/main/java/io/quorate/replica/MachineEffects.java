@@ -22,12 +22,14 @@ record MachineEffects(
     CatchUp catchUp,
     EraChange eraChange,
     OrderedBatches ordered,
+    OriginCounting counting,
     ReplicaListener<?> listener)
     implements Effects {
   @Override
   public void journal(JournalRecord record) {
     log.writeRecord(replica.machine(), record);
     applier.expect(record.entries());
+    counting.onJournaled(record.entries());
   }
 
   @Override
@@ -43,6 +45,7 @@ record MachineEffects(
   @Override
   public void decided(List<Entry> next) {
     eraChange.onDecided(next);
+    counting.onDecided(next.getLast().index());
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,12 @@ final class Participation {
   /// Whether proposals and reads may wait for the machine's next step.
   boolean takesRequests() {
     return machine.isMember() && !(state instanceof ReplicaState.Joining);
+  }
+
+  /// Null unless the replica takes part in its era. One that is withheld may have lost its
+  /// promises.
+  @Nullable Standing standing() {
+    return state instanceof ReplicaState.Active && !isWithheld ? machine.standing() : null;
   }
 
   boolean allowsStep() {

@@ -17,6 +17,7 @@ import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Journal;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// One replica of one group. Steps the era's consensus machine, journals its records, sends its
 /// messages once their records are durable, applies decided entries, and catches up when the
@@ -63,6 +65,7 @@ public final class Replica<R> {
       Worker reader,
       LongSupplier clock,
       Liveness liveness,
+      Proximity proximity,
       Memory memory,
       ImageLimits images) {}
 
@@ -108,6 +111,7 @@ public final class Replica<R> {
   private final EraChange eraChange;
   private final ImageSwitch imageSwitch;
   private final OrderedBatches ordered;
+  private final OriginCounting counting;
   private final Effects effects;
 
   private long lastStep;
@@ -206,9 +210,10 @@ public final class Replica<R> {
             applier,
             catchUp,
             eraChange);
+    this.counting = new OriginCounting(participation, ports.proximity(), parts, this::whenDurable);
     this.effects =
         new MachineEffects(
-            participation, log, gate, applier, catchUp, eraChange, ordered, listener);
+            participation, log, gate, applier, catchUp, eraChange, ordered, counting, listener);
     if (hasBegun()) {
       eraChange.restore(history, stateMachine.durableState());
     }
@@ -393,6 +398,7 @@ public final class Replica<R> {
     }
     switch (received) {
       case ReplicaMessage.OfMachine message -> eraChange.onMachineMessage(from, message);
+      case ReplicaMessage.OfCounting message -> counting.onMessage(from, message);
       case ReplicaMessage.Pull pull -> {
         if (hasBegun()) {
           catchUpSource.onPull(era(), from, pull, applier.decided().index(), this::send);
@@ -531,11 +537,21 @@ public final class Replica<R> {
       machine().onImpaired(!machine().isImpaired());
     }
     machine().limitWindow(ports.memory().window().getAsLong());
+    var leadership = participation.leadership();
     machine().step(now, effects);
+    counting.afterStep(leadership);
     lastStep = now;
     ports.memory().undecided().set(machine().undecidedBytes());
     log.writeDecidedBesideRecords(applier.decided().index());
     eraChange.afterStep();
+  }
+
+  private void whenDurable(Runnable action) {
+    if (log.lastRecordFrame() <= journal.durable()) {
+      action.run();
+    } else {
+      gate.runAfter(log.lastRecordFrame(), action);
+    }
   }
 
   private void deliver(ReplicaId to, Message message) {
@@ -854,6 +870,11 @@ public final class Replica<R> {
   /// The consensus machine's own view. Its role is `waiting` until the era is entered.
   public Status status() {
     return machine().status();
+  }
+
+  /// What this replica can vouch for in its era; null if it takes no part now.
+  public @Nullable Standing standing() {
+    return isFollowing ? participation.standing() : null;
   }
 
   /// Reads some durable entries of the log, decided or not, and passes them on in the loop. There

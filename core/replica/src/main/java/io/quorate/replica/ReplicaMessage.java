@@ -61,6 +61,20 @@ sealed interface ReplicaMessage {
   /// @param base the index of the stop-sign before the era
   record InEra(long era, long base) implements ReplicaMessage {}
 
+  /// A message of [OriginCounting].
+  sealed interface OfCounting extends ReplicaMessage {
+    long era();
+
+    /// The term within the era.
+    long term();
+  }
+
+  /// The leader asks the voters to acknowledge an entry to its origin too.
+  record Mark(long era, long term, ReplicaId origin, long index) implements OfCounting {}
+
+  /// Tells an origin that the sender durably holds the log of a term's leader up to an index.
+  record Held(long era, long term, long upTo) implements OfCounting {}
+
   /// Sends messages to other replicas.
   interface Sender {
     void send(ReplicaId to, ReplicaMessage message);
@@ -135,6 +149,19 @@ sealed interface ReplicaMessage {
               out.u8(7);
               out.varint(image);
             }
+            case Mark(long era, long term, ReplicaId origin, long index) -> {
+              out.u8(10);
+              out.varint(era);
+              out.varint(term);
+              ReplicaId.CODEC.write(origin, out);
+              out.varint(index);
+            }
+            case Held(long era, long term, long upTo) -> {
+              out.u8(11);
+              out.varint(era);
+              out.varint(term);
+              out.varint(upTo);
+            }
             case InEra(long era, long base) -> {
               out.u8(9);
               out.varint(era);
@@ -168,6 +195,8 @@ sealed interface ReplicaMessage {
             case 7 -> new ImageGone(in.count());
             case 8 -> new Sleep(in.count(), in.count(), in.count());
             case 9 -> new InEra(in.count(), in.count());
+            case 10 -> new Mark(in.count(), in.count(), ReplicaId.CODEC.read(in), in.count());
+            case 11 -> new Held(in.count(), in.count(), in.count());
             default -> throw new MalformedException("unknown kind of replica message: " + kind);
           };
         }

@@ -8,6 +8,7 @@ import io.quorate.base.MalformedException;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
+import io.quorate.consensus.ReplicaId;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,8 @@ class ReplicaMessageTest {
           new ReplicaMessage.Pulled(1, 9, List.of()),
           new ReplicaMessage.Offer(1, 300, 1, new Point(9, 3), 5_000),
           new ReplicaMessage.InEra(3, 900),
+          new ReplicaMessage.Mark(3, 7, new ReplicaId(2, 1), 900),
+          new ReplicaMessage.Held(3, 7, 901),
           new ReplicaMessage.PullPiece(300, 0, 1 << 20),
           new ReplicaMessage.Piece(300, 1, true, Bytes.utf8("a piece")),
           new ReplicaMessage.ImageGone(300),
@@ -36,9 +39,9 @@ class ReplicaMessageTest {
       assertThat(ReplicaMessage.CODEC.decode(ReplicaMessage.CODEC.encode(message)))
           .isEqualTo(message);
     }
-    assertThatThrownBy(() -> ReplicaMessage.CODEC.decode(Bytes.of(new byte[] {10, 1, 1})))
+    assertThatThrownBy(() -> ReplicaMessage.CODEC.decode(Bytes.of(new byte[] {12, 1, 1})))
         .isInstanceOf(MalformedException.class)
-        .hasMessage("unknown kind of replica message: 10");
+        .hasMessage("unknown kind of replica message: 12");
   }
 
   @Test

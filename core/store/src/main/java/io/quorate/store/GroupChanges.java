@@ -7,6 +7,7 @@ import io.quorate.store.command.GroupDeletion;
 import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.directory.GroupSetup;
 import io.quorate.store.directory.RestoreStep;
+import io.quorate.store.directory.Zoning;
 import io.quorate.store.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +127,12 @@ final class GroupChanges {
   private GroupSetup inherited(int group, GroupSetup setup) {
     var limits = setup.appliedTo(cluster.groups().limitsOf(group));
     var owner = setup.owner() == null ? policy.owners().get(group) : setup.owner();
-    return new GroupSetup(owner, limits.quotaBytes(), limits.retention(), limits.replicas());
+    return new GroupSetup(
+        owner,
+        limits.quotaBytes(),
+        limits.retention(),
+        limits.replicas(),
+        Zoning.Change.to(limits.zoning()));
   }
 
   private @Nullable Failure cancelRestore(int group) {

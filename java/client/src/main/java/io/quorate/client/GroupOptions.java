@@ -1,10 +1,12 @@
 package io.quorate.client;
 
 import io.quorate.api.quorate.GroupSettings;
+import io.quorate.api.quorate.ZoneNames;
 import java.time.Duration;
+import java.util.List;
 
-/// The owner, the limits and the replicas of a group, for [Groups#create] and [Groups#configure].
-/// What is not set stays as the group has it. The object is immutable.
+/// The owner, the limits, the replicas and the zones of a group, for [Groups#create] and
+/// [Groups#configure]. What is not set stays as the group has it. The object is immutable.
 public final class GroupOptions {
   /// Sets nothing.
   public static final GroupOptions NONE = new GroupOptions(GroupSettings.newBuilder());
@@ -38,6 +40,37 @@ public final class GroupOptions {
       throw new IllegalArgumentException("the number of replicas must not be negative: " + count);
     }
     return new GroupOptions(settings.toBuilder().setReplicas(count));
+  }
+
+  /// Keeps the voters in these zones, so that writes stay there. The group has three voters, unless
+  /// [#replicas] says otherwise. If the zones have too few nodes, the other voters are elsewhere.
+  ///
+  /// @param names none for all zones
+  public GroupOptions zones(String... names) {
+    return new GroupOptions(settings.toBuilder().setZones(listOf(names)));
+  }
+
+  /// Gives the group a learner in each of these zones that has no voter. It serves weak reads
+  /// there. The group has three voters, unless [#replicas] says otherwise.
+  ///
+  /// @param names none for no learners
+  public GroupOptions learnerZones(String... names) {
+    return new GroupOptions(settings.toBuilder().setLearnerZones(listOf(names)));
+  }
+
+  private static ZoneNames.Builder listOf(String... names) {
+    return ZoneNames.newBuilder().addAllNames(List.of(names));
+  }
+
+  /// Moves the leader to this zone whenever a voter there is up.
+  ///
+  /// @param name empty for any zone
+  public GroupOptions leaderZone(String name) {
+    return new GroupOptions(settings.toBuilder().setLeaderZone(name));
+  }
+
+  static boolean namesZones(GroupSettings settings) {
+    return settings.hasZones() || settings.hasLearnerZones() || settings.hasLeaderZone();
   }
 
   /// Compacts older history automatically.

@@ -45,13 +45,24 @@ public final class Groups {
   ///
   /// @param protocol empty for that of the group `default`
   public void create(String name, String protocol, GroupOptions options) {
-    if (!calls
-        .write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options))
-        .getHasSettings()) {
+    var response = calls.write(GroupsGrpc.getCreateMethod(), creation(name, protocol, options));
+    if (!response.getHasSettings()) {
       throw QuorateException.of(
           CallError.refused(
                   Status.UNIMPLEMENTED,
                   "the group %s was created without its owner and limits, because the node is older than version 0.4.0: upgrade all nodes, and then configure the group"
+                      .formatted(name))
+              .with(CallError.Effect.APPLIED));
+    }
+    requireZones(response.getHasZones(), name, options);
+  }
+
+  private static void requireZones(boolean areUnderstood, String name, GroupOptions options) {
+    if (GroupOptions.namesZones(options.settings) && !areUnderstood) {
+      throw QuorateException.of(
+          CallError.refused(
+                  Status.UNIMPLEMENTED,
+                  "the group %s lacks its zones, because the node is older than version 0.6.0: upgrade all nodes, and then set the zones again"
                       .formatted(name))
               .with(CallError.Effect.APPLIED));
     }
@@ -110,11 +121,12 @@ public final class Groups {
                 .start()));
   }
 
-  /// Changes the owner or the limits of a group. A former owner has lost its rights at all nodes
-  /// when the call returns. The call can be repeated.
+  /// Changes the owner, the limits or the zones of a group. A former owner has lost its rights at
+  /// all nodes when the call returns. The call can be repeated.
   public void configure(String name, GroupOptions options) {
     var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(options.settings);
-    calls.write(GroupsGrpc.getConfigureMethod(), request.build());
+    var response = calls.write(GroupsGrpc.getConfigureMethod(), request.build());
+    requireZones(response.getHasZones(), name, options);
   }
 
   /// Deletes a group with all its data. Refused with `NOT_FOUND` if there is none.
@@ -177,6 +189,18 @@ public final class Groups {
             Collectors.toUnmodifiableMap(
                 each -> each.getName(),
                 each -> each.hasSizeInUse() ? each.getSizeInUse() : each.getSizeOnDisk()));
+  }
+
+  /// Returns the zones of the groups that name any, by the name of the group.
+  public Map<String, GroupZones> zones() {
+    return calls
+        .read(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
+        .getGroupsList()
+        .stream()
+        .filter(each -> GroupOptions.namesZones(each.getSettings()))
+        .collect(
+            Collectors.toUnmodifiableMap(
+                each -> each.getName(), each -> GroupZones.of(each.getSettings())));
   }
 
   /// Returns the groups that are trees of znodes. Like [#listSerializable], it needs no quorum.

@@ -13,6 +13,7 @@ import io.quorate.api.quorate.GroupsGrpc;
 import io.quorate.api.quorate.MembersGrpc;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.ReplaceMemberRequest;
+import io.quorate.api.quorate.RetireRequest;
 import io.quorate.client.core.CallError;
 import io.quorate.client.core.Promise;
 import java.util.List;
@@ -124,10 +125,39 @@ public final class Membership {
     return calls.write(MembersGrpc.getDrainMethod(), request).getId();
   }
 
+  /// Stops nodes of the cluster that this one has replaced by `--force-new-cluster`, as soon as
+  /// they connect to the forced node. Only that node knows them, so choose it with
+  /// [QuorateClient#only]. Other nodes refuse the call with `FAILED_PRECONDITION`. It can be
+  /// repeated.
+  ///
+  /// @param members their names, or their ids in hexadecimal; none to only list them
+  /// @return all nodes of the old cluster, except for the forced one
+  public List<FormerMember> retire(List<String> members) {
+    var request = RetireRequest.newBuilder().addAllMembers(members).build();
+    return calls.write(MembersGrpc.getRetireMethod(), request).getNodesList().stream()
+        .map(each ->
+            new FormerMember(
+                each.getId(),
+                each.getName(),
+                each.getDisk(),
+                each.getIsRetired(),
+                each.getWasTold()))
+        .toList();
+  }
+
   /// Returns the zones of the nodes and the nodes of the groups, together with the [#changes].
   public Placement placement() {
     var request = ChangesRequest.getDefaultInstance();
     return Placement.of(calls.read(MembersGrpc.getChangesMethod(), request));
+  }
+
+  /// Returns the round trips between the zones, and what a write to a group takes from each. It
+  /// needs no quorum. Empty while all nodes are within 2 ms of each other, and before version
+  /// 0.6.0.
+  public List<ZoneDistance> distances(String group) {
+    var request = ChangesRequest.newBuilder().setGroup(group).build();
+    var rows = calls.read(MembersGrpc.getChangesMethod(), request).getZoneDistancesList();
+    return rows.stream().map(row -> ZoneDistance.of(row, rows)).toList();
   }
 
   /// Returns which groups lack a replica or a quorum, which are busy, how full each node is, and

@@ -44,8 +44,8 @@ public final class ProtocolSwitch {
         request.toBuilder().setClockDriftPpm(checked("the clock drift", ppm)));
   }
 
-  /// Has no effect at present: nodes still ask the leader. A Multi-Paxos group stores it, for reads
-  /// without the leader.
+  /// For a linearizable read, a node asks the nearest quorum instead of a leader that is far or
+  /// silent. Only Multi-Paxos has this option.
   public ProtocolSwitch leaderlessReads(boolean isOn) {
     return new ProtocolSwitch(request.toBuilder().setLeaderlessReads(isOn));
   }

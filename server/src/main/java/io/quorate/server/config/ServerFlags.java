@@ -18,6 +18,7 @@ import static io.quorate.server.config.FlagType.text;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Network;
 import io.quorate.server.config.FlagType.Notation;
+import io.quorate.store.directory.Topology;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,8 +140,8 @@ final class ServerFlags {
       flag("leaderless-reads", SWITCH)
           .byDefault("false")
           .help(
-              "has no effect at present: nodes still ask the leader. A new cluster stores it, for"
-                  + " reads without the leader (paxos only)");
+              "in a new cluster, a node asks the nearest quorum instead of a leader that is far or"
+                  + " silent (paxos only)");
   static final Flag<Long> HEARTBEAT_INTERVAL =
       flag("heartbeat-interval", millis(1, ConsensusConfig.MOST_ELECTION_MILLIS))
           .byDefault("100")
@@ -423,10 +424,9 @@ final class ServerFlags {
     };
   }
 
-  /// The limit is that of a label in Kubernetes.
   private static String zone(String flag, String text) {
     var name = text.strip();
-    if (!name.matches("\\P{Cc}{0,63}")) {
+    if (!Topology.isZone(name)) {
       throw new UsageException(
           "--%s must be a name of at most 63 characters, without control characters"
               .formatted(flag));

@@ -27,6 +27,7 @@ final class ConsoleFiles {
           "dev.js",
           "dialog.js",
           "difference.js",
+          "distances.js",
           "download.js",
           "editor.js",
           "events.js",

@@ -10,6 +10,7 @@ import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Members;
+import io.quorate.node.peers.Retirement;
 import io.quorate.replica.WorkQueue;
 import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
@@ -126,6 +127,7 @@ public final class ForcedCluster {
       if (Files.exists(complete)) {
         Files.deleteIfExists(place.resolve(JOIN));
         Files.deleteIfExists(place.resolve(FoundingGuard.FILE));
+        Files.deleteIfExists(place.resolve(Retirement.RETIRED));
       }
       for (var name : toMove(complete)) {
         var next = complete.resolve(name);
@@ -236,6 +238,7 @@ public final class ForcedCluster {
       long origin = requireNonNull(restored.get(GroupEntry.DEFAULT)).origin();
       Survivor.found(disk, identity, journal, stores.firstEra(survivor.era()).withOrigin(origin));
       Membership.keep(disk, members);
+      Retirement.remember(disk, survivor.otherNodes());
     }
     // Also without groups, so that it replaces the old directory.
     Files.createDirectories(next.resolve(GroupStores.GROUPS), OwnerOnly.DIRECTORY);
@@ -255,8 +258,8 @@ public final class ForcedCluster {
             + " they were acknowledged, and their revisions are used again. Writes that were not"
             + " acknowledged may have taken effect. Transactions across groups may be torn"
             + " (prepares committed: {}, dropped: {}). Sessions have ended. Restart all clients,"
-            + " keep the other old nodes stopped, and add nodes with empty data directories by"
-            + " quorate member add",
+            + " keep the other old nodes stopped or run quorate member retire, and add nodes with"
+            + " empty data directories by quorate member add",
         Long.toHexString(members.cluster()),
         Long.toHexString(old.cluster()),
         survivor.committedPrepares(),

@@ -5,6 +5,7 @@ import { escaped, shortened, toText, visibleName } from './bytes.js';
 import { confirm } from './dialog.js';
 import { commandAt, hex, size } from './format.js';
 import { answeringVoters, nameOf, quotaOf } from './overview.js';
+import { zoneList } from './placement.js';
 
 /**
  * @typedef {import('./overview.js').Overview} Overview
@@ -21,6 +22,9 @@ const NO_OPTIONS = {
   request: { leader_lease_millis: 0, leaderless_reads: false, electing_quorum: 0, deciding_quorum: 0 },
   flags: ['--leader-lease=0', '--leaderless-reads=false', '--electing-quorum=0', '--deciding-quorum=0'],
 };
+
+/** In a field for zones, this removes the setting, because an empty field leaves it as it is. */
+const NO_ZONE = '-';
 
 const PATIENT = { millis: 60_000 };
 
@@ -49,15 +53,20 @@ export function moveLeader(overview, group, candidates) {
 /**
  * The optional fields for the settings of a group.
  *
- * @param {{ replicas: string, owner: string, quota: string }} otherwise what each empty field means
+ * @param {Record<'replicas' | 'zones' | 'learnerZones' | 'leaderZone' | 'owner' | 'quota', string>} otherwise what each empty field means
  * @returns {Record<string, import('./dialog.js').Field>}
  */
 function settingFields(otherwise) {
+  const ofZones = (/** @type {string} */ placeholder) =>
+    ({ required: false, placeholder, title: `Names of zones with commas, or ${NO_ZONE} to remove the setting` });
   return {
     replicas: {
       label: 'Replicas (optional)',
       attributes: { required: false, placeholder: otherwise.replicas, pattern: '[1-9]|default', title: 'A number from 1 to 9, or default' },
     },
+    zones: { label: 'Zones of the voters (optional)', attributes: ofZones(otherwise.zones) },
+    learnerZones: { label: 'Zones with a learner (optional)', attributes: ofZones(otherwise.learnerZones) },
+    leaderZone: { label: 'Zone of the leader (optional)', attributes: { ...ofZones(otherwise.leaderZone), pattern: '[^,]*' } },
     owner: { label: 'Owner (optional)', attributes: { required: false, placeholder: otherwise.owner } },
     quota: {
       label: 'Quota in MiB (optional)',
@@ -66,14 +75,29 @@ function settingFields(otherwise) {
   };
 }
 
+/** @param {string} text */
+function zonesIn(text) {
+  return text.split(',').map((name) => name.trim()).filter((name) => name && name !== NO_ZONE);
+}
+
 /** @param {import('./dialog.js').Values} values */
-function settingFlags({ replicas, owner, quota }) {
-  return [replicas && `--replicas=${replicas}`, owner && `--owner=${owner}`, quota && `--quota=${quota}MiB`].filter(Boolean);
+function settingFlags({ replicas, zones, learnerZones, leaderZone, owner, quota }) {
+  return [
+    replicas && `--replicas=${replicas}`,
+    zones && `--zones=${zonesIn(zones)}`,
+    learnerZones && `--learner-zones=${zonesIn(learnerZones)}`,
+    leaderZone && `--leader-zone=${zonesIn(leaderZone)}`,
+    owner && `--owner=${owner}`,
+    quota && `--quota=${quota}MiB`,
+  ].filter(Boolean);
 }
 
 /** Undefined if all fields are empty. @param {import('./dialog.js').Values} values */
-function settingsOf({ replicas, owner, quota }) {
-  return replicas || owner || quota ? {
+function settingsOf({ replicas, zones, learnerZones, leaderZone, owner, quota }) {
+  return replicas || zones || learnerZones || leaderZone || owner || quota ? {
+    zones: zones ? { names: zonesIn(zones) } : undefined,
+    learner_zones: learnerZones ? { names: zonesIn(learnerZones) } : undefined,
+    leader_zone: leaderZone ? zonesIn(leaderZone).join() : undefined,
     replicas: replicas ? Number(replicas.replace('default', '0')) : undefined,
     owner: owner || undefined,
     quota_bytes: quota ? String(Number(quota) * 2 ** 20) : undefined,
@@ -88,7 +112,10 @@ export function createGroup() {
     fields: {
       name: { label: 'Name' },
       protocol: { label: 'Protocol', options: CHOICES },
-      ...settingFields({ replicas: 'on the voters of default', owner: 'a user without roles', quota: 'that of the nodes' }),
+      ...settingFields({
+        replicas: 'on the voters of default', zones: 'all', learnerZones: 'none', leaderZone: 'any',
+        owner: 'a user without roles', quota: 'that of the nodes',
+      }),
     },
     command: (values) => commandAt(['group', 'create', values.name || 'NAME', '--protocol', values.protocol, ...settingFlags(values)]),
     run: async (values) => {
@@ -106,13 +133,20 @@ export function configureGroup(group) {
   const { name, settings: present } = group;
   const fields = settingFields({
     replicas: `now ${present?.replicas ?? 'default'}`,
+    zones: `now ${present?.zones ? zoneList(present.zones) : 'all'}`,
+    learnerZones: `now ${present?.learner_zones ? zoneList(present.learner_zones) : 'none'}`,
+    leaderZone: `now ${present?.leader_zone ? visibleName(present.leader_zone) : 'any'}`,
     owner: `now ${present?.owner ? visibleName(present.owner) : 'none'}`,
     quota: `now ${quotaOf(group) === Infinity ? 'none' : size(quotaOf(group))}`,
   });
-  if (name === 'default') delete fields.owner;
+  if (name === 'default') {
+    delete fields.owner;
+    delete fields.learnerZones;
+  }
   confirm({
     title: `Change the settings of ${name}`,
-    effect: 'An empty field leaves its setting as it is. The group serves clients while its replicas move.',
+    effect: `An empty field leaves its setting as it is, and ${NO_ZONE} removes a setting of zones.`
+      + ' The group serves clients while its replicas move.',
     verb: 'Change settings',
     fields,
     command: (values) => commandAt(['group', 'set', name, ...settingFlags(values)]),

@@ -4,6 +4,7 @@ import { h } from './lib/preact.js';
 import { loadActivity } from './activity.js';
 import { Code, call, hasCode } from './api.js';
 import { loadDevNodes } from './dev.js';
+import { areFarApart, distanceTable } from './distances.js';
 import { eventTable, pastMoveTable } from './events.js';
 import { counted, number, size } from './format.js';
 import { GroupTable } from './groups.js';
@@ -103,6 +104,7 @@ export class ClusterView extends Live {
     return [
       section('problems', 'Health', shown(overview, (data) => this.health(data, reports))),
       section('nodes', 'Nodes', shown(overview, (data) => nodeTable(data, reports, changes, this.devNodes.data ?? []))),
+      changes && areFarApart(changes.distances) && section('distances', 'Round trips between zones', distanceTable(changes.distances)),
       // The charts count the requests of all owners.
       !isOwner && section('rates', 'Requests', shown(this.activity, (activity) => h(Rates, { nodes: overview.data?.nodes ?? [], activity }))),
       section('groups', 'Groups', shown(overview, (data) => h(GroupTable, { overview: data, isRoot: changes !== undefined }))),

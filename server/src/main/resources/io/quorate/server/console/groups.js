@@ -6,6 +6,7 @@ import { saveBackup } from './backup.js';
 import { visibleName } from './bytes.js';
 import { counted, number, size } from './format.js';
 import { answeringVoters, hasReplica, nameOf, quotaOf } from './overview.js';
+import { zoneList } from './placement.js';
 import { href } from './route.js';
 import { PagedTable, badge, button, empty, meter, valueOf } from './widgets.js';
 
@@ -33,6 +34,9 @@ function nameCell({ name, alarms, tree, isMachine, settings }) {
     tree && h('div', { class: 'hint' }, `tree: ${counted(tree.sessions, 'session')}, ${counted(tree.znodes, 'znode')}`),
     isMachine && h('div', { class: 'hint' }, 'machine'),
     settings?.owner && h('div', { class: 'hint' }, `owner: ${visibleName(settings.owner)}`),
+    settings?.zones && h('div', { class: 'hint' }, `voters in ${zoneList(settings.zones)}`),
+    settings?.learner_zones && h('div', { class: 'hint' }, `learners in ${zoneList(settings.learner_zones)}`),
+    settings?.leader_zone && h('div', { class: 'hint' }, `leader in ${visibleName(settings.leader_zone)}`),
   ];
 }
 

@@ -37,7 +37,7 @@ function choicesOf(changes) {
 }
 
 /** @param {Changes} changes @param {(choice: string) => void} choose */
-function zoneList(changes, choose) {
+function zoneCards(changes, choose) {
   const zones = zonesOf(changes);
   if (zones.every(({ zone }) => !zone)) {
     return empty('No node has a zone. Start each node with --zone NAME, and the voters of a placed group spread over the zones.');
@@ -126,7 +126,7 @@ export class MapView extends Live {
     }
     // The moves come last, because their number changes all the time, and the grid should stay in its place.
     return [
-      section('zones', 'Zones', shown(changes, (data) => zoneList(data, (choice) => this.reveal(choice)))),
+      section('zones', 'Zones', shown(changes, (data) => zoneCards(data, (choice) => this.reveal(choice)))),
       section('map', 'Groups and nodes', shown(changes, (data) => this.map(data))),
       section('moves', 'Moves under way', shown(changes, moveTable)),
     ];

@@ -6,7 +6,8 @@ import { byName, hex } from './format.js';
 /**
  * @typedef {{ name: string, protocol: string, leader_node_id?: string, revision?: string,
  *   size_in_use?: string, options?: string, alarms?: { memberID?: string, alarm?: string }[],
- *   settings?: { quota_bytes?: string, owner?: string, replicas?: number },
+ *   settings?: { quota_bytes?: string, owner?: string, replicas?: number,
+ *     zones?: { names: string[] }, learner_zones?: { names: string[] }, leader_zone?: string },
  *   tree?: { sessions?: string, znodes?: string } }} GroupFacts
  * @typedef {GroupFacts & { voters?: string[], learners?: string[] }} ListedGroup
  * @typedef {{ group: string, calls_per_second?: number, is_machine?: boolean }} GroupActivity

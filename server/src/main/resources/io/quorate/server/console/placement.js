@@ -10,6 +10,7 @@ import { byName, duration, hex } from './format.js';
  *   stored_bytes?: string, disk_bytes?: string, free_bytes?: string, down_millis?: string, dead_in_millis?: string }} NodeState
  * @typedef {{ group: string, replicas?: number, voters?: string[], learners?: string[], planned_voters?: string[],
  *   needed_zones?: string[] }} GroupNodes
+ * @typedef {{ zone: string, round_trip_micros: string[], write_micros?: string, has_leader?: boolean }} ZoneDistances
  *
  * @typedef {object} Placed the nodes of a group, by their ids
  * @property {string} name
@@ -23,7 +24,8 @@ import { byName, duration, hex } from './format.js';
  * @typedef {object} Changes
  * @property {(NodeState & { name: string, zone: string })[]} nodes by zone and name
  * @property {{ group: string, description: string }[]} groups those that have not reached their plan
- * @property {{ group: string, description: string }[]} waiting the groups whose move cannot begin
+ * @property {{ group: string, description: string, reason?: string }[]} waiting the groups whose move cannot begin
+ * @property {ZoneDistances[]} distances empty while all nodes are near each other. The writes are those to `default`
  * @property {number} groupCount
  * @property {string[]} withoutQuorum the groups whose voters that are up are no quorum
  * @property {string[]} lackingReplica the other groups with a voter that is down, or has stopped following
@@ -46,9 +48,12 @@ function placedOf({ group, replicas = 0, voters = [], learners = [], planned_vot
 /** @param {AbortSignal} signal @returns {Promise<Changes>} */
 export async function loadChanges(signal) {
   /** @type {{ nodes?: NodeState[], groups?: Changes['groups'], waiting?: Changes['waiting'], group_count: number,
-   *   placements?: GroupNodes[], groups_without_quorum?: string[], groups_lacking_replica?: string[] }} */
-  const { nodes = [], groups = [], waiting = [], group_count, placements = [], groups_without_quorum = [], groups_lacking_replica = [] } =
-    await call('/quorate/v1/Members/Changes', {}, { signal });
+   *   placements?: GroupNodes[], groups_without_quorum?: string[], groups_lacking_replica?: string[],
+   *   zone_distances?: ZoneDistances[] }} */
+  const {
+    nodes = [], groups = [], waiting = [], group_count, placements = [], groups_without_quorum = [], groups_lacking_replica = [],
+    zone_distances = [],
+  } = await call('/quorate/v1/Members/Changes', {}, { signal });
   const placed = placements.map(placedOf)
     .sort((a, b) => Number(b.name === 'default') - Number(a.name === 'default') || byName(a.name, b.name));
   return {
@@ -57,6 +62,7 @@ export async function loadChanges(signal) {
       .sort((a, b) => byName(a.zone, b.zone) || a.zone.localeCompare(b.zone) || byName(a.name, b.name)),
     groups,
     waiting,
+    distances: zone_distances,
     groupCount: group_count,
     withoutQuorum: groups_without_quorum,
     lackingReplica: groups_lacking_replica,
@@ -67,6 +73,11 @@ export async function loadChanges(signal) {
 /** @param {string} zone */
 export function zoneName(zone) {
   return zone ? visibleName(zone) : 'no zone';
+}
+
+/** @param {{ names: string[] }} zones */
+export function zoneList({ names }) {
+  return names.map(visibleName).join(', ');
 }
 
 /** What happens to the replicas of a node that is down; undefined if they stay. @param {NodeState | undefined} node */

@@ -89,7 +89,7 @@ function ofLeaders({ groups }) {
 /** @param {string} warning */
 function remedyOf(warning) {
   if (warning.includes('ZooKeeper')) return 'See docs/zookeeper.md.';
-  if (/is full|no room|have room|frees no space/.test(warning)) return FULL_DISK;
+  if (/(is|are) full|no room|have room|frees no space/.test(warning)) return FULL_DISK;
   if (warning.includes('receiving an image')) return 'The replica serves again when the image is complete.';
   return !warning.startsWith('connections to') && /TLS|certificate|plaintext|peer port/.test(warning)
     ? 'The manual explains TLS for clients and peers in docs/tls.md.'
@@ -197,11 +197,12 @@ function ofPlacement({ nodes }, changes) {
   return [
     ...lost,
     ...margin,
-    ...[...new Set(changes.waiting.map(({ description }) => description))].map((why) => /** @type {Problem} */ ({
-      level: 'warn',
-      what: `The repair of ${some(changes.waiting.filter((each) => each.description === why).map((each) => each.group))} waits.`,
-      remedy: `Reason: ${why}.`,
-    })),
+    ...[...new Set(changes.waiting.map(({ description }) => description))].map((why) => {
+      const groups = changes.waiting.filter((each) => each.description === why);
+      const names = some(groups.map((each) => each.group));
+      const what = groups[0].reason === 'zones_unmet' ? `The zones of ${names} cannot be met.` : `The repair of ${names} waits.`;
+      return /** @type {Problem} */ ({ level: 'warn', what, remedy: `Reason: ${why}.` });
+    }),
     ...zonesOf(changes).filter(({ dependents }) => dependents.length > 0).map(({ zone, dependents }) => /** @type {Problem} */ ({
       level: 'warn',
       what: `The loss of zone ${zoneName(zone)} would stop ${some(dependents)}.`,

@@ -15,6 +15,7 @@ import io.quorate.store.StoreHarness;
 import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.directory.GroupLimits;
+import io.quorate.store.directory.Zoning;
 import io.quorate.store.engine.GroupEngines;
 import io.quorate.store.engine.HeapEngines;
 import io.quorate.store.snapshot.SnapshotFormat;
@@ -50,7 +51,10 @@ class GroupStoresTest {
       groups = groups.with(new GroupEntry(0, "g" + groups.lastNumber(), old));
       var limits =
           new GroupLimits(
-              GroupLimits.OF_NODE.quotaBytes(), GroupLimits.OF_NODE.retention(), replicas);
+              GroupLimits.OF_NODE.quotaBytes(),
+              GroupLimits.OF_NODE.retention(),
+              replicas,
+              Zoning.NONE);
       groups = groups.withLimits(groups.lastNumber(), limits);
     }
     return groups;

@@ -1,6 +1,8 @@
 package io.quorate.simulation.experiment;
 
 import io.quorate.consensus.Protocol;
+import io.quorate.simulation.world.Regions;
+import java.util.Collections;
 
 /// Measures the time without writes after the loss of the leader.
 public final class Takeover {
@@ -49,6 +51,14 @@ public final class Takeover {
       long seed, int nodes, Protocol protocol, Cause cause, Environment surroundings) {
     return untilWritten(
         led(seed, nodes, protocol, surroundings), seed, cause, surroundings.roundTrip);
+  }
+
+  /// The same in regions. The leader is in the first one.
+  public static long measure(
+      long seed, int nodes, Protocol protocol, Cause cause, Regions regions) {
+    var testbed = Start.led(seed, nodes, protocol);
+    testbed.spread(regions);
+    return untilWritten(testbed, seed, cause, Collections.max(regions.roundTrips()));
   }
 
   /// The time in nanoseconds from the loss of the leader until another node leads.

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Counts messages, forced writes and changes of leadership in a cluster. Checks no invariants.
 final class Tally implements Watch {
@@ -51,6 +53,7 @@ final class Tally implements Watch {
 
   private final TreeSet<Leader> leaderships = new TreeSet<>();
   private final TreeSet<Long> terms = new TreeSet<>();
+  private @Nullable BiConsumer<String, Bytes> frameListener;
 
   /// @param now virtual nanoseconds
   Tally(Protocol protocol, LongSupplier now) {
@@ -129,8 +132,15 @@ final class Tally implements Watch {
     byNode.merge(node, new Testbed.Traffic(0, 0, 1), Testbed.Traffic::plus);
   }
 
+  void onFrame(BiConsumer<String, Bytes> listener) {
+    frameListener = listener;
+  }
+
   @Override
   public void onSent(long from, long to, Bytes frame) {
+    if (frameListener != null) {
+      frameListener.accept("%x to %x".formatted(from, to), frame);
+    }
     bytes += frame.length();
     long before = messages;
     try {

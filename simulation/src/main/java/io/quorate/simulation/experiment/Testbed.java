@@ -1,5 +1,7 @@
 package io.quorate.simulation.experiment;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -12,10 +14,12 @@ import io.quorate.consensus.Self;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.simulation.world.NumberedCluster;
+import io.quorate.simulation.world.Regions;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.Trace;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +86,34 @@ public final class Testbed extends NumberedCluster {
       // Only fast disks force writes within a turn.
       from.begin(new SimulatedHost.Speed(flush, 0, flush > MILLISECOND ? 0 : 1));
     }
+  }
+
+  /// Puts the nodes into regions, and moves the leader to node 0 for good. Messages keep their
+  /// order, and disks take no time.
+  public void spread(Regions regions) {
+    steady(0, 0);
+    world.keepLeaders();
+    var first = world.host(0);
+    var group = requireNonNull(first.node()).group();
+    first.onLoop(() -> group.askForTransfer(first.nodeId()));
+    if (!runUntil(() -> leader() == 0, 10 * ELECTION_TIMEOUT)) {
+      throw new IllegalStateException("a healthy cluster did not move its leader");
+    }
+    run(ELECTION_TIMEOUT / 2);
+    regions.spread(world);
+    run(ELECTION_TIMEOUT); // until the nodes know their distances
+  }
+
+  /// Limits the bandwidth of each link.
+  public void narrow(long bytesPerSecond) {
+    for (var from : world.hosts()) {
+      world.hosts().forEach(to -> world.network().narrow(from.id(), to.id(), bytesPerSecond));
+    }
+  }
+
+  /// Calls a listener with each frame between nodes, and a name of its link.
+  public void onFrame(BiConsumer<String, Bytes> listener) {
+    tally.onFrame(listener);
   }
 
   /// Starts all nodes.

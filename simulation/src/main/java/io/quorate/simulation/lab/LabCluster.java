@@ -27,6 +27,10 @@ public final class LabCluster extends NumberedCluster {
   /// Short enough that latencies are whole numbers of delays.
   private static final long FLUSH = 50_000;
 
+  /// The round trip that the nodes measure. The delay only stretches the picture, so they act as in
+  /// one room, where the protocols run as in their papers.
+  private static final long NEAR = 2_000_000;
+
   /// No election timer runs longer.
   static final long LONGEST_TIMER = 2 * Self.Timing.DEFAULT.electionNanos();
 
@@ -40,6 +44,7 @@ public final class LabCluster extends NumberedCluster {
     }
     world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world.network().apart(DELAY);
+    world.network().measureAtMost(NEAR);
     world.hosts().forEach(host -> host.begin(new SimulatedHost.Speed(FLUSH, 0, 0)));
     world.startAll();
   }
@@ -57,6 +62,11 @@ public final class LabCluster extends NumberedCluster {
     if (isUp(node)) {
       world.host(node).onLoop(() -> {});
     }
+  }
+
+  /// Lets the nodes find out how far apart they are.
+  void revealDistances() {
+    world.network().measureAtMost(Long.MAX_VALUE);
   }
 
   /// Adds a delay to the messages from one node to another.

@@ -196,6 +196,8 @@ final class Narrator {
         }
       }
       case Input.CaughtUp(var point) -> cause("has fetched the log up to " + point.index());
+      case Input.Counted(_, long upTo) ->
+          cause("has counted a quorum's acknowledgements up to %s itself".formatted(upTo));
       case Input.Transfer(var to) -> cause("gets a request to hand over to " + names.of(to));
       case Input.Awaits(var member, _) ->
           cause("hears that %s waits for decisions".formatted(names.of(member)));

@@ -50,8 +50,9 @@ final class ProtocolScripts {
                 .formatted(clients.delaysOf("A"), clients.delaysOf("B")))
         .at(800)
         .lesson(
-            "In normal operation, the three protocols are equally fast. It matters more whether a"
-                + " client talks to the leader. They differ in how they replace a leader.");
+            "In normal operation, the three protocols are equally fast. In one room, it matters"
+                + " more whether a client talks to the leader. They differ in how they replace a"
+                + " leader.");
   }
 
   static void partial(Stage stage) {

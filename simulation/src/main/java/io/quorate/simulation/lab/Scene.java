@@ -27,6 +27,7 @@ public enum Scene {
   TRANSACTION("A crash in a transaction", 3, 14_000),
   COMPARE("Three protocols, one task", 3, 1_000),
   PARTIAL("Which protocol to take", 5, 12_000),
+  DISTANCE("Across regions", 3, 1_300),
   SWITCH("A switch of protocol", 3, 3_000),
   FREE("Free play", 3, 5_000);
 
@@ -58,7 +59,7 @@ public enum Scene {
   }
 
   public static List<Scene> course() {
-    return Stream.of(values()).filter(each -> each != SWITCH && each != FREE).toList();
+    return Stream.of(values()).filter(each -> each.compareTo(DISTANCE) < 0).toList();
   }
 
   /// The name for commands and addresses.
@@ -130,6 +131,9 @@ public enum Scene {
       case PARTIAL ->
           "The three protocols give the same guarantees at the same price. Is there a fault that"
               + " only one of them survives, and which should you take?";
+      case DISTANCE ->
+          "Each node is in another region, so each message is slow. Must a client far from the"
+              + " leader wait for two round trips?";
       case SWITCH -> "A group is running, and has data. Can it change its protocol?";
       case FREE ->
           "A healthy cluster, and no script. Write a key, or click a node, a message or a link.";
@@ -200,6 +204,7 @@ public enum Scene {
       case TRANSACTION -> new TransactionScript(stage).withCrashes();
       case COMPARE -> ProtocolScripts.compare(stage);
       case PARTIAL -> ProtocolScripts.partial(stage);
+      case DISTANCE -> DistanceScript.write(stage);
       case SWITCH -> ProtocolScripts.change(stage);
       case FREE -> {}
     }

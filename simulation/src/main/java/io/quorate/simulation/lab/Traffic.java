@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Traffic {
   private static final int REMEMBERED = 128;
   private static final String FORWARDED = "Forwarded write";
+  static final String MARK = "Mark";
 
   /// @param from the number of the sender
   private record Sent(int from, int to, int group, Message message) {}
@@ -225,6 +226,8 @@ final class Traffic {
       case 2, 5 -> "Fetch";
       case 3 -> "Fetched entries";
       case 4, 6, 7 -> "Snapshot";
+      case 10 -> MARK;
+      case 11 -> "Held";
       default -> null;
     };
   }
@@ -234,10 +237,11 @@ final class Traffic {
     return switch (kind) {
       case 1 -> FORWARDED;
       case 2 -> "Write refused";
-      case 4 -> "Read index";
+      case 4, 35 -> "Read index";
       case 5 -> "No read index";
       case 6, 15 -> "Lease request";
       case 7, 8, 16 -> "Lease answer";
+      case 34 -> "Ask term";
       default -> null;
     };
   }

@@ -91,7 +91,7 @@ final class RaftStatus {
         peer.matched());
   }
 
-  /// R16: a leader has heard a quorum within an election timeout.
+  /// R16: a leader has heard a quorum within an election timeout, and the backlog of its links.
   private void checkQuorumContact(Member<RaftFold> leader, Status status) {
     var reachable = new TreeSet<Long>();
     reachable.add(leader.node());

@@ -12,6 +12,7 @@ import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.workloads.KeyWorkload;
 import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.Draw;
+import io.quorate.simulation.world.Regions;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;
 import io.quorate.store.directory.GroupEntry;
@@ -35,6 +36,9 @@ final class Mix {
 
   /// The share of runs with placement.
   private static final double PLACING = 0.04;
+
+  /// The share of runs with regions.
+  private static final double REGIONS = 0.25;
 
   final List<Part> parts = new ArrayList<>();
 
@@ -61,8 +65,11 @@ final class Mix {
   /// Null without placement.
   final @Nullable Placing placing;
 
-  /// The permanent one-way delay between nodes in nanoseconds.
+  /// The longest permanent one-way delay between nodes in nanoseconds.
   final long distance;
+
+  /// Null if all nodes are equally far apart. Regions are no workload, so [#parts] lacks them.
+  final @Nullable Regions regions;
 
   /// The typical duration of forced writes in nanoseconds; 0: fast disks.
   final long flush;
@@ -122,7 +129,13 @@ final class Mix {
             needed > 0,
             placing);
 
-    distance = sometimes(draw, parts.isEmpty() ? 100 : 30);
+    int farthest = parts.isEmpty() ? 100 : 30;
+    long even = sometimes(draw, farthest);
+    var ofRegions = new Draw(plan.seed() * 37).split();
+    boolean isSpread =
+        (ofRegions.chance(REGIONS) && !isForMachine) || plan.required().contains(Part.REGIONS);
+    distance = isSpread ? (long) (ofRegions.magnitude(4, farthest) * MILLISECOND) : even;
+    regions = isSpread ? Regions.draw(ofRegions, 2 * distance) : null;
     flush = sometimes(draw, parts.isEmpty() ? 50 : 15);
     long message = distance > 0 ? FAR_MESSAGE : (long) draw.magnitude(200, 8_000);
     settings =
@@ -171,6 +184,7 @@ final class Mix {
     return "%s founders, groups %s, keys in %s, with %s"
             .formatted(
                 settings.nodes(), protocols, groupOfKeys == null ? "none" : groupOfKeys, parts)
-        + (placing == null ? "" : ", " + placing);
+        + (placing == null ? "" : ", " + placing)
+        + (regions == null ? "" : ", " + regions);
   }
 }

@@ -3,8 +3,10 @@ package io.quorate.simulation.runs;
 import static io.quorate.simulation.watch.ViolationException.check;
 
 import io.quorate.api.quorate.ChangesResponse;
+import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.NodeState;
 import io.quorate.api.quorate.SwitchGroupRequest;
+import io.quorate.api.quorate.ZoneNames;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.simulation.faults.Profile;
@@ -66,6 +68,10 @@ final class Operator {
   /// The lost nodes that the cluster has not agreed to replace yet.
   private final Set<Long> unreplaced = new TreeSet<>();
 
+  /// The groups that may have zones. They lose them in the end, because the checks of a cluster at
+  /// rest expect even replicas, and leaders that stay.
+  private final Set<String> zoned = new TreeSet<>();
+
   /// The host whose new address the cluster has not confirmed yet.
   private @Nullable Site moving;
 
@@ -107,6 +113,7 @@ final class Operator {
     if (placing != null) {
       offer(0.9, () -> setReplicas(placing.someReplicas(draw)));
       offer(0.9, this::drain);
+      offer(0.6, this::setZones);
     }
     commands.add(this::switchGroup);
   }
@@ -132,6 +139,9 @@ final class Operator {
     do {
       check(
           world.timeline().now() < end, "N5", "a change does not finish: %s; %s", unfinished, this);
+      if (openCalls == 0) {
+        List.copyOf(zoned).forEach(this::clearZones);
+      }
       world.run(SECOND / 2);
       unfinished = isIdle() ? cluster.unfinished() : "the operator is busy";
     } while (!unfinished.isEmpty());
@@ -143,6 +153,7 @@ final class Operator {
   private boolean isIdle() {
     return openCalls == 0
         && unreplaced.isEmpty()
+        && zoned.isEmpty()
         && moving == null
         && (upload == null || (upload.isOver() && !isRestorePending()))
         && cluster.sites(Use.BROKEN).isEmpty();
@@ -407,6 +418,41 @@ final class Operator {
   private void setReplicas(int replicas) {
     var group = draw.pick(cluster.groups());
     whenOver("replicas changed", calls.setReplicas(anyMember(), group, replicas), () -> {});
+  }
+
+  private void setZones() {
+    var group = draw.pick(cluster.groups());
+    var all = world.hosts().stream().map(cluster::zoneOf).distinct().toList();
+    var ofVoters = all.stream().filter(_ -> draw.chance(0.5)).toList();
+    var ofLearners = all.stream().filter(zone -> !ofVoters.contains(zone) && draw.chance(0.5));
+    var settings =
+        GroupSettings.newBuilder()
+            .setLeaderZone(draw.chance(0.5) ? "" : draw.pick(ofVoters.isEmpty() ? all : ofVoters));
+    if (!group.equals(GroupEntry.DEFAULT)) {
+      settings
+          .setZones(ZoneNames.newBuilder().addAllNames(ofVoters))
+          .setLearnerZones(ZoneNames.newBuilder().addAllNames(ofLearners.toList()));
+    }
+    zoned.add(group);
+    whenOver("zones changed", calls.configure(anyMember(), group, settings), () -> {});
+  }
+
+  private void clearZones(String group) {
+    var none = ZoneNames.getDefaultInstance();
+    var settings = GroupSettings.newBuilder().setLeaderZone("");
+    if (!group.equals(GroupEntry.DEFAULT)) {
+      settings.setZones(none).setLearnerZones(none);
+    }
+    var call = calls.configure(anyMember(), group, settings);
+    zoned.remove(group);
+    whenOver(
+        "zones cleared",
+        call,
+        () -> {
+          if (!call.isDone()) {
+            zoned.add(group);
+          }
+        });
   }
 
   private void drain() {

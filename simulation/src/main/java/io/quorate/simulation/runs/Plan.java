@@ -39,7 +39,9 @@ public record Plan(
     /// Clients of ZooKeeper.
     TREES,
     /// Groups on some of the nodes, in three zones. It includes [#CHANGES].
-    PLACEMENT;
+    PLACEMENT,
+    /// Nodes in regions, with different distances between them.
+    REGIONS;
 
     /// The option of `quorate sim` that requires it.
     public String option() {

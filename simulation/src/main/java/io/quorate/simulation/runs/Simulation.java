@@ -14,6 +14,7 @@ import io.quorate.simulation.runs.Plan.Part;
 import io.quorate.simulation.runs.Report.Violation;
 import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.trials.Accounts;
+import io.quorate.simulation.trials.DistanceTrial;
 import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.RecoveryTrial;
@@ -197,7 +198,11 @@ public final class Simulation {
 
   private void found() {
     world.trace().line(() -> "the seed draws " + mix);
-    world.network().apart(mix.distance);
+    if (mix.regions == null) {
+      world.network().apart(mix.distance);
+    } else {
+      mix.regions.spread(world);
+    }
     slowDisks();
     cluster.found(mix.protocols, mix.placing == null ? new TreeMap<>() : mix.placing.replicas());
     world.focusOn(cluster.numberOf(mix.focus));
@@ -272,6 +277,10 @@ public final class Simulation {
       new RecoveryTrial(cluster, draw.split()).run();
     } else if (draw.chance(0.08)) {
       new FullDiskTrial(cluster).run(draw.split());
+    }
+    if (mix.regions != null && draw.chance(0.1)) {
+      world.coverage().record("trial of distances");
+      DistanceTrial.run(draw.split(), plan.protocol(), mix.regions);
     }
   }
 

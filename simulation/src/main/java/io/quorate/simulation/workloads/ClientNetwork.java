@@ -63,6 +63,10 @@ public final class ClientNetwork implements Transport {
   private final Map<Long, Long> requestsHeld = new TreeMap<>();
 
   private final Map<Long, Long> responsesHeld = new TreeMap<>();
+
+  /// The round trip to each host that is far away, by its id.
+  private final Map<Long, Long> roundTrips = new TreeMap<>();
+
   private Tap tap = new Tap() {};
   private boolean hidesOwnServices;
   private boolean isForbidden;
@@ -78,6 +82,11 @@ public final class ClientNetwork implements Transport {
 
   public void tap(Tap observer) {
     tap = observer;
+  }
+
+  /// Puts a host at a distance from this client.
+  public void apart(SimulatedHost host, long roundTrip) {
+    roundTrips.put(host.id(), roundTrip);
   }
 
   /// The nodes offer this client only etcd's services.
@@ -180,9 +189,13 @@ public final class ClientNetwork implements Transport {
       });
     }
 
+    private long latency() {
+      return draw.delay(LATENCY) + roundTrips.getOrDefault(host.id(), 0L) / 2;
+    }
+
     private void toHost(Runnable event) {
       long start = Math.max(now(), requestsHeld.getOrDefault(host.id(), 0L));
-      lastRequest = Math.max(lastRequest, start + draw.delay(LATENCY));
+      lastRequest = Math.max(lastRequest, start + latency());
       lastArrival = Math.max(lastArrival, lastRequest);
       world.timeline().at(lastRequest, event);
     }
@@ -198,7 +211,7 @@ public final class ClientNetwork implements Transport {
 
     void toClient(Runnable event) {
       long start = Math.max(host.trueTime(), responsesHeld.getOrDefault(host.id(), 0L));
-      lastResponse = Math.max(lastResponse, start + draw.delay(LATENCY));
+      lastResponse = Math.max(lastResponse, start + latency());
       world
           .timeline()
           .at(

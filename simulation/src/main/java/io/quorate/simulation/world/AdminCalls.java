@@ -30,6 +30,7 @@ import io.quorate.api.quorate.DeleteGroupRequest;
 import io.quorate.api.quorate.DeleteGroupResponse;
 import io.quorate.api.quorate.DrainMemberRequest;
 import io.quorate.api.quorate.DrainMemberResponse;
+import io.quorate.api.quorate.GroupSettings;
 import io.quorate.api.quorate.InspectStatusRequest;
 import io.quorate.api.quorate.InspectStatusResponse;
 import io.quorate.api.quorate.RecoverGroupRequest;
@@ -115,8 +116,12 @@ public final class AdminCalls {
   }
 
   public AdminCall<ConfigureGroupResponse> setReplicas(Site at, String name, int replicas) {
-    var request = ConfigureGroupRequest.newBuilder().setName(name);
-    request.getSettingsBuilder().setReplicas(replicas);
+    return configure(at, name, GroupSettings.newBuilder().setReplicas(replicas));
+  }
+
+  public AdminCall<ConfigureGroupResponse> configure(
+      Site at, String name, GroupSettings.Builder settings) {
+    var request = ConfigureGroupRequest.newBuilder().setName(name).setSettings(settings);
     return call(at, "quorate.v1.Groups/Configure", request, ConfigureGroupResponse.parser());
   }
 

@@ -17,6 +17,7 @@ import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.simulation.watch.Emission;
 import java.util.ArrayList;
@@ -59,13 +60,15 @@ final class ObservedProtocol implements Protocol {
   @Override
   public Consensus enter(Era era, Self self) {
     observer.onStart(era, new Point(era.base(), 0), List.of());
-    return new Observed(protocol.enter(era, self));
+    var backlogs = new GrantedBacklogs(self.links());
+    return new Observed(protocol.enter(era, backlogs.within(self)), backlogs);
   }
 
   @Override
   public Consensus restore(Era era, Self self, Point decided, List<JournalRecord> records) {
     observer.onStart(era, decided, List.copyOf(records));
-    return new Observed(protocol.restore(era, self, decided, records));
+    var backlogs = new GrantedBacklogs(self.links());
+    return new Observed(protocol.restore(era, backlogs.within(self), decided, records), backlogs);
   }
 
   @Override
@@ -80,8 +83,10 @@ final class ObservedProtocol implements Protocol {
 
   private final class Observed implements Consensus {
     private final Consensus machine;
+    private final GrantedBacklogs backlogs;
 
-    Observed(Consensus machine) {
+    Observed(Consensus machine, GrantedBacklogs backlogs) {
+      this.backlogs = backlogs;
       this.machine = machine;
     }
 
@@ -89,8 +94,9 @@ final class ObservedProtocol implements Protocol {
     public void step(long now, List<Input> inputs, Effects out) {
       var recorder = new Recorder();
       var seen = List.copyOf(inputs);
+      backlogs.onStep(now);
       machine.step(now, inputs, recorder);
-      observer.onStep(seen, recorder.emissions, machine.status());
+      observer.onStep(seen, recorder.emissions, backlogs.deductFromSilence(machine.status()));
       long deadline = machine.nextDeadline();
       observer.onDeadline(deadline == Long.MAX_VALUE ? deadline : Math.max(deadline, now) - now);
       recorder.emissions.forEach(emission -> pass(emission, out));
@@ -119,6 +125,16 @@ final class ObservedProtocol implements Protocol {
     @Override
     public Status status() {
       return machine.status();
+    }
+
+    @Override
+    public Standing standing() {
+      return machine.standing();
+    }
+
+    @Override
+    public void mark(long index) {
+      machine.mark(index);
     }
   }
 

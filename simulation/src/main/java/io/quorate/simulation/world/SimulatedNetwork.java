@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Simulated links between nodes. Frames are encoded bytes and may be delayed, lost, repeated,
@@ -128,8 +129,11 @@ public final class SimulatedNetwork {
   /// The number of crashes of each machine.
   private final Map<Long, Integer> crashes = new TreeMap<>();
 
-  /// The permanent one-way delay between nodes, which healing does not change.
-  private long distance;
+  /// The permanent one-way delay between two hosts, which healing does not change.
+  private LongBinaryOperator distances = (_, _) -> 0;
+
+  /// The longest round trip that the nodes measure.
+  private long measuredAtMost = Long.MAX_VALUE;
 
   /// The number of healings.
   private int healings;
@@ -309,17 +313,27 @@ public final class SimulatedNetwork {
 
   /// Sets the one-way delay between all nodes in nanoseconds.
   public void apart(long oneWay) {
-    distance = oneWay;
+    apart((_, _) -> oneWay);
+  }
+
+  /// Sets the one-way delay between two hosts, by their ids.
+  public void apart(LongBinaryOperator oneWay) {
+    distances = oneWay;
+  }
+
+  /// Lets the nodes measure no longer round trip than this, whatever their messages take.
+  public void measureAtMost(long nanos) {
+    measuredAtMost = nanos;
   }
 
   private long latency(Host from, Host to) {
-    return distance
+    return distances.applyAsLong(from.id(), to.id())
         + draw.delay(conditions.now().delayNanos)
         + linkState(from.id(), to.id()).slow.now();
   }
 
   private long roundTrip(long one, long other) {
-    return 2 * distance
+    return 2 * distances.applyAsLong(one, other)
         + 2 * conditions.now().delayNanos
         + linkState(one, other).slow.now()
         + linkState(other, one).slow.now();
@@ -481,7 +495,7 @@ public final class SimulatedNetwork {
     @Override
     public long roundTripNanos(long node) {
       var link = linkTo(host, node);
-      return link == null ? 0 : roundTrip(host.id(), link.to.id());
+      return link == null ? 0 : Math.min(measuredAtMost, roundTrip(host.id(), link.to.id()));
     }
 
     @Override

@@ -29,6 +29,8 @@ final class TraceWords {
       case Input.Propose(var payload) -> "the proposal " + of(payload);
       case Input.ReadBarrier(var id) -> "the read " + id;
       case Input.CaughtUp(var point) -> "a catch-up to " + point;
+      case Input.Counted(long term, long upTo) ->
+          "that a quorum holds the log of term %s up to %s".formatted(term, upTo);
       case Input.Transfer(var to) -> "the order to transfer leadership to %x".formatted(to.node());
       case Input.Awaits(var member, long upTo) ->
           "that %x awaits decisions up to %s".formatted(member.node(), upTo);

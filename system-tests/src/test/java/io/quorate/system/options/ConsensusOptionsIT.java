@@ -14,6 +14,7 @@ import io.quorate.api.RangeRequest;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.ProtocolSwitch;
 import io.quorate.client.QuorateClient;
+import io.quorate.system.Cluster;
 import io.quorate.system.LocalNodes;
 import io.quorate.system.Node;
 import io.quorate.system.Suite;
@@ -82,6 +83,37 @@ class ConsensusOptionsIT {
       grown(nodes);
       change(nodes, ProtocolSwitch.to("raft").electingQuorum(3).decidingQuorum(1));
       leaderWorksAlone(nodes);
+    }
+  }
+
+  @Test
+  @Tag(Suite.FULL)
+  void leaderlessReadsNeedNoLeader() throws Exception {
+    try (var cluster =
+            Cluster.of(3, "leaderless", STEADY, "--protocol=paxos", "--leaderless-reads")
+                .startAll();
+        var client = cluster.connect()) {
+      followerReadsWhileTheLeaderIsPaused(cluster);
+
+      client.groups().switchProtocol("default", ProtocolSwitch.to("paxos").leaderlessReads(false));
+      cluster.command("protocol", "switch", "paxos", "--leaderless-reads").success();
+      followerReadsWhileTheLeaderIsPaused(cluster);
+
+      cluster.command("protocol", "switch", "paxos", "--leaderless-reads=false").success();
+      client.groups().switchProtocol("default", ProtocolSwitch.to("paxos").leaderlessReads(true));
+      followerReadsWhileTheLeaderIsPaused(cluster);
+    }
+  }
+
+  private static void followerReadsWhileTheLeaderIsPaused(Cluster cluster) throws Exception {
+    int leader = cluster.awaitLeader();
+    try (var client = QuorateClient.connect(cluster.endpoint(1 + leader % 3)).within(PATIENCE)) {
+      client.put("a", "b");
+      long term = client.status().replicas().getFirst().term();
+      cluster.signal(leader, "STOP");
+      assertThat(client.get("a")).isPresent();
+      assertThat(client.status().replicas().getFirst().term()).isEqualTo(term);
+      cluster.signal(leader, "CONT");
     }
   }
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.GroupOptions;
+import io.quorate.client.GroupStatus;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.LocalNodes;
 import io.quorate.system.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,33 @@ class GroupOptionsIT {
       await()
           .until(
               () -> membership.placement().group(way.group()).orElseThrow().voters().size() == 1);
+    }
+  }
+
+  @Test
+  @Tag(Suite.FULL)
+  void groupLivesAndIsLedInItsZones() throws Exception {
+    nodes.start("--zone=far");
+    nodes.grow("--zone=a");
+    nodes.grow("--zone=b");
+    var options = GroupOptions.NONE.replicas(2).zones("a", "b").learnerZones("far").leaderZone("b");
+    for (var way : Way.values()) {
+      way.make(
+          nodes, options, "--replicas=2", "--zones=a,b", "--learner-zones=far", "--leader-zone=b");
+    }
+    var client = nodes.client(1);
+    var ids = Stream.of(1, 2, 3).map(node -> nodes.client(node).status().nodeId()).toList();
+    for (var way : Way.values()) {
+      await()
+          .untilAsserted(() -> {
+            var group = client.membership().placement().group(way.group()).orElseThrow();
+            assertThat(group.voters()).containsExactlyInAnyOrder(ids.get(1), ids.get(2));
+            assertThat(group.learners()).containsExactly(ids.get(0));
+            assertThat(client.groups().list())
+                .filteredOn(each -> each.name().equals(way.group()))
+                .extracting(GroupStatus::leaderNodeId)
+                .containsExactly(ids.get(2));
+          });
     }
   }
 

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -30,14 +29,6 @@ class OptionEffectsTest {
 
   private static final String COMPATIBILITY = "compatibility";
   private static final String FOR_COMPATIBILITY = "accepted only for compatibility";
-  private static final String DEFECT = "defect";
-
-  /// No option may join these.
-  private static final Set<String> DEFECTS =
-      Set.of(
-          "server --leaderless-reads",
-          "protocol switch --leaderless-reads",
-          "ProtocolSwitch.leaderlessReads");
 
   private static final Pattern FLAG = Pattern.compile("(?m)^  (--\\S+) .*\\R +(.*)$");
 
@@ -56,7 +47,7 @@ class OptionEffectsTest {
   @Test
   void namedTestsUseTheirOptions() throws IOException {
     for (var row : table().entrySet()) {
-      if (Set.of(COMPATIBILITY, DEFECT).contains(row.getValue())) {
+      if (row.getValue().equals(COMPATIBILITY)) {
         continue;
       }
       var name = row.getValue().split("#", 2);
@@ -73,17 +64,11 @@ class OptionEffectsTest {
     var table = table();
     for (var option : options().entrySet()) {
       var verdict = table.getOrDefault(option.getKey(), "");
-      assertThat(verdict.equals(DEFECT))
-          .as("whether %s is a defect", option.getKey())
-          .isEqualTo(DEFECTS.contains(option.getKey()));
       for (var text : List.of(option.getValue(), documentationOf(option))) {
         var words = text.toLowerCase(Locale.ROOT);
         assertThat(words.contains(FOR_COMPATIBILITY))
             .as("whether %s is %s: %s", option.getKey(), FOR_COMPATIBILITY, text)
             .isEqualTo(verdict.equals(COMPATIBILITY));
-        assertThat(words.contains("has no effect at present"))
-            .as("whether %s admits its defect: %s", option.getKey(), text)
-            .isEqualTo(verdict.equals(DEFECT));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.consensus.paxos;
 
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,13 @@ final class Learner {
     compared = Math.max(compared, upTo);
     paxos.advance(out);
     onChosenElsewhere(now, from, chosenUpTo, out);
+  }
+
+  /// This member has counted the acceptances itself, as a second learner.
+  void onCounted(Input.Counted counted, Effects out) {
+    var log = paxos.log;
+    log.chooseAll(log.decided() + 1, counted.upTo(), Ballot.of(counted.term()));
+    paxos.advance(out);
   }
 
   /// New values were accepted from this slot on.

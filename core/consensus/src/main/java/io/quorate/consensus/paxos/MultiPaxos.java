@@ -19,6 +19,7 @@ import io.quorate.consensus.Quorum;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.ElectionReporter;
 import java.util.List;
@@ -186,6 +187,11 @@ public final class MultiPaxos implements Consensus {
         }
       }
       case Input.CaughtUp(var decided) -> onCaughtUp(now, decided.index(), out);
+      case Input.Counted counted -> {
+        if (counted.term() == promised().number()) {
+          learner.onCounted(counted, out);
+        }
+      }
       case Input.Transfer(var to) -> {
         if (role instanceof PaxosLeader leader) {
           leader.transfer(to, out);
@@ -457,6 +463,19 @@ public final class MultiPaxos implements Consensus {
       case PaxosRole.Follower follower ->
           status(isVoter() ? "acceptor" : "learner", held, List.of());
     };
+  }
+
+  @Override
+  public Standing standing() {
+    long readIndex = role instanceof PaxosLeader leader ? leader.readIndex() : Standing.NO_INDEX;
+    return new Standing(promised().number(), log.acceptedUpTo(promised()), readIndex);
+  }
+
+  @Override
+  public void mark(long index) {
+    if (role instanceof PaxosLeader leader) {
+      leader.mark(index);
+    }
   }
 
   private Status status(String name, String phase, List<Status.Peer> peers) {

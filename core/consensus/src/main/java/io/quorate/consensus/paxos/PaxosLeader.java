@@ -10,6 +10,7 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.DecisionNotices;
 import io.quorate.consensus.shared.QuorumContact;
@@ -51,6 +52,11 @@ final class PaxosLeader implements PaxosRole {
 
   /// The latest ballot check. All messages carry its number, and answers return it.
   private long round;
+
+  /// Another member had decided this slot at this time.
+  private long aheadUpTo;
+
+  private long aheadSince;
 
   private long now;
 
@@ -139,6 +145,16 @@ final class PaxosLeader implements PaxosRole {
     }
   }
 
+  /// See [Standing#readIndex].
+  long readIndex() {
+    long decided = paxos.log.decided();
+    return decided >= firstOwn && !ending ? reads.index(decided) : Standing.NO_INDEX;
+  }
+
+  void mark(long index) {
+    reads.mark(index);
+  }
+
   /// Whether a value was chosen that this ballot did not propose. Then a higher ballot has chosen
   /// it, and what was accepted under this ballot in that slot must not be reported as chosen.
   boolean contradicts(List<Entry> chosen) {
@@ -166,7 +182,7 @@ final class PaxosLeader implements PaxosRole {
     } else {
       var peer = recordAnswer(from, answer.round(), out);
       peer.onAccepted(now, answer.slots(), answer.decided());
-      paxos.learner.onChosenElsewhere(now, from, answer.decided(), out);
+      onDecidedThere(from, answer.decided(), out);
     }
     choose(runs, out);
   }
@@ -219,7 +235,20 @@ final class PaxosLeader implements PaxosRole {
   void onChecked(ReplicaId from, PaxosMessage.Checked answer, Effects out) {
     var peer = recordAnswer(from, answer.round(), out);
     peer.onAccepted(now, List.of(), answer.decided());
-    paxos.learner.onChosenElsewhere(now, from, answer.decided(), out);
+    onDecidedThere(from, answer.decided(), out);
+  }
+
+  /// Asks for values that another member has decided first. An origin does that with its marked
+  /// slots all the time, so the leader then waits for the acceptances that are under way.
+  private void onDecidedThere(ReplicaId member, long decided, Effects out) {
+    if (aheadUpTo <= paxos.log.decided()) {
+      aheadUpTo = decided;
+      aheadSince = now;
+    }
+    if (decided > reads.index(paxos.log.decided())
+        || now - aheadSince >= paxos.self.timing().electionNanos()) {
+      paxos.learner.onChosenElsewhere(now, member, decided, out);
+    }
   }
 
   private AcceptorProgress recordAnswer(ReplicaId from, long answered, Effects out) {

@@ -3,16 +3,18 @@ package io.quorate.consensus.paxos;
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.ReplicaId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Answers read barriers without the leader, if the era allows it.
 ///
 /// The member asks a quorum for phase 1 for the highest slot that each acceptor has accepted. Every
 /// quorum that has chosen a value overlaps it. So the answer is ready once the highest reported
-/// slot is decided here. All waiting barriers share one question, and new ones wait for the next.
+/// slot is decided here. The barriers of a step share one question. Several questions may be under
+/// way, and an answer counts for all up to its own.
 ///
 /// A slot that was accepted but not chosen stays open until it is proposed again. The member asks
 /// the leader to do that. Without a leader, the next election does it. A barrier is dropped after
@@ -20,16 +22,24 @@ import java.util.TreeSet;
 final class QuorumReads {
   private static final long NEVER = Long.MAX_VALUE;
 
+  /// Barriers that wait for the answers to a question, or to any later one.
+  private record Asking(long question, long since, List<ReadId> barriers) {}
+
   private record Waiting(long slot, long since, List<ReadId> barriers) {}
 
   private final MultiPaxos paxos;
-  private final Set<ReplicaId> answered = new TreeSet<>();
-  private List<ReadId> collecting = new ArrayList<>();
-  private List<ReadId> underWay = new ArrayList<>();
+
+  /// The latest question that each acceptor has answered.
+  private final Map<ReplicaId, Long> answered = new TreeMap<>();
+
+  private final List<ReadId> collecting = new ArrayList<>();
+  private final ArrayDeque<Asking> asking = new ArrayDeque<>();
   private final List<Waiting> waiting = new ArrayList<>();
   private long questions;
-  private long began;
+
+  /// The highest slot in the answers since no question was open.
   private long highest;
+
   private long askAgainAt = NEVER;
 
   QuorumReads(MultiPaxos paxos) {
@@ -40,32 +50,29 @@ final class QuorumReads {
     collecting.add(id);
   }
 
-  private ReadId question() {
-    return new ReadId(paxos.self.incarnation(), questions);
-  }
-
-  /// Asks a question for all waiting barriers, unless one is in progress.
+  /// Asks one question for all new barriers.
   void flush(long now, Effects out) {
-    if (!underWay.isEmpty() || collecting.isEmpty()) {
+    if (collecting.isEmpty()) {
       return;
     }
-    var swap = underWay;
-    underWay = collecting;
-    collecting = swap;
-    questions++;
-    began = now;
-    askAgainAt = now + paxos.self.timing().heartbeatNanos();
-    answered.clear();
-    answered.add(paxos.self.id());
-    highest = paxos.log.last();
+    highest = Math.max(asking.isEmpty() ? 0 : highest, paxos.log.last());
+    asking.addLast(new Asking(++questions, now, List.copyOf(collecting)));
+    collecting.clear();
+    askAgainAt = Math.min(askAgainAt, now + paxos.self.timing().heartbeatNanos());
+    answered.put(paxos.self.id(), questions);
     askRest(out);
     answerIfKnown(out);
   }
 
+  private boolean hasAnswered(ReplicaId acceptor, long question) {
+    return answered.getOrDefault(acceptor, 0L) >= question;
+  }
+
   private void askRest(Effects out) {
+    var question = new ReadId(paxos.self.incarnation(), questions);
     for (var voter : paxos.era.voters()) {
-      if (!answered.contains(voter)) {
-        out.send(voter, new PaxosMessage.AskAccepted(question()));
+      if (!hasAnswered(voter, questions)) {
+        out.send(voter, new PaxosMessage.AskAccepted(question));
       }
     }
   }
@@ -75,19 +82,23 @@ final class QuorumReads {
   }
 
   void onHighestAccepted(ReplicaId from, PaxosMessage.HighestAccepted answer, Effects out) {
-    if (!underWay.isEmpty() && answer.read().equals(question())) {
-      answered.add(from);
+    var read = answer.read();
+    if (!asking.isEmpty()
+        && read.incarnation() == paxos.self.incarnation()
+        && read.number() >= asking.getFirst().question) {
+      answered.merge(from, read.number(), Math::max);
       highest = Math.max(highest, answer.slot());
       answerIfKnown(out);
     }
   }
 
   private void answerIfKnown(Effects out) {
-    if (!underWay.isEmpty() && paxos.quorum.elects(answered::contains)) {
-      waiting.add(new Waiting(highest, began, List.copyOf(underWay)));
-      underWay.clear();
-      onDecided(out);
+    while (!asking.isEmpty()
+        && paxos.quorum.elects(id -> hasAnswered(id, asking.getFirst().question))) {
+      var known = asking.removeFirst();
+      waiting.add(new Waiting(highest, known.since, known.barriers));
     }
+    onDecided(out);
   }
 
   /// More slots are decided. Barriers that reach a stop-sign must be asked again in the next era.
@@ -110,9 +121,8 @@ final class QuorumReads {
       return;
     }
     long oldest = now - 2 * paxos.self.timing().electionNanos();
-    if (!underWay.isEmpty() && began <= oldest) {
-      underWay.forEach(out::readLost);
-      underWay.clear();
+    while (!asking.isEmpty() && asking.getFirst().since <= oldest) {
+      asking.removeFirst().barriers.forEach(out::readLost);
     }
     for (var each : waiting) {
       if (each.since <= oldest) {
@@ -120,11 +130,11 @@ final class QuorumReads {
       }
     }
     waiting.removeIf(each -> each.since <= oldest);
-    if (!underWay.isEmpty()) {
+    if (!asking.isEmpty()) {
       askRest(out);
     }
     fillOpen(out);
-    boolean idle = underWay.isEmpty() && waiting.isEmpty();
+    boolean idle = asking.isEmpty() && waiting.isEmpty();
     askAgainAt = idle ? NEVER : now + paxos.self.timing().heartbeatNanos();
   }
 
@@ -146,10 +156,10 @@ final class QuorumReads {
   }
 
   void loseAll(Effects out) {
-    underWay.forEach(out::readLost);
+    asking.forEach(each -> each.barriers.forEach(out::readLost));
     collecting.forEach(out::readLost);
     waiting.forEach(each -> each.barriers.forEach(out::readLost));
-    underWay.clear();
+    asking.clear();
     collecting.clear();
     waiting.clear();
     askAgainAt = NEVER;

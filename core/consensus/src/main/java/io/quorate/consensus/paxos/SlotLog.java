@@ -84,6 +84,16 @@ final class SlotLog {
     return slots.tailMap(slot, true);
   }
 
+  /// The slot up to which all are chosen, or accepted under this ballot. A value of another ballot
+  /// ends that prefix as a gap does, because it may be stale.
+  long acceptedUpTo(Ballot ballot) {
+    long upTo = decided;
+    while (isOpen(upTo + 1, ballot) || isChosen(upTo + 1)) {
+      upTo++;
+    }
+    return upTo;
+  }
+
   /// The first chosen slot after the decided ones; `Long.MAX_VALUE` if there is none.
   long firstChosen() {
     for (var proposal : from(decided + 1).values()) {

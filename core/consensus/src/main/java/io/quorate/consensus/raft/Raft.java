@@ -18,6 +18,7 @@ import io.quorate.consensus.Quorum;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.ElectionReporter;
 import io.quorate.consensus.shared.JournaledTail;
@@ -190,6 +191,7 @@ public final class Raft implements Consensus {
         }
       }
       case Input.CaughtUp(var decided) -> follower.onCaughtUp(now, decided, out);
+      case Input.Counted counted -> follower.onCounted(counted, out);
       case Input.Transfer(var to) -> {
         if (role instanceof RaftLeader leader) {
           leader.transfer(to);
@@ -425,6 +427,18 @@ public final class Raft implements Consensus {
           new Status(
               "leader", leader.phase(), leadership, log.decided(), log.lastIndex(), leader.peers());
     };
+  }
+
+  @Override
+  public Standing standing() {
+    return role instanceof RaftLeader leader ? leader.standing() : follower.standing();
+  }
+
+  @Override
+  public void mark(long index) {
+    if (role instanceof RaftLeader leader) {
+      leader.mark(index);
+    }
   }
 
   private Status status(String name, Leadership leadership) {

@@ -5,8 +5,10 @@ import static io.quorate.base.InvariantException.require;
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ElectionEvent.Reason;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import java.util.List;
 
 /// A follower: accepts entries from the leader of its term (thesis 3.5).
@@ -106,6 +108,17 @@ final class RaftFollower {
   void onDecide(long now, ReplicaId from, RaftMessage.Decide decide, Effects out) {
     onLeaderContact(now, from);
     decideUpTo(decide.upTo(), out);
+  }
+
+  /// The marked entry is of this term, so counting its copies decides it (thesis 3.6.2).
+  void onCounted(Input.Counted counted, Effects out) {
+    if (counted.term() == raft.term()) {
+      decideUpTo(counted.upTo(), out);
+    }
+  }
+
+  Standing standing() {
+    return new Standing(raft.term(), verified, Standing.NO_INDEX);
   }
 
   void onConfirm(long now, ReplicaId from, RaftMessage.Confirm confirm, Effects out) {

@@ -9,6 +9,7 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.DecisionNotices;
 import io.quorate.consensus.shared.QuorumContact;
@@ -99,7 +100,7 @@ final class RaftLeader implements RaftRole {
     if (ending()) {
       out.readLost(id);
     } else if (mayAnswerAlone()) {
-      out.readReady(id, raft.log.decided());
+      out.readReady(id, reads.index(raft.log.decided()));
     } else {
       reads.ask(id);
     }
@@ -108,6 +109,17 @@ final class RaftLeader implements RaftRole {
   /// Whether a lease allows to answer reads without a round (thesis 6.4.1).
   private boolean mayAnswerAlone() {
     return lease.holds(now) && transferTo == null && raft.log.decided() >= firstIndex;
+  }
+
+  Standing standing() {
+    long decided = raft.log.decided();
+    boolean hasIndex = decided >= firstIndex && !ending();
+    return new Standing(
+        raft.term(), journaled, hasIndex ? reads.index(decided) : Standing.NO_INDEX);
+  }
+
+  void mark(long index) {
+    reads.mark(index);
   }
 
   // Acknowledgements

@@ -20,6 +20,17 @@ public final class ReadIndexRounds {
   private List<ReadId> underWay = new ArrayList<>();
   private long underWayIndex;
   private long round;
+  private long marked;
+
+  /// See [io.quorate.consensus.Consensus#mark].
+  public void mark(long index) {
+    marked = Math.max(marked, index);
+  }
+
+  /// The read index of a leader with this decided index.
+  public long index(long decided) {
+    return Math.max(decided, marked);
+  }
 
   public void ask(ReadId id) {
     collecting.add(id);
@@ -32,12 +43,12 @@ public final class ReadIndexRounds {
 
   /// Begins a round for all waiting barriers.
   ///
-  /// @param decided the leader's decided index, which covers everything it has acknowledged
+  /// @param decided the leader's decided index
   public void begin(long begun, long decided) {
     var swap = underWay;
     underWay = collecting;
     collecting = swap;
-    underWayIndex = decided;
+    underWayIndex = index(decided);
     round = begun;
   }
 

@@ -18,6 +18,7 @@ import io.quorate.consensus.Quorum;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.ElectionReporter;
 import io.quorate.consensus.shared.JournaledTail;
@@ -194,6 +195,11 @@ public final class Zab implements Consensus {
         }
       }
       case Input.CaughtUp(var decided) -> onCaughtUp(decided, out);
+      case Input.Counted counted -> {
+        if (role instanceof ZabFollower follower) {
+          follower.onCounted(counted, out);
+        }
+      }
       case Input.Transfer(var to) -> {
         if (role instanceof ZabLeader leader) {
           leader.transfer(to);
@@ -437,6 +443,19 @@ public final class Zab implements Consensus {
   @Override
   public void limitWindow(long bytes) {
     history.limitWindow(bytes);
+  }
+
+  @Override
+  public Standing standing() {
+    long readIndex = role instanceof ZabLeader leader ? leader.readIndex() : Standing.NO_INDEX;
+    return new Standing(epochs.accepted(), role.held(), readIndex);
+  }
+
+  @Override
+  public void mark(long index) {
+    if (role instanceof ZabLeader leader) {
+      leader.mark(index);
+    }
   }
 
   @Override

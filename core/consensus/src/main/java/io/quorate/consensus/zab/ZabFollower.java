@@ -4,6 +4,7 @@ import io.quorate.consensus.Effects;
 import io.quorate.consensus.ElectionEvent.Cause;
 import io.quorate.consensus.ElectionEvent.Reason;
 import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.zab.ZabMessage.FromLeader;
@@ -213,6 +214,19 @@ final class ZabFollower implements ZabRole {
     if (phase == Phase.BROADCAST) {
       zab.decideUpTo(Math.min(upTo, zab.history.lastIndex()), out);
     }
+  }
+
+  /// This member has counted the acknowledgements itself, which replaces COMMIT.
+  void onCounted(Input.Counted counted, Effects out) {
+    if (counted.term() == epoch && isSynchronized) {
+      onCommit(counted.upTo(), out);
+    }
+  }
+
+  /// Before NEWLEADER, the history may be another one, and the next leader would ignore a DIFF.
+  @Override
+  public long held() {
+    return isSynchronized ? zab.history.lastIndex() : 0;
   }
 
   private void onPing(long round, boolean repeat, Effects out) {

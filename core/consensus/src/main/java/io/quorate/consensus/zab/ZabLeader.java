@@ -7,6 +7,7 @@ import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
 import io.quorate.consensus.shared.QuorumContact;
 import io.quorate.consensus.shared.ReadIndexRounds;
@@ -246,6 +247,21 @@ final class ZabLeader implements ZabRole {
     } else {
       reads.ask(id);
     }
+  }
+
+  /// See [Standing#readIndex].
+  long readIndex() {
+    boolean hasIndex = broadcast != null && !broadcast.isEnding();
+    return hasIndex ? reads.index(zab.history.decided()) : Standing.NO_INDEX;
+  }
+
+  void mark(long index) {
+    reads.mark(index);
+  }
+
+  @Override
+  public long held() {
+    return broadcast == null ? 0 : zab.history.lastIndex();
   }
 
   private void beginReads(Effects out) {

@@ -2,6 +2,7 @@ package io.quorate.consensus.zab;
 
 import io.quorate.consensus.Effects;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import org.jspecify.annotations.Nullable;
 
 /// The role of a member, with the data of that role only.
@@ -13,6 +14,11 @@ sealed interface ZabRole permits FastLeaderElection, ZabFollower, ZabLeader {
 
   /// Another member reports its state in the election.
   void onNotification(ReplicaId from, ZabMessage.Notification notification, Effects out);
+
+  /// See [Standing#held].
+  default long held() {
+    return 0;
+  }
 
   /// Handles expired timers.
   void tick(Effects out);

@@ -16,6 +16,7 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.Refusal;
 import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,6 +207,16 @@ final class Member implements Effects {
       assertThat(now).isEqualTo(leadership);
     }
     tell("reports: " + event.describe(member -> "n" + member.node()));
+  }
+
+  String standing() {
+    var standing = requireNonNull(machine).standing();
+    return "%s: term %s, holds %s, read index %s"
+        .formatted(
+            number,
+            standing.term(),
+            standing.held(),
+            standing.readIndex() == Standing.NO_INDEX ? "none" : standing.readIndex());
   }
 
   String describe() {

@@ -141,6 +141,7 @@ public final class Scene {
       case "cut" -> arguments.forEach(number -> cut.add(Long.parseLong(number)));
       case "heal" -> arguments.forEach(number -> cut.remove(Long.parseLong(number)));
       case "crash" -> crash(member(arguments.getFirst()), count(arguments, 1));
+      case "standing" -> tell(member(arguments.getFirst()).standing());
       case "state" -> members.values().forEach(member -> tell(member.describe()));
       default ->
           member(arguments.getFirst())

@@ -65,6 +65,7 @@ public final class Handshake {
   private final Peers peers;
   private final PeerDisks disks;
   private final Admission admission;
+  private final Retirement retirement;
   private final String version;
   private final Consumer<String> log;
 
@@ -85,12 +86,14 @@ public final class Handshake {
       Peers peers,
       PeerDisks disks,
       Admission admission,
+      Retirement retirement,
       String version,
       Consumer<String> log) {
     this.node = node;
     this.peers = peers;
     this.disks = disks;
     this.admission = admission;
+    this.retirement = retirement;
     this.version = version;
     this.log = log;
   }
@@ -204,7 +207,10 @@ public final class Handshake {
           Cause.NOT_JOINED,
           "the node at the address of node %x has not joined yet".formatted(hello.to()));
     }
-    var objection = objectionToIds(hello);
+    Hello.Answer objection = retirement.exclusionOf(hello);
+    if (objection == null) {
+      objection = objectionToIds(hello);
+    }
     if (objection == null) {
       objection = objectionToData(hello); // a wiped node has lost its settings, too
     }
@@ -247,7 +253,8 @@ public final class Handshake {
           "cluster ID mismatch: node %x is in cluster %x, but node %x is in cluster %x: %scheck"
                   .formatted(hello.from(), hello.cluster(), self, peers.cluster(), ifLost)
               + " --initial-cluster and --initial-cluster-token on both; a node of a restored"
-              + " cluster needs the data directory that was restored there";
+              + " cluster needs the data directory that was restored there; after"
+              + " --force-new-cluster, stop the old nodes, or see quorate member retire";
       return node.hasBegun() ? new Exclusion(Cause.OTHER_CLUSTER, reason) : new Refusal(reason);
     } else if (peers.isRemoved(hello.from())) {
       return new Exclusion(
@@ -343,7 +350,9 @@ public final class Handshake {
         }
         case Exclusion exclusion -> {
           admission.onExclusion(from, exclusion);
-          if (exclusion.cause() != Cause.NOT_JOINED) {
+          if (exclusion.cause() == Cause.RETIRED) {
+            retirement.onRetired();
+          } else if (exclusion.cause() != Cause.NOT_JOINED) {
             logRefusal(from, exclusion.reason());
           }
         }

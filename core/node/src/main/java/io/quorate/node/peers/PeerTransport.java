@@ -34,7 +34,7 @@ public final class PeerTransport implements Network.Owner {
   public static final int CALL_LAYER = 4;
 
   /// A frame of this size is sent at once, even within a turn. The receiver handles only whole
-  /// frames, so a narrow link would stand still after a frame with all data that may be in flight.
+  /// frames, so a narrow link would be idle after a frame with all data that may be in flight.
   static final int FULL_FRAME_BYTES = 256 << 10;
 
   private static final int HEADER_BYTES = 4;

@@ -15,7 +15,10 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.raft.RaftMessage;
+import io.quorate.journal.Disk;
 import io.quorate.node.Proposals;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -84,6 +87,7 @@ class PeerTransportTest {
                   node -> {}),
               disks,
               new Admission(),
+              new Retirement(unusedDisk(), line -> {}),
               "test",
               line -> {}),
           new PeerTransport.Owner() {
@@ -116,6 +120,15 @@ class PeerTransportTest {
 
   /// Half of the frames get a matching checksum, so that their content is read. `-Dfuzz.seconds=60`
   /// continues with further seeds for that time.
+  private static Disk unusedDisk() {
+    InvocationHandler fail =
+        (_, method, _) -> {
+          throw new AssertionError("the disk is used: " + method);
+        };
+    return (Disk)
+        Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, fail);
+  }
+
   @Test
   void damagedFrameIsReadOrDropsTheLink() {
     append(entry(1, 5), entry(2, 0));

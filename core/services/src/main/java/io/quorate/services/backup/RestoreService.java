@@ -12,6 +12,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.FeatureLevel;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
+import io.quorate.services.directory.GroupSettingsMessages;
 import io.quorate.services.directory.NewGroups;
 import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.LoadingReplica;
@@ -91,7 +92,8 @@ public final class RestoreService {
         });
   }
 
-  /// By default, a group has the protocol and the number of replicas of the one that it replaces.
+  /// By default, a group has the protocol, the number of replicas and the zones of the one that it
+  /// replaces.
   private CreateGroupRequest inheriting(CreateGroupRequest request) {
     var directory = served.store().groups();
     var replaced = directory.named(request.getName());
@@ -99,9 +101,12 @@ public final class RestoreService {
     if (replaced != null && request.getProtocol().isEmpty()) {
       complete.setProtocol(served.store().plan().confirmed(replaced).protocol());
     }
-    int replicas = replaced == null ? 0 : directory.replicasOf(replaced.number());
+    int replicas = replaced == null ? 0 : directory.limitsOf(replaced.number()).replicas();
     if (replicas > 0 && !request.getSettings().hasReplicas()) {
       complete.getSettingsBuilder().setReplicas(replicas);
+    }
+    if (replaced != null) {
+      GroupSettingsMessages.inherit(directory.zoningOf(replaced.number()), complete);
     }
     return complete.build();
   }

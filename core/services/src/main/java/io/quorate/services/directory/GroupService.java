@@ -77,7 +77,8 @@ public final class GroupService {
             reply.complete(
                 CreateGroupResponse.newBuilder()
                     .setHeader(header)
-                    .setHasSettings(request.hasSettings())),
+                    .setHasSettings(request.hasSettings())
+                    .setHasZones(creation.setup().changesZoning())),
         reply);
   }
 
@@ -86,6 +87,11 @@ public final class GroupService {
     GroupSetup setup;
     try {
       setup = GroupSettingsMessages.setupOf(request.getSettings());
+      var directory = served.store().groups();
+      var present = directory.zoningOf(directory.numberOf(request.getName()).orElse(0));
+      if (setup.changesZoning()) {
+        GroupSettingsMessages.check(setup.zoning().appliedTo(present), request.getName());
+      }
     } catch (IllegalArgumentException e) {
       reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
       return;
@@ -97,7 +103,11 @@ public final class GroupService {
         setup,
         header -> {
           Runnable answer =
-              () -> reply.complete(ConfigureGroupResponse.newBuilder().setHeader(header));
+              () ->
+                  reply.complete(
+                      ConfigureGroupResponse.newBuilder()
+                          .setHeader(header)
+                          .setHasZones(setup.changesZoning()));
           if (setup.owner() == null) {
             groups.whenCurrent(answer);
           } else {
@@ -212,7 +222,9 @@ public final class GroupService {
               }
             });
     Runnable proposing = () -> served.propose(caller, command, call);
-    if (setup.replicas() != null) {
+    if (setup.changesZoning()) {
+      served.whenSupported(FeatureLevel.DISTANCES, Failure.NO_ZONES_YET, call, proposing);
+    } else if (setup.replicas() != null) {
       served.whenSupported(FeatureLevel.PLACEMENT, Failure.NO_PLACEMENT_YET, call, proposing);
     } else if (!setup.equals(GroupSetup.NOTHING)) {
       served.whenSupported(FeatureLevel.HOMES, Failure.NO_HOMES_YET, call, proposing);

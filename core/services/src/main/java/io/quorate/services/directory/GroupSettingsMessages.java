@@ -1,14 +1,20 @@
 package io.quorate.services.directory;
 
 import io.quorate.api.errors.WriteLimits;
+import io.quorate.api.quorate.CreateGroupRequest;
 import io.quorate.api.quorate.GroupSettings;
+import io.quorate.api.quorate.ZoneNames;
+import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.directory.GroupLimits;
 import io.quorate.store.directory.GroupSetup;
 import io.quorate.store.directory.Retention;
+import io.quorate.store.directory.Topology;
+import io.quorate.store.directory.Zoning;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /// Converts between the settings of a group in the API and in the directory.
-final class GroupSettingsMessages {
+public final class GroupSettingsMessages {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /// A shorter retention would keep the node busy with checks.
@@ -28,7 +34,44 @@ final class GroupSettingsMessages {
               retention(settings.getRetentionRevisions(), Retention.Revisions::new);
           case RETENTION_NOT_SET -> null;
         },
-        settings.hasReplicas() ? replicas(settings.getReplicas()) : null);
+        settings.hasReplicas() ? replicas(settings.getReplicas()) : null,
+        new Zoning.Change(
+            settings.hasZones() ? zones(settings.getZones()) : null,
+            settings.hasLearnerZones() ? zones(settings.getLearnerZones()) : null,
+            settings.hasLeaderZone() ? zone(settings.getLeaderZone()) : null));
+  }
+
+  private static List<String> zones(ZoneNames list) {
+    var names = list.getNamesList().stream().map(GroupSettingsMessages::zone).distinct().toList();
+    if (names.contains("") || names.size() > WriteLimits.MAX_REPLICAS) {
+      throw new IllegalArgumentException(
+          "a list of zones can have at most %s names, none of them empty"
+              .formatted(WriteLimits.MAX_REPLICAS));
+    }
+    return names;
+  }
+
+  private static String zone(String text) {
+    var name = text.strip();
+    if (!Topology.isZone(name)) {
+      throw new IllegalArgumentException(
+          "the name of a zone has at most 63 characters, and no control characters");
+    }
+    return name;
+  }
+
+  /// Checks the zoning that a group would have.
+  ///
+  /// @throws IllegalArgumentException with a message for the client if it contradicts itself
+  static void check(Zoning zoning, String group) {
+    if (!zoning.leader().isEmpty() && !zoning.allowsVoterIn(zoning.leader())) {
+      throw new IllegalArgumentException(
+          "the leader zone %s is not among the zones of the voters, %s: change one of the two"
+              .formatted(zoning.leader(), String.join(", ", zoning.voters())));
+    } else if (group.equals(GroupEntry.DEFAULT) && !zoning.learners().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the group default needs no learner zones, because each node has a replica of it");
+    }
   }
 
   private static int replicas(int count) {
@@ -53,13 +96,33 @@ final class GroupSettingsMessages {
     return new Retention.Time(millis * NANOS_PER_MILLI);
   }
 
+  /// Completes a request with the zones of the group that it replaces.
+  public static void inherit(Zoning zoning, CreateGroupRequest.Builder request) {
+    if (!zoning.equals(Zoning.NONE)) {
+      addMissing(zoning, request.getSettingsBuilder());
+    }
+  }
+
+  private static void addMissing(Zoning zoning, GroupSettings.Builder settings) {
+    if (!settings.hasZones() && !zoning.voters().isEmpty()) {
+      settings.setZones(ZoneNames.newBuilder().addAllNames(zoning.voters()));
+    }
+    if (!settings.hasLearnerZones() && !zoning.learners().isEmpty()) {
+      settings.setLearnerZones(ZoneNames.newBuilder().addAllNames(zoning.learners()));
+    }
+    if (!settings.hasLeaderZone() && !zoning.leader().isEmpty()) {
+      settings.setLeaderZone(zoning.leader());
+    }
+  }
+
   /// @param owner empty for none
   /// @param limits those that hold on this node
   static GroupSettings.Builder messageOf(String owner, GroupLimits limits) {
     var settings = GroupSettings.newBuilder().setOwner(owner).setQuotaBytes(limits.quotaBytes());
-    if (limits.replicas() > 0) {
-      settings.setReplicas(limits.replicas());
+    if (limits.voters() > 0) {
+      settings.setReplicas(limits.voters());
     }
+    addMissing(limits.zoning(), settings);
     return switch (limits.retention()) {
       case Retention.Time(long nanos) ->
           settings.setRetentionMillis(Math.ceilDiv(nanos, NANOS_PER_MILLI));

@@ -40,7 +40,9 @@ public final class LeaderHistory {
             .setEra(era.number());
     if (event instanceof ElectionEvent.HandedOver || event instanceof ElectionEvent.Relieved) {
       shown.setReason("BALANCE");
-    } else if (event instanceof ElectionEvent.DiskFull) {
+    } else if (event instanceof ElectionEvent.DiskFull
+        || event instanceof ElectionEvent.ToLeaderZone
+        || event instanceof ElectionEvent.ToNearer) {
       shown.setReason(ElectionEvent.Reason.TRANSFER.name());
     } else if (event instanceof ElectionEvent.LeaderChanged(var leadership, var cause)
         && cause.reason() != ElectionEvent.Reason.STARTED) {

@@ -14,6 +14,7 @@ import io.quorate.store.directory.ClusterPlan;
 import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.directory.GroupLimits;
 import io.quorate.store.directory.Target;
+import io.quorate.store.directory.Zoning;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +40,14 @@ public final class NewGroups {
     }
     try {
       var setup = GroupSettingsMessages.setupOf(request.getSettings());
-      int replicas = setup.appliedTo(GroupLimits.OF_NODE).replicas();
+      var limits = setup.appliedTo(GroupLimits.OF_NODE);
+      var zoning = limits.zoning();
+      GroupSettingsMessages.check(zoning, request.getName());
       var era =
-          replicas == 0
-              ? firstEra(request.getProtocol(), own, voters, learners(own))
-              : firstEra(request.getProtocol(), own, placed(replicas, own, voters), List.of());
+          limits.voters() == 0
+              ? firstEra(request.getProtocol(), own, voters, learners(own), zoning)
+              : firstEra(
+                  request.getProtocol(), own, placed(limits, own, voters), List.of(), zoning);
       return new Action.CreateGroup(new GroupEntry(0, request.getName(), era), setup);
     } catch (IllegalArgumentException e) {
       reply.fail(Code.INVALID_ARGUMENT, "quorate: " + e.getMessage());
@@ -52,14 +56,14 @@ public final class NewGroups {
   }
 
   /// If all nodes that are up are drained or full, the group begins on the voters of `default`.
-  private List<ReplicaId> placed(int replicas, Era own, List<ReplicaId> ofDefault) {
+  private List<ReplicaId> placed(GroupLimits limits, Era own, List<ReplicaId> ofDefault) {
     var store = served.store();
     var plan = store.plan().hasBegun() ? store.plan() : ClusterPlan.first(own, store.groups());
     var chosen =
         new NodeLoads(
                 plan,
                 node -> served.node().isReachable(node) && !served.node().diskStates().isFull(node))
-            .choose(replicas);
+            .choose(limits.voters(), limits.zoning());
     return chosen.isEmpty()
         ? ofDefault
         : chosen.stream().map(node -> new ReplicaId(node, 1)).sorted().toList();
@@ -76,7 +80,8 @@ public final class NewGroups {
   /// The named voter leads without an election.
   ///
   /// @param protocol empty for that of the group `default`, with the same options
-  private Era firstEra(String protocol, Era own, List<ReplicaId> voters, List<ReplicaId> learners) {
+  private Era firstEra(
+      String protocol, Era own, List<ReplicaId> voters, List<ReplicaId> learners, Zoning zoning) {
     boolean isSame = protocol.isEmpty() || protocol.equals(own.protocol());
     var era =
         new Era(
@@ -85,12 +90,25 @@ public final class NewGroups {
             0,
             voters,
             learners,
-            firstLeader(voters),
+            firstLeader(suitedToLead(voters, zoning)),
             1,
             0,
             isSame ? Target.of(own).optionsFor(voters.size()) : Era.Options.DEFAULT);
     Protocols.named(era.protocol()).requireMayBegin(era);
     return era;
+  }
+
+  /// The voters in the leader zone; if there are none, those that are near a quorum.
+  private List<ReplicaId> suitedToLead(List<ReplicaId> voters, Zoning zoning) {
+    var topology = served.store().plan().topology();
+    var inZone =
+        voters.stream().filter(each -> zoning.wantsLeaderIn(topology.zoneOf(each.node()))).toList();
+    var era = Era.first("", voters);
+    var near =
+        voters.stream()
+            .filter(each -> !served.node().distances().isRemote(each.node(), era))
+            .toList();
+    return inZone.isEmpty() ? near : inZone;
   }
 
   /// New groups name the voters in turn, beginning after the leader of `default`. So no node leads

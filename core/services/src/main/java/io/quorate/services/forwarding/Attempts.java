@@ -6,11 +6,13 @@ import io.quorate.api.errors.Failure;
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.node.CallFailure;
+import io.quorate.node.Distances;
 import io.quorate.node.Node;
 import io.quorate.node.calls.Call;
 import io.quorate.services.rpc.RpcError;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -38,6 +40,7 @@ final class Attempts implements Call.Receiver {
 
   private final Node<?> node;
   private final IntFunction<List<Long>> votersOf;
+  private final IntFunction<List<Long>> learnersOf;
   private final ReplicaHints hints;
   private final Message.Open open;
 
@@ -61,12 +64,14 @@ final class Attempts implements Call.Receiver {
   Attempts(
       Node<?> node,
       IntFunction<List<Long>> votersOf,
+      IntFunction<List<Long>> learnersOf,
       Map<Integer, Long> preferred,
       ReplicaHints hints,
       Message.Open open) {
     this.preferred = preferred;
     this.node = node;
     this.votersOf = votersOf;
+    this.learnersOf = learnersOf;
     this.hints = hints;
     this.open = open;
   }
@@ -88,6 +93,7 @@ final class Attempts implements Call.Receiver {
       voters.addFirst(first);
     }
     voters.removeAll(tried);
+    putNearestFirst(voters);
 
     while (!voters.isEmpty()) {
       candidates.clear();
@@ -100,6 +106,25 @@ final class Attempts implements Call.Receiver {
       }
     }
     fail(lastRefusal);
+  }
+
+  /// Across regions, the nearest replica comes first, even a learner. It answers weak reads itself,
+  /// and its way to the leader is hardly longer than the direct one.
+  private void putNearestFirst(List<Long> nodes) {
+    var distances = node.distances();
+    if (!distances.hasFar()) {
+      return;
+    }
+    long toVoter =
+        nodes.stream().filter(node::isReachable).mapToLong(distances::to).min().orElse(0);
+    learnersOf.apply(open.group()).stream()
+        .filter(each -> node.isReachable(each) && !tried.contains(each))
+        .filter(each -> Distances.isFar(toVoter - distances.to(each)))
+        .min(Comparator.comparingLong(distances::to))
+        .ifPresent(nodes::addFirst);
+    nodes.sort(
+        Comparator.comparingLong(
+            each -> Distances.isFar(distances.to(each) - toVoter) ? distances.to(each) : 0));
   }
 
   private void start(Call opened) {

@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
 public final class Forwarder {
   private final Node<?> node;
   private final IntFunction<List<Long>> votersOf;
+  private final IntFunction<List<Long>> learnersOf;
   private final ReplicaHints hints;
   private final Unread unread;
 
@@ -27,15 +28,20 @@ public final class Forwarder {
   private long forwarded;
 
   public Forwarder(Node<?> node, Unread unread, Replicas replicas, ReplicaHints hints) {
-    this(node, unread, hints, replicas::votersOf);
+    this(node, unread, hints, replicas::votersOf, replicas::learnersOf);
   }
 
   private Forwarder(
-      Node<?> node, Unread unread, ReplicaHints hints, IntFunction<List<Long>> votersOf) {
+      Node<?> node,
+      Unread unread,
+      ReplicaHints hints,
+      IntFunction<List<Long>> votersOf,
+      IntFunction<List<Long>> learnersOf) {
     this.node = node;
     this.unread = unread;
     this.hints = hints;
     this.votersOf = votersOf;
+    this.learnersOf = learnersOf;
   }
 
   /// Ends the streams that are open now.
@@ -45,7 +51,7 @@ public final class Forwarder {
 
   /// A forwarder that sends each call to one node, whether it votes or not.
   public Forwarder only(long other) {
-    return new Forwarder(node, unread, hints, _ -> List.of(other));
+    return new Forwarder(node, unread, hints, _ -> List.of(other), _ -> List.of());
   }
 
   /// The number of calls and streams that this node has begun to forward.
@@ -76,6 +82,6 @@ public final class Forwarder {
 
   private Attempts attempts(Message.Open open) {
     forwarded++;
-    return new Attempts(node, votersOf, leaders, hints, open);
+    return new Attempts(node, votersOf, learnersOf, leaders, hints, open);
   }
 }

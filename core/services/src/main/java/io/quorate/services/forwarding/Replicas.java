@@ -8,6 +8,9 @@ public interface Replicas {
   /// The nodes that vote in the confirmed era of a group.
   List<Long> votersOf(int group);
 
+  /// The nodes that follow that era without a vote.
+  List<Long> learnersOf(int group);
+
   /// Finds out whether this node can answer a call for a group itself. It can if the group is
   /// deleted.
   void checkOwn(int group, Consumer<Boolean> then);

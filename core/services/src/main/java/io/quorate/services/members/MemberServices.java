@@ -32,7 +32,11 @@ import java.util.stream.Stream;
 /// directory on to them.
 public final class MemberServices {
   public static final List<MethodTable<?>> TABLES =
-      List.of(ClusterService.METHODS, MembersService.METHODS, SwitchService.METHODS);
+      List.of(
+          ClusterService.METHODS,
+          MembersService.METHODS,
+          RetireService.METHODS,
+          SwitchService.METHODS);
 
   private final Node<Outcome> node;
   private final ServedGroup ofDefault;
@@ -69,8 +73,10 @@ public final class MemberServices {
     new PlacementRequests(node, store, planner, placement.zone(), info).begin();
     var joins = new JoinService(node, store, planner, settings.autoJoin());
     ofDefault.offer(MembersService.METHODS, new MembersService(ofDefault, planner, joins, placer));
+    ofDefault.offer(RetireService.METHODS, new RetireService(ofDefault));
     ofDefault.offer(SwitchService.METHODS, new SwitchService(ofDefault, planner));
     node.handleJoins(joins);
+    node.leaderChoice().preferBy(this::isInLeaderZone);
     node.onEnd(why -> {
       isRemoved = why == Node.End.REMOVED;
       planner.onChange();
@@ -105,6 +111,10 @@ public final class MemberServices {
       }
     });
     steering.onChange();
+  }
+
+  private boolean isInLeaderZone(int group, long other) {
+    return store.groups().zoningOf(group).wantsLeaderIn(store.plan().topology().zoneOf(other));
   }
 
   public PlacerTask placer() {
@@ -162,6 +172,9 @@ public final class MemberServices {
     plan = store.plan();
     nodes = store.directory();
     node.follow(roster());
+    if (!plan.topology().zones().isEmpty()) {
+      node.watchLeaders();
+    }
     steering.onChange();
     placer.onChange();
     planner.onChange();

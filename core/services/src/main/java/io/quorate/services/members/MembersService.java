@@ -49,6 +49,9 @@ final class MembersService {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /// The reason of a waiting group that lacks what its zoning names.
+  private static final String ZONES_UNMET = "zones_unmet";
+
   private final ServedGroup served;
   private final Planner planner;
   private final JoinService joins;
@@ -104,7 +107,9 @@ final class MembersService {
   }
 
   private List<NodeEntry> named(String text) {
-    return planner.nodes().stream().filter(entry -> isNamed(entry, text)).toList();
+    return planner.nodes().stream()
+        .filter(entry -> isNamed(entry.id(), planner.nameOf(entry), text))
+        .toList();
   }
 
   /// Returns null after it has failed the call.
@@ -177,10 +182,10 @@ final class MembersService {
     }
   }
 
-  private boolean isNamed(NodeEntry entry, String text) {
+  /// Whether a text is the name of a node, or its id in hexadecimal.
+  static boolean isNamed(long id, String name, String text) {
     var digits = text.replaceFirst("^(0[xX])?0*", "");
-    return (!text.isEmpty() && planner.nameOf(entry).equals(text))
-        || Long.toHexString(entry.id()).equalsIgnoreCase(digits);
+    return (!text.isEmpty() && name.equals(text)) || Long.toHexString(id).equalsIgnoreCase(digits);
   }
 
   private static Seat seatOf(NodeEntry entry, QuorumCheck check) {
@@ -198,7 +203,12 @@ final class MembersService {
   // Changes under way
 
   private void changes(Rpc.Metadata metadata, ChangesRequest request, Rpc.Reply reply) {
-    planner.survey(check -> reply.complete(changes(check)));
+    var name = request.getGroup().isEmpty() ? GroupEntry.DEFAULT : request.getGroup();
+    planner.survey(check -> {
+      var group = served.node().table().get(check.groups().numberOf(name).orElse(0));
+      var distances = ZoneReport.distances(served.node(), check.plan(), group);
+      reply.complete(changes(check).addAllZoneDistances(distances));
+    });
   }
 
   private ChangesResponse.Builder changes(QuorumCheck check) {
@@ -297,6 +307,10 @@ final class MembersService {
     var reason = reasons.get(number);
     boolean isReached = check.plan().isReached(number);
     if (isReached && reason == null) {
+      ZoneReport.unmet(check.plan(), number, check.groups().zoningOf(number))
+          .map(why ->
+              GroupChange.newBuilder().setGroup(name).setReason(ZONES_UNMET).setDescription(why))
+          .ifPresent(response::addWaiting);
       return;
     }
     var its = check.plan().of(number);

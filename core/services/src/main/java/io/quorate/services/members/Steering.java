@@ -175,7 +175,7 @@ final class Steering {
                   replica.id(),
                   replica.membersInStep(),
                   this::isGone,
-                  voters -> mostComplete(group, voters));
+                  voters -> mostComplete(group, suitedToLead(group, voters)));
       if (next != null) {
         stopSigns.put(group.number(), new Proposal(group.leadership().term(), node.now()));
         replica.proposeStopSign(next);
@@ -217,6 +217,12 @@ final class Steering {
     return NextEra.after(
             era, plan.target(), wanted, group.replica().id(), up, this::isGone, List::getFirst)
         == null;
+  }
+
+  private List<ReplicaId> suitedToLead(Group<Outcome> group, List<ReplicaId> voters) {
+    var suited =
+        voters.stream().filter(each -> node.leaderChoice().suits(group, each.node())).toList();
+    return suited.isEmpty() ? voters : suited;
   }
 
   /// Among equals, the groups take turns, so that one node does not get all of them.

@@ -2,6 +2,7 @@ package io.quorate.services.placement;
 
 import io.quorate.services.placement.Reason.Kind;
 import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.GroupDirectory;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -10,15 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the move of one replica that improves a group which needs no repair:
 ///
-/// 1. It spreads the group better over the zones.
-/// 2. It evens out the [shares][Disks] of two nodes that differ by a tenth.
-/// 3. It evens out two nodes that differ by two replicas, and makes no disk the fuller one by much.
+/// 1. It brings a voter into the zones that the group names.
+/// 2. It spreads the group better over the zones.
+/// 3. It evens out the [shares][Disks] of two nodes that differ by a tenth.
+/// 4. It evens out two nodes that differ by two replicas, and makes no disk the fuller one by much.
 ///
-/// No move makes the zones worse. Each lowers a sum of squares, and the third kind stays within
-/// half of the difference at which the second begins. So the moves come to rest.
+/// No move undoes one of the first two kinds. The others lower a sum of squares, and the fourth
+/// kind stays within half of the difference at which the third begins. So the moves come to rest.
 ///
 /// The loads and disks must not count the group in question.
-record Balance(NodeLoads loads, Disks disks) {
+record Balance(NodeLoads loads, Disks disks, GroupDirectory directory) {
   /// The difference of two shares at which a move begins.
   private static final double UNEVEN = 0.1;
 
@@ -51,6 +53,10 @@ record Balance(NodeLoads loads, Disks disks) {
   }
 
   private boolean improves(Kind kind, int group, Set<Long> staying, long from, long to) {
+    int fitGain = fitGain(group, staying, from, to);
+    if (fitGain != 0 || kind == Kind.OWN_ZONES) {
+      return fitGain > 0 && kind == Kind.OWN_ZONES;
+    }
     return switch (kind) {
       case SPACE -> isFuller(group, from, to, UNEVEN) && zoneGain(staying, from, to) == 0;
       case COUNT ->
@@ -64,6 +70,10 @@ record Balance(NodeLoads loads, Disks disks) {
   /// Why a move that has begun is still worth its copy; null if it is not. Less is asked of it than
   /// at its start, because the figures change meanwhile.
   @Nullable Reason reasonToGoOn(int group, Set<Long> voters, long from, long to) {
+    int fitGain = fitGain(group, without(voters, from), from, to);
+    if (fitGain != 0) {
+      return fitGain > 0 ? Reason.of(Kind.OWN_ZONES) : null;
+    }
     long gain = zoneGain(without(voters, from), from, to);
     if (gain != 0) {
       return gain > 0 ? Reason.of(Kind.ZONES) : null;
@@ -77,6 +87,11 @@ record Balance(NodeLoads loads, Disks disks) {
     var left = new TreeSet<>(voters);
     left.remove(node);
     return left;
+  }
+
+  private int fitGain(int group, Set<Long> staying, long from, long to) {
+    var zoning = directory.zoningOf(group);
+    return loads.fitOf(to, staying, zoning) - loads.fitOf(from, staying, zoning);
   }
 
   private long zoneGain(Set<Long> staying, long from, long to) {

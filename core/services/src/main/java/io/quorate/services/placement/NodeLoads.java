@@ -1,6 +1,7 @@
 package io.quorate.services.placement;
 
 import io.quorate.store.directory.ClusterPlan;
+import io.quorate.store.directory.Zoning;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -31,10 +32,10 @@ public final class NodeLoads {
   }
 
   /// The voters of a new group. They are fewer if there are not enough eligible nodes.
-  public NavigableSet<Long> choose(int replicas) {
+  public NavigableSet<Long> choose(int replicas, Zoning zoning) {
     var voters = new TreeSet<Long>();
     while (voters.size() < Math.min(replicas, eligible.size())) {
-      voters.add(best(voters, node -> !voters.contains(node)).orElseThrow());
+      voters.add(best(voters, zoning, node -> !voters.contains(node)).orElseThrow());
     }
     return voters;
   }
@@ -57,6 +58,14 @@ public final class NodeLoads {
     return nodes.stream().filter(each -> plan.topology().zoneOf(each).equals(zone)).count();
   }
 
+  /// How much a voter on a node does for a group's zoning, beside other voters. To be in one of its
+  /// zones counts more than to be the first in its leader zone.
+  int fitOf(long node, Collection<Long> beside, Zoning zoning) {
+    var zone = plan.topology().zoneOf(node);
+    boolean canLead = zoning.wantsLeaderIn(zone) && inZoneOf(node, beside) == 0;
+    return (zoning.allowsVoterIn(zone) ? 2 : 0) + (canLead ? 1 : 0);
+  }
+
   /// Orders nodes by how many voters their zone has, and then by their load.
   Comparator<Long> byCrowding(Collection<Long> voters) {
     return Comparator.<Long>comparingLong(node -> inZoneOf(node, voters))
@@ -68,7 +77,8 @@ public final class NodeLoads {
   }
 
   /// The eligible node that suits best beside some voters, among those that pass a test.
-  Optional<Long> best(Collection<Long> beside, Predicate<Long> test) {
-    return eligible.stream().filter(test).min(byCrowding(beside));
+  Optional<Long> best(Collection<Long> beside, Zoning zoning, Predicate<Long> test) {
+    var byFit = Comparator.<Long>comparingInt(node -> -fitOf(node, beside, zoning));
+    return eligible.stream().filter(test).min(byFit.thenComparing(byCrowding(beside)));
   }
 }

@@ -67,7 +67,7 @@ public final class Placer {
     this.plan = view.plan;
     this.loads = new NodeLoads(plan, node -> !view.down.contains(node));
     this.disks = new Disks(plan, view.reports);
-    this.balance = new Balance(loads, disks);
+    this.balance = new Balance(loads, disks, view.directory);
     plan.topology().voters().keySet().forEach(group -> disks.count(group, plannedOf(group), 1));
 
     // A drained node may be switched off for maintenance.
@@ -121,7 +121,7 @@ public final class Placer {
     }
 
     while (next.size() > wanted) {
-      next.remove(next.stream().max(byDispensability(next, planned)).orElseThrow());
+      next.remove(next.stream().max(byDispensability(group, next, planned)).orElseThrow());
     }
     while (next.size() < wanted && addBest(group, next, planned)) {
       // Each round has added a voter.
@@ -207,9 +207,12 @@ public final class Placer {
         Math.max(ClusterPlan.MIN_DEFAULT_VOTERS, plan.undrainedVoters().size()));
   }
 
-  private Comparator<Long> byDispensability(Set<Long> voters, Set<Long> planned) {
+  private Comparator<Long> byDispensability(int group, Set<Long> voters, Set<Long> planned) {
+    var zoning = view.directory.zoningOf(group);
     return Comparator.<Long, Boolean>comparing(view.down::contains)
         .thenComparing(node -> !planned.contains(node))
+        .thenComparingInt(
+            node -> -loads.fitOf(node, without(voters, new TreeSet<>(List.of(node))), zoning))
         .thenComparing(loads.byCrowding(voters));
   }
 
@@ -222,6 +225,7 @@ public final class Placer {
             .or(() ->
                 loads.best(
                     voters,
+                    view.directory.zoningOf(group),
                     node -> !isFull(node) && !voters.contains(node) && disks.fits(group, node)));
     best.ifPresent(voters::add);
     return best.isPresent();
@@ -276,8 +280,8 @@ public final class Placer {
         resting.stream().sorted(Comparator.comparingLong(disks::sizeOf).reversed()).toList();
     for (var kind :
         balancesSpace
-            ? List.of(Kind.ZONES, Kind.SPACE, Kind.COUNT)
-            : List.of(Kind.ZONES, Kind.COUNT)) {
+            ? List.of(Kind.OWN_ZONES, Kind.ZONES, Kind.SPACE, Kind.COUNT)
+            : List.of(Kind.OWN_ZONES, Kind.ZONES, Kind.COUNT)) {
       for (int group : kind == Kind.SPACE ? largestFirst : resting) {
         if (underWay < MAX_UNDER_WAY && !moves.containsKey(group) && improve(group, kind)) {
           underWay++;
@@ -296,7 +300,8 @@ public final class Placer {
       next.remove(found.from());
       next.add(found.to());
       addMove(group, next);
-      reasons.put(group, new Reason(kind, kind == Kind.ZONES ? 0 : found.from()));
+      boolean isAboutNode = kind == Kind.SPACE || kind == Kind.COUNT;
+      reasons.put(group, new Reason(kind, isAboutNode ? found.from() : 0));
     });
     count(group, next, 1);
     return swap.isPresent();

@@ -13,6 +13,7 @@ public record Reason(Kind kind, long node) {
     DRAINED(true, "%s is drained"),
     DEAD(true, "%s is dead"),
     FULL(true, "the disk of %s is full"),
+    OWN_ZONES(true, "this brings it into the zones that it names"),
     ZONES(true, "this spreads it better over the zones"),
     SPACE(true, "the disk of %s is fuller than others"),
     COUNT(true, "%s has more replicas than others"),

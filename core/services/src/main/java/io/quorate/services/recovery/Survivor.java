@@ -10,10 +10,13 @@ import io.quorate.consensus.raft.RaftRecord;
 import io.quorate.consensus.zab.ZabRecord;
 import io.quorate.journal.DamageException;
 import io.quorate.journal.Disk;
+import io.quorate.journal.DiskId;
 import io.quorate.journal.Identity;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
+import io.quorate.node.peers.PeerDisks;
+import io.quorate.node.peers.Retirement;
 import io.quorate.replica.DiskRoom;
 import io.quorate.replica.JournalHistory;
 import io.quorate.replica.LogReplay;
@@ -30,6 +33,7 @@ import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.snapshot.SnapshotFormat;
 import io.quorate.store.snapshot.SnapshotReader;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +62,7 @@ public final class Survivor {
   private final WorkQueue work;
   private final Map<Integer, JournalHistory> histories = new TreeMap<>();
   private final Map<Integer, Replayed> groups = new TreeMap<>();
+  private final PeerDisks peerDisks = new PeerDisks();
   private int committed;
   private int dropped;
 
@@ -101,6 +106,8 @@ public final class Survivor {
   private void add(long frame, int group, int type, Bytes content) throws MalformedException {
     if (group >= Node.DEFAULT_GROUP) {
       historyOf(group).add(frame, type, content);
+    } else {
+      peerDisks.add(frame, type, content);
     }
   }
 
@@ -164,6 +171,30 @@ public final class Survivor {
   /// The last era of the group `default`.
   public Era era() {
     return group(Node.DEFAULT_GROUP).era;
+  }
+
+  /// The other nodes of the old cluster whose data directories this node knows.
+  public List<Retirement.OldNode> otherNodes() {
+    var disks = new TreeMap<>(peerDisks.disks());
+    var names = new TreeMap<Long, String>();
+    var store = group(Node.DEFAULT_GROUP).store;
+    for (var entry : store.directory()) {
+      names.put(entry.id(), entry.name());
+      if (entry.hasDisk()) {
+        disks.put(entry.id(), DiskId.of(entry.disk()));
+      }
+    }
+    disks.remove(identity.node());
+    disks.keySet().removeAll(store.plan().removed());
+    return disks.entrySet().stream()
+        .map(each ->
+            new Retirement.OldNode(
+                identity.cluster(),
+                each.getKey(),
+                names.getOrDefault(each.getKey(), ""),
+                each.getValue(),
+                false))
+        .toList();
   }
 
   /// The other groups, each with its last era in place of its first one.

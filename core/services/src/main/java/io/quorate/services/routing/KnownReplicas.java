@@ -1,5 +1,6 @@
 package io.quorate.services.routing;
 
+import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Callback;
 import io.quorate.node.Node;
@@ -8,6 +9,7 @@ import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.Whereabouts;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Finds the replicas of groups in this node's directory.
 public final class KnownReplicas implements Replicas {
@@ -21,11 +23,20 @@ public final class KnownReplicas implements Replicas {
 
   @Override
   public List<Long> votersOf(int number) {
+    return nodesOf(number, Era::voters);
+  }
+
+  @Override
+  public List<Long> learnersOf(int number) {
+    return nodesOf(number, Era::learners);
+  }
+
+  private List<Long> nodesOf(int number, Function<Era, List<ReplicaId>> members) {
     var store = groups.ofDefault().store();
     var planned = store.plan().groups().get(number);
     var entry = planned == null ? store.groups().withReplicas(number) : null;
     var era = planned != null ? planned.confirmed() : entry == null ? null : entry.firstEra();
-    return era == null ? List.of() : era.voters().stream().map(ReplicaId::node).toList();
+    return era == null ? List.of() : members.apply(era).stream().map(ReplicaId::node).toList();
   }
 
   @Override

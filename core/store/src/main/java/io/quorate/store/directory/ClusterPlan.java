@@ -6,6 +6,7 @@ import io.quorate.base.Codec;
 import io.quorate.consensus.Era;
 import java.util.Collections;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,6 +33,9 @@ public record ClusterPlan(
 
   /// In the encoding, a topology follows the groups under this number, which no group has.
   private static final int TOPOLOGY = 0;
+
+  /// Its learners follow it under this number, if there are any.
+  private static final int LEARNERS = -1;
 
   /// The plan of a cluster that was never changed. All its groups are in their first eras.
   public static final ClusterPlan NONE =
@@ -108,7 +112,7 @@ public record ClusterPlan(
   public Placement placement(int group) {
     var voters = voters(isPlaced(group) ? group : DEFAULT_GROUP);
     if (group != DEFAULT_GROUP && isPlaced(group)) {
-      return new Placement(voters, new TreeSet<>());
+      return new Placement(voters, topology.learners().getOrDefault(group, new TreeSet<>()));
     }
     var learners = nodes(seat -> seat.isMember() && (seat.isLearner() || group == DEFAULT_GROUP));
     if (group == DEFAULT_GROUP) {
@@ -151,17 +155,44 @@ public record ClusterPlan(
         || !(topology.isInUse() || directory.asksForPlacement() || !topology.drained().isEmpty())) {
       return this;
     }
-    return with(
-        topology.withVoters(all -> {
-          all.putIfAbsent(DEFAULT_GROUP, voters(DEFAULT_GROUP));
-          all.keySet()
-              .removeIf(group -> group != DEFAULT_GROUP && directory.replicasOf(group) == 0);
-          groups.forEach((group, its) -> {
-            if (directory.replicasOf(group) > 0) {
-              all.computeIfAbsent(group, _ -> Placement.of(its.confirmed()).voters());
-            }
-          });
-        }));
+    var placed =
+        with(
+            topology.withVoters(all -> {
+              all.putIfAbsent(DEFAULT_GROUP, voters(DEFAULT_GROUP));
+              all.keySet()
+                  .removeIf(group -> group != DEFAULT_GROUP && directory.replicasOf(group) == 0);
+              groups.forEach((group, its) -> {
+                if (directory.replicasOf(group) > 0) {
+                  all.computeIfAbsent(group, _ -> Placement.of(its.confirmed()).voters());
+                }
+              });
+            }));
+    var learners = new TreeMap<Integer, NavigableSet<Long>>();
+    for (int group : placed.topology.voters().tailMap(DEFAULT_GROUP + 1).keySet()) {
+      for (var zone : directory.zoningOf(group).learners()) {
+        placed
+            .learnerIn(zone, group)
+            .ifPresent(node -> learners.computeIfAbsent(group, _ -> new TreeSet<>()).add(node));
+      }
+    }
+    return placed.with(placed.topology.withLearners(learners));
+  }
+
+  /// The learner of a group in a zone that has none of its voters. A node that has the replica
+  /// keeps it. Otherwise the groups take the zone's nodes in turn.
+  private Optional<Long> learnerIn(String zone, int group) {
+    Predicate<Long> isInZone = node -> topology.zoneOf(node).equals(zone);
+    var candidates =
+        nodes(Seat::isMember).stream()
+            .filter(isInZone.and(node -> !topology.drained().contains(node)))
+            .toList();
+    if (candidates.isEmpty() || voters(group).stream().anyMatch(isInZone)) {
+      return Optional.empty();
+    }
+    return candidates.stream()
+        .filter(node -> of(group).confirmed().memberOn(node) != null)
+        .findFirst()
+        .or(() -> Optional.of(candidates.get(group % candidates.size())));
   }
 
   private boolean isInDefault(long node) {
@@ -245,7 +276,8 @@ public record ClusterPlan(
             out.varint(plan.removed.size());
             plan.removed.forEach(out::u64);
             boolean hasTopology = !plan.topology.equals(Topology.NONE);
-            out.varint(plan.groups.size() + (hasTopology ? 1 : 0));
+            boolean hasLearners = !plan.topology.learners().isEmpty();
+            out.varint(plan.groups.size() + (hasTopology ? 1 : 0) + (hasLearners ? 1 : 0));
             plan.groups.forEach((number, group) -> {
               out.u32(number);
               Target.CODEC.write(group.target(), out);
@@ -254,6 +286,10 @@ public record ClusterPlan(
             if (hasTopology) {
               out.u32(TOPOLOGY);
               Topology.CODEC.write(plan.topology, out);
+            }
+            if (hasLearners) {
+              out.u32(LEARNERS);
+              Topology.NODES_BY_GROUP.write(plan.topology.learners(), out);
             }
           },
           in -> {
@@ -271,6 +307,8 @@ public record ClusterPlan(
               int number = in.u32();
               if (number == TOPOLOGY) {
                 topology = Topology.CODEC.read(in);
+              } else if (number == LEARNERS) {
+                topology = topology.withLearners(Topology.NODES_BY_GROUP.read(in));
               } else {
                 groups.put(number, new GroupPlan(Target.CODEC.read(in), Era.CODEC.read(in)));
               }

@@ -97,16 +97,24 @@ public record GroupDirectory(
     return limits.getOrDefault(number, GroupLimits.OF_NODE);
   }
 
-  /// See [GroupLimits#replicas]. It also holds while a group is being restored.
+  /// See [GroupLimits#voters]. It also holds while a group is being restored.
   public int replicasOf(int number) {
+    return limitsAlsoWhileRestored(number).voters();
+  }
+
+  /// It also holds while a group is being restored.
+  public Zoning zoningOf(int number) {
+    return limitsAlsoWhileRestored(number).zoning();
+  }
+
+  private GroupLimits limitsAlsoWhileRestored(int number) {
     var begun = restores.pending().get(number);
-    return (begun == null ? limitsOf(number) : begun.setup().appliedTo(GroupLimits.OF_NODE))
-        .replicas();
+    return begun == null ? limitsOf(number) : begun.setup().appliedTo(GroupLimits.OF_NODE);
   }
 
   /// Whether a group has a number of replicas.
   public boolean asksForPlacement() {
-    return limits.values().stream().anyMatch(each -> each.replicas() > 0)
+    return limits.values().stream().anyMatch(each -> each.voters() > 0)
         || restores.pending().keySet().stream().anyMatch(number -> replicasOf(number) > 0);
   }
 

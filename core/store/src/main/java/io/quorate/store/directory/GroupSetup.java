@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param owner the user whose home the group becomes; empty for none
 /// @param replicas needs [FeatureLevel#PLACEMENT]
+/// @param zoning any change needs [FeatureLevel#DISTANCES]
 public record GroupSetup(
     @Nullable String owner,
     @Nullable Long quotaBytes,
     @Nullable Retention retention,
-    @Nullable Integer replicas) {
-  public static final GroupSetup NOTHING = new GroupSetup(null, null, null, null);
+    @Nullable Integer replicas,
+    Zoning.Change zoning) {
+  public static final GroupSetup NOTHING =
+      new GroupSetup(null, null, null, null, Zoning.Change.NOTHING);
 
   /// It ends a request. [#NOTHING] has no bytes, so that earlier versions can read that request.
   public static final Codec<GroupSetup> CODEC =
@@ -29,6 +32,9 @@ public record GroupSetup(
               out.list(listOf(setup.retention), Retention.CODEC::write);
               out.list(listOf(setup.replicas), (count, to) -> to.u32(count));
             }
+            if (setup.changesZoning()) {
+              Zoning.Change.CODEC.write(setup.zoning, out);
+            }
           },
           in ->
               in.remaining() == 0
@@ -37,7 +43,12 @@ public record GroupSetup(
                       firstOf(in.list(1, WireReader::string)),
                       firstOf(in.list(1, WireReader::u64)),
                       firstOf(in.list(1, Retention.CODEC::read)),
-                      firstOf(in.list(1, WireReader::u32))));
+                      firstOf(in.list(1, WireReader::u32)),
+                      in.remaining() == 0 ? Zoning.Change.NOTHING : Zoning.Change.CODEC.read(in)));
+
+  public boolean changesZoning() {
+    return !zoning.equals(Zoning.Change.NOTHING);
+  }
 
   private static <T> List<T> listOf(@Nullable T value) {
     return value == null ? List.of() : List.of(value);
@@ -51,6 +62,7 @@ public record GroupSetup(
     return new GroupLimits(
         Objects.requireNonNullElse(quotaBytes, before.quotaBytes()),
         Objects.requireNonNullElse(retention, before.retention()),
-        Objects.requireNonNullElse(replicas, before.replicas()));
+        Objects.requireNonNullElse(replicas, before.replicas()),
+        zoning.appliedTo(before.zoning()));
   }
 }

@@ -493,6 +493,9 @@ public final class Call<Q, A> {
       if (hasMovedOn && endpoints.count(task.view()) > 1 && !route.contains(index)) {
         endpoints.prefer(index);
       }
+      if (task.view().endpoint() == View.ANY_ENDPOINT && waitAtNode == 0) {
+        task.core().nearest().onAnswer(loop.nanos() - startedAt, hasMovedOn);
+      }
       result.complete(response);
     }
 

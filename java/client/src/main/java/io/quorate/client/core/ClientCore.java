@@ -28,6 +28,7 @@ public final class ClientCore {
 
   private final Loop loop;
   private final Endpoints endpoints;
+  private final NearestEndpoint nearest;
   private final Login login = new Login(this);
   private final CallCounter reads = new CallCounter();
   private final CallCounter writes = new CallCounter();
@@ -51,6 +52,7 @@ public final class ClientCore {
   public ClientCore(Loop loop, Transport transport, List<String> addresses) {
     this.loop = loop;
     this.endpoints = new Endpoints(loop, transport, addresses);
+    this.nearest = new NearestEndpoint(this, endpoints);
   }
 
   /// Makes calls as this user from now on, as [Login] describes.
@@ -94,6 +96,10 @@ public final class ClientCore {
 
   Endpoints endpoints() {
     return endpoints;
+  }
+
+  NearestEndpoint nearest() {
+    return nearest;
   }
 
   /// The addresses that calls try.

@@ -18,6 +18,7 @@ final class Endpoints {
   private final List<Endpoint> all = new ArrayList<>();
   private final BitSet inUse = new BitSet();
   private int preferred;
+  private int moves;
   private Runnable onFailure = () -> {};
 
   Endpoints(Loop loop, Transport transport, List<String> addresses) {
@@ -29,6 +30,10 @@ final class Endpoints {
 
   Endpoint get(int index) {
     return all.get(index);
+  }
+
+  int[] inUse() {
+    return inUse.stream().toArray();
   }
 
   /// The addresses that are in use.
@@ -68,6 +73,17 @@ final class Endpoints {
 
   void prefer(int index) {
     preferred = find(View.DEFAULT, index, any -> true);
+  }
+
+  /// Prefers an endpoint because it is nearer. Each [Route] then begins again from there.
+  void moveTo(int index) {
+    prefer(index);
+    moves++;
+  }
+
+  /// How often [#moveTo] was called.
+  int moves() {
+    return moves;
   }
 
   /// Lets the next calls begin with another endpoint, because this one may be cut off.

@@ -28,6 +28,9 @@ final class Route {
   /// call, so weak reads do not go back in time when the client changes to it.
   private List<Integer> replicas = List.of();
 
+  /// See [Endpoints#moves], at the time of the hint.
+  private int moves;
+
   /// @param view names the group
   Route(ClientCore core, View view) {
     this.core = core;
@@ -43,6 +46,7 @@ final class Route {
             .map(endpoints::indexOfUrl)
             .filter(index -> index != Endpoints.NONE && index != forwarder)
             .toList();
+    moves = endpoints.moves();
     probeIfLost();
   }
 
@@ -53,6 +57,9 @@ final class Route {
   /// The first replica that a view may call, that is not in doubt, and that passes a test; or
   /// [Endpoints#NONE].
   int find(View caller, IntPredicate isWanted) {
+    if (moves != endpoints.moves()) {
+      replicas = List.of();
+    }
     for (int index : replicas) {
       if (endpoints.mayCall(caller, index)
           && !endpoints.get(index).isInDoubt()

@@ -19,6 +19,7 @@ import io.quorate.client.core.Transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -50,8 +51,11 @@ public final class GrpcTransport implements Transport {
 
   private final TlsFailures tlsFailures = new TlsFailures();
 
-  /// The connections so far to each name that gRPC does not resolve. Its addresses take turns.
-  private final Map<String, Integer> turns = new ConcurrentHashMap<>();
+  /// The connections so far to each name that gRPC has not resolved. Its addresses take turns.
+  private final Map<String, Integer> turns = new HashMap<>();
+
+  /// The connections that are neither ready nor closed. Only the loop uses them.
+  private final Set<GrpcConnection> dialling = new HashSet<>();
 
   /// @param lookups resolves host names, and reads files
   /// @param tls null if no endpoint can use TLS
@@ -123,6 +127,11 @@ public final class GrpcTransport implements Transport {
     private Tls.@Nullable Context context;
     private boolean isClosed;
 
+    /// The addresses of the name if gRPC does not resolve it, and how many were not tried yet.
+    private InetAddress[] addresses = {};
+
+    private int addressesLeft;
+
     GrpcConnection(String address, Runnable onReady, Consumer<CallError> onFailure) {
       this.address = address;
       this.onReady = onReady;
@@ -137,29 +146,61 @@ public final class GrpcTransport implements Transport {
       });
     }
 
+    /// gRPC tries the addresses of a name in order, and waits half a minute for a silent one. So an
+    /// attempt beside one that is still open takes the next address.
     void begin() {
+      boolean isAnother = dialling.stream().anyMatch(each -> each.address.equals(address));
+      if (!isClosed) {
+        dialling.add(this);
+      }
       try {
-        dial(channel(Addresses.withoutScheme(address)));
+        var byName = channel(Addresses.withoutScheme(address));
+        if (isAnother) {
+          lookups.execute(() -> resolve(byName));
+        } else {
+          dial(byName);
+        }
       } catch (IllegalArgumentException e) {
-        lookups.execute(this::resolve); // gRPC refuses some names, such as those with "_"
+        lookups.execute(() -> resolve(null)); // gRPC refuses some names, such as those with "_"
       }
     }
 
-    void resolve() {
+    /// @param byName is used if the name has no further address; null if gRPC refuses the name
+    void resolve(@Nullable NettyChannelBuilder byName) {
+      var name = Addresses.withoutScheme(address);
+      try {
+        var all = InetAddress.getAllByName(name.substring(0, name.lastIndexOf(':')));
+        loop.execute(() -> {
+          if (byName != null && all.length == 1) {
+            dial(byName);
+          } else {
+            addressesLeft = all.length;
+            addresses = all;
+            dialNext();
+          }
+        });
+      } catch (UnknownHostException e) {
+        loop.execute(() -> {
+          if (byName != null) {
+            dial(byName); // a proxy may know the name
+          } else {
+            fail(Failures.describe(Status.UNAVAILABLE.withCause(e), address));
+          }
+        });
+      }
+    }
+
+    private void dialNext() {
       var name = Addresses.withoutScheme(address);
       int colon = name.lastIndexOf(':');
-      try {
-        var host = name.substring(0, colon);
-        var all = InetAddress.getAllByName(host);
-        var ip =
-            all[Math.floorMod(turns.merge(host, 1, Integer::sum) - 1, all.length)].getHostAddress();
-        var literal = (ip.contains(":") ? "[" + ip + "]" : ip) + name.substring(colon);
-        // TLS verifies the authority. It has no port, which gRPC would take as part of such a name.
-        loop.execute(() ->
-            dial(context == null ? channel(literal) : channel(literal).overrideAuthority(host)));
-      } catch (UnknownHostException e) {
-        loop.execute(() -> fail(Failures.describe(Status.UNAVAILABLE.withCause(e), address)));
-      }
+      var host = name.substring(0, colon);
+      var ip =
+          addresses[Math.floorMod(turns.merge(host, 1, Integer::sum), addresses.length)]
+              .getHostAddress();
+      var literal = (ip.contains(":") ? "[" + ip + "]" : ip) + name.substring(colon);
+      addressesLeft--;
+      // TLS verifies the authority. It has no port, which gRPC would take as part of some names.
+      dial(context == null ? channel(literal) : channel(literal).overrideAuthority(host));
     }
 
     void dial(NettyChannelBuilder builder) {
@@ -183,6 +224,7 @@ public final class GrpcTransport implements Transport {
       switch (state) {
         case CONNECTING -> awaitChange(dialled, state);
         case READY -> {
+          dialling.remove(this);
           // A node that shuts down waits for all streams.
           dialled.notifyWhenStateChanged(state, () -> loop.execute(multiplexer::close));
           onReady.run();
@@ -212,10 +254,14 @@ public final class GrpcTransport implements Transport {
 
     private void fail(Status status) {
       var used = context;
-      if (isClosed || Failures.isUnreachable(status)) {
+      if (!isClosed && addressesLeft > 0 && Failures.isUnreachable(status)) {
+        Objects.requireNonNull(channel).shutdown();
+        dialNext();
+      } else if (isClosed || Failures.isUnreachable(status)) {
         onFailure.accept(CallError.unavailable(status, Failure.UNREACHABLE));
       } else if (used != null && used.isNative() && TlsFailures.isMismatch(status)) {
         Objects.requireNonNull(channel).shutdown();
+        dialling.remove(this);
         lookups.execute(() -> {
           Objects.requireNonNull(tls).switchToJdk();
           prepareTls();
@@ -273,6 +319,7 @@ public final class GrpcTransport implements Transport {
     @Override
     public void close() {
       isClosed = true;
+      dialling.remove(this);
       multiplexer.close();
       if (channel != null) {
         channel.shutdown();

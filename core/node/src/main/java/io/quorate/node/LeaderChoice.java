@@ -1,0 +1,78 @@
+package io.quorate.node;
+
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Status;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Says where a group should be led: in its leader zone, and otherwise near a quorum. Each planned
+/// change of leader asks here. Elections do not, so a zone that is down delays none.
+public final class LeaderChoice {
+  /// Decided entries that a voter may lack. It gets them while the old leader refuses proposals.
+  static final long MAX_LAG = 100;
+
+  /// The wishes of the operator.
+  public interface Preference {
+    boolean isInLeaderZone(int group, long node);
+  }
+
+  private final Node<?> node;
+  private Preference preference = (_, _) -> false;
+
+  LeaderChoice(Node<?> node) {
+    this.node = node;
+  }
+
+  public void preferBy(Preference wishes) {
+    preference = wishes;
+  }
+
+  /// Whether a voter in the group's leader zone is up.
+  boolean hasLeaderZone(Group<?> group) {
+    return group.replica().voters().stream()
+        .anyMatch(voter ->
+            preference.isInLeaderZone(group.number(), voter.node())
+                && node.isReachable(voter.node()));
+  }
+
+  /// Whether the voter on a node is a good place for the leader.
+  public boolean suits(Group<?> group, long other) {
+    return hasLeaderZone(group)
+        ? preference.isInLeaderZone(group.number(), other)
+        : !node.distances().isRemote(other, group.replica().era());
+  }
+
+  /// The voter that should take over from this node, among those that pass a test: if possible one
+  /// that suits and lacks few entries, and then the most up-to-date one.
+  public Optional<ReplicaId> successor(Group<?> group, Predicate<ReplicaId> isCandidate) {
+    var replica = group.replica();
+    var status = replica.status();
+    var distances = node.distances();
+    Predicate<Status.Peer> isCurrent =
+        peer ->
+            peer.matched() >= status.decided() - MAX_LAG
+                && peer.silenceNanos() < node.timing().electionNanos();
+    return status.peers().stream()
+        .filter(peer -> replica.voters().contains(peer.id()) && isCandidate.test(peer.id()))
+        .max(
+            Comparator.<Status.Peer, Boolean>comparing(isCurrent::test)
+                .thenComparing(peer -> suits(group, peer.id().node()))
+                .thenComparing(peer -> !distances.isRemote(peer.id().node(), replica.era()))
+                .thenComparingLong(Status.Peer::matched)
+                .thenComparing(Status.Peer::silenceNanos, Comparator.reverseOrder()))
+        .map(Status.Peer::id);
+  }
+
+  /// Transfers the leadership of a group to its [#successor], if this node leads it.
+  ///
+  /// @return whether there is a successor
+  public boolean resign(Group<?> group) {
+    var next =
+        group.isLeader()
+            ? successor(group, voter -> !group.replica().isDown(voter))
+            : Optional.<ReplicaId>empty();
+    next.ifPresent(group::transferTo);
+    return next.isPresent();
+  }
+}

@@ -1,0 +1,192 @@
+package io.quorate.replica;
+
+import io.quorate.consensus.Entry;
+import io.quorate.consensus.Input;
+import io.quorate.consensus.Leadership;
+import io.quorate.consensus.Payload;
+import io.quorate.consensus.Quorum;
+import io.quorate.consensus.ReplicaId;
+import io.quorate.consensus.Standing;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Lets the far origin of a write count the acknowledgements itself, so that the write takes one
+/// round trip instead of two. It works with every protocol, and uses no clock.
+///
+/// 1. The leader *marks* an entry that it has appended for a far voter, and tells all voters.
+/// 2. Each voter, also the leader and the origin, tells the origin how far it durably
+///    [holds][Standing#held] the log of that term.
+/// 3. The origin decides up to a marked entry that it holds, once a deciding quorum holds it too.
+///
+/// This is the leader's own rule at another member. Every later leader has heard one of that quorum
+/// after its acknowledgement, and so keeps the entry and all before it. The origin may then know a
+/// decision before the leader does. So it never goes beyond a mark, and read indexes cover the
+/// marks. A leader appends no batch behind a stop-sign, so it marks none.
+///
+/// Nothing here is repeated. If a message is lost, the origin hears the decision from the leader.
+final class OriginCounting {
+  /// What this voter owes to an origin: acknowledgements up to its last mark.
+  private static final class Debt {
+    long marked;
+    long told;
+  }
+
+  private final Participation replica;
+  private final Proximity proximity;
+  private final ReplicaMessage.Sender sender;
+  private final Consumer<Runnable> whenDurable;
+
+  /// The last entry of each far origin that the present step has journaled.
+  private final Map<ReplicaId, Long> fresh = new TreeMap<>();
+
+  /// The era and the term to which all state below belongs.
+  private long era;
+
+  private long term;
+
+  private final Map<ReplicaId, Debt> debts = new TreeMap<>();
+
+  /// As an origin: its undecided marked entries, and how far each voter holds the log.
+  private final TreeSet<Long> ownMarks = new TreeSet<>();
+
+  private final Map<ReplicaId, Long> acknowledged = new TreeMap<>();
+
+  /// @param whenDurable runs an action once all records so far are durable
+  OriginCounting(
+      Participation replica,
+      Proximity proximity,
+      ReplicaMessage.Sender sender,
+      Consumer<Runnable> whenDurable) {
+    this.replica = replica;
+    this.proximity = proximity;
+    this.sender = sender;
+    this.whenDurable = whenDurable;
+  }
+
+  // As the leader
+
+  void onJournaled(List<Entry> entries) {
+    if (!replica.leadership().isLedBy(replica.id())) {
+      return;
+    }
+    for (var entry : entries) {
+      if (entry.payload() instanceof Payload.Batch(var id, _)
+          && proximity.shouldCountItself(id.origin().node(), replica.era())) {
+        fresh.put(id.origin(), entry.index());
+      }
+    }
+  }
+
+  /// @param before the leadership before the step. Only if it has lasted are the journaled entries
+  ///   this leader's own
+  void afterStep(Leadership before) {
+    if (!fresh.isEmpty() && before.equals(replica.leadership())) {
+      fresh.forEach(this::mark);
+    }
+    fresh.clear();
+    acknowledge();
+    count();
+  }
+
+  private void mark(ReplicaId origin, long index) {
+    var standing = replica.standing();
+    if (standing == null || standing.readIndex() == Standing.NO_INDEX) {
+      return;
+    }
+    replica.machine().mark(index);
+    var mark = new ReplicaMessage.Mark(replica.era().number(), standing.term(), origin, index);
+    replica.era().voters().forEach(voter -> send(voter, mark));
+  }
+
+  // As a voter
+
+  private void send(ReplicaId to, ReplicaMessage.OfCounting message) {
+    if (to.equals(replica.id())) {
+      onMessage(to, message);
+    } else {
+      sender.send(to, message);
+    }
+  }
+
+  void onMessage(ReplicaId from, ReplicaMessage.OfCounting message) {
+    if (!enterTermOf(message)) {
+      return;
+    }
+    switch (message) {
+      case ReplicaMessage.Mark(_, _, var origin, long index) -> {
+        var debt = debts.computeIfAbsent(origin, _ -> new Debt());
+        debt.marked = Math.max(debt.marked, index);
+        if (origin.equals(replica.id())) {
+          ownMarks.add(index);
+        }
+        acknowledge();
+      }
+      case ReplicaMessage.Held(_, _, long upTo) -> acknowledged.merge(from, upTo, Math::max);
+    }
+    count();
+  }
+
+  /// Forgets earlier terms.
+  ///
+  /// @return false if the message is of an earlier term, or of another era
+  private boolean enterTermOf(ReplicaMessage.OfCounting message) {
+    if (message.era() != replica.era().number()) {
+      return false;
+    }
+    if (message.era() > era || message.term() > term) {
+      era = message.era();
+      term = message.term();
+      debts.clear();
+      ownMarks.clear();
+      acknowledged.clear();
+    }
+    return message.term() == term;
+  }
+
+  /// How far this member holds the log of the term; 0 if it is in another one.
+  private long held() {
+    var standing = replica.standing();
+    if (standing == null || replica.era().number() != era || standing.term() != term) {
+      return 0;
+    }
+    return standing.held();
+  }
+
+  private void acknowledge() {
+    if (debts.isEmpty()) {
+      return;
+    }
+    var held = new ReplicaMessage.Held(era, term, held());
+    debts.forEach((origin, debt) -> {
+      if (held.upTo() > debt.told) {
+        debt.told = held.upTo();
+        whenDurable.accept(() -> send(origin, held));
+      }
+    });
+    debts.values().removeIf(debt -> debt.told >= debt.marked);
+  }
+
+  // As the origin
+
+  private void count() {
+    if (ownMarks.isEmpty()) {
+      return;
+    }
+    long byQuorum = Quorum.of(replica.era()).decidedUpTo(id -> acknowledged.getOrDefault(id, 0L));
+    var decided = ownMarks.headSet(Math.min(byQuorum, held()), true);
+    if (!decided.isEmpty()) {
+      replica.machine().add(new Input.Counted(term, decided.last()));
+      decided.clear();
+    }
+  }
+
+  /// The leader has told the decision, so these entries need no counting.
+  void onDecided(long index) {
+    if (!ownMarks.isEmpty()) {
+      ownMarks.headSet(index, true).clear();
+    }
+  }
+}

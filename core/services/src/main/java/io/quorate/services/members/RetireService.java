@@ -1,0 +1,63 @@
+package io.quorate.services.members;
+
+import io.quorate.api.errors.Code;
+import io.quorate.api.quorate.FormerNode;
+import io.quorate.api.quorate.MembersGrpc;
+import io.quorate.api.quorate.RetireRequest;
+import io.quorate.api.quorate.RetireResponse;
+import io.quorate.node.peers.Retirement;
+import io.quorate.services.groups.ServedGroup;
+import io.quorate.services.rpc.ApiMethod;
+import io.quorate.services.rpc.MethodTable;
+import io.quorate.services.rpc.Right;
+import io.quorate.services.rpc.Rpc;
+import io.quorate.services.rpc.Scope;
+import java.util.ArrayList;
+
+/// `Members/Retire`: see [Retirement].
+///
+/// @param served that of the group `default`
+record RetireService(ServedGroup served) {
+  static final MethodTable<RetireService> METHODS =
+      MethodTable.of(
+          ApiMethod.of(MembersGrpc.getRetireMethod(), Scope.CLUSTER, Right.ROOT)
+              .unary(RetireService::retire));
+
+  private void retire(Rpc.Metadata metadata, RetireRequest request, Rpc.Reply reply) {
+    var retirement = served.node().retirement();
+    if (retirement.oldNodes().isEmpty()) {
+      reply.fail(
+          Code.FAILED_PRECONDITION,
+          "quorate: this node knows no nodes of an earlier cluster: use the node that was started"
+              + " with --force-new-cluster");
+      return;
+    }
+    var ids = new ArrayList<Long>();
+    for (var text : request.getMembersList()) {
+      var named =
+          retirement.oldNodes().stream()
+              .filter(each -> MembersService.isNamed(each.id(), each.name(), text))
+              .toList();
+      if (named.isEmpty()) {
+        reply.fail(
+            Code.NOT_FOUND,
+            "quorate: the old cluster has no node \"%s\", so none was retired: quorate member retire without arguments lists the old nodes"
+                .formatted(text));
+        return;
+      }
+      named.forEach(each -> ids.add(each.id()));
+    }
+    retirement.retire(ids);
+    var response = RetireResponse.newBuilder().setHeader(served.header(0));
+    for (var each : retirement.oldNodes()) {
+      response.addNodes(
+          FormerNode.newBuilder()
+              .setId(each.id())
+              .setName(each.name())
+              .setDisk(each.disk().toString())
+              .setIsRetired(each.isRetired())
+              .setWasTold(retirement.wasTold(each.id())));
+    }
+    reply.complete(response);
+  }
+}

@@ -1,0 +1,97 @@
+package io.quorate.simulation.world;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Regions, and the round trips between them. The nodes are dealt to the regions in turn, so five
+/// nodes in three regions are 2+2+1. Nodes in the same region have no distance.
+///
+/// @param roundTrips in nanoseconds, for each pair of regions: a–b, a–c, b–c, a–d, b–d and so on
+public record Regions(List<Long> roundTrips) {
+  public Regions {
+    roundTrips = List.copyOf(roundTrips);
+    if (pairs(countOf(roundTrips.size())) != roundTrips.size()) {
+      throw new IllegalArgumentException(
+          "%s round trips fit no number of regions: give one for each pair, so 1, 3, 6, 10 and so on"
+              .formatted(roundTrips.size()));
+    }
+  }
+
+  public static Regions ofMillis(long... millis) {
+    var nanos = new ArrayList<Long>();
+    for (long each : millis) {
+      nanos.add(each * 1_000_000);
+    }
+    return new Regions(nanos);
+  }
+
+  /// Draws two to five regions, with round trips from a tenth of `longest` up to it.
+  public static Regions draw(Draw draw, long longest) {
+    int count = draw.pick(List.of(2, 3, 3, 3, 5));
+    return new Regions(
+        IntStream.range(0, pairs(count))
+            .mapToObj(_ -> draw.between(longest / 10, longest))
+            .toList());
+  }
+
+  private static int pairs(int regions) {
+    return regions * (regions - 1) / 2;
+  }
+
+  private static int countOf(int pairs) {
+    int count = 2;
+    while (pairs(count) < pairs) {
+      count++;
+    }
+    return count;
+  }
+
+  public int count() {
+    return countOf(roundTrips.size());
+  }
+
+  /// The name of a node's region: `a`, `b` and so on.
+  public String nameOf(int node) {
+    return Character.toString('a' + node % count());
+  }
+
+  /// The round trip between two nodes, by their numbers from 0.
+  public long between(int one, int other) {
+    int lower = Math.min(one % count(), other % count());
+    int higher = Math.max(one % count(), other % count());
+    return lower == higher ? 0 : roundTrips.get(pairs(higher) + lower);
+  }
+
+  /// The least time of a put at a node: its entry goes to the leader, from there to a majority, and
+  /// their acknowledgements come back to the node.
+  public long ofPut(int origin, int leader, int nodes) {
+    long there = between(origin, leader);
+    var paths =
+        IntStream.range(0, nodes).mapToLong(by -> between(leader, by) + between(by, origin));
+    return (there + Math.max(there, paths.sorted().toArray()[nodes / 2])) / 2;
+  }
+
+  /// The least time of a linearizable get at a node: the leader and a majority must answer.
+  public long ofGet(int reader, int leader, int nodes) {
+    var trips = IntStream.range(0, nodes).mapToLong(voter -> between(reader, voter));
+    return Math.max(between(reader, leader), trips.sorted().toArray()[(nodes - 1) / 2]);
+  }
+
+  /// Puts the hosts of a world into these regions.
+  public void spread(World world) {
+    var ids = world.hosts().stream().map(SimulatedHost::id).toList();
+    world.network().apart((one, other) -> between(numberOf(ids, one), numberOf(ids, other)) / 2);
+  }
+
+  /// A host that was added later is in the first region.
+  private static int numberOf(List<Long> ids, long id) {
+    return Math.max(0, ids.indexOf(id));
+  }
+
+  @Override
+  public String toString() {
+    return "regions with round trips of %s ms"
+        .formatted(roundTrips.stream().map(nanos -> nanos / 1_000_000).toList());
+  }
+}
