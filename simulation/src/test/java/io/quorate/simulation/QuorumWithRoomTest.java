@@ -11,6 +11,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Fitness;
 import io.quorate.node.Node;
 import io.quorate.simulation.trials.FullDiskTrial;
+import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.Site;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +62,22 @@ class QuorumWithRoomTest {
 
   private List<String> warnings(Site at) {
     return scenario.calls.await(scenario.calls.status(at)).getWarningsList();
+  }
+
+  /// The disk is not full, but the deletions that a compaction keeps make the image too large.
+  @Test
+  void deletionsMakeWayForAnImage() {
+    full.host.crash(SimulatedDisk.Loss.NOTHING);
+    scenario.world.run(3 * SECOND);
+    for (int i = 0; i < 200; i++) {
+      scenario.calls.await(
+          scenario.calls.put(second, "default", "long/" + i + "x".repeat(10_000), ""));
+    }
+    deleteAndCompact("default", "long/");
+    full.host.disk().crowd(SOME_ROOM);
+    full.host.start();
+    awaitFit();
+    scenario.until("it has caught up", scenario.cluster::isCaughtUp);
   }
 
   @Test

@@ -149,6 +149,7 @@ public final class Group<R> {
   private long leadersStayUntil = Long.MIN_VALUE;
   private boolean isStopped;
   private boolean wantsToRejoin;
+  private long memberLacksRoomUntil = Long.MIN_VALUE;
   private Consumer<ReplicaId> rejoinListener = _ -> {};
   private LeaseHandler leaseHandler = (renew, lease, authority, answer) -> answer.accept(null);
   private Consumer<ElectionEvent> electionListener = event -> {};
@@ -380,6 +381,11 @@ public final class Group<R> {
     return wantsToRejoin;
   }
 
+  /// Whether another member has just said that its disk has no room for an image of this group.
+  public boolean memberLacksRoom() {
+    return clock.getAsLong() < memberLacksRoomUntil;
+  }
+
   /// Transfers leadership if this replica leads. [#leadership()] shows whether it succeeded.
   public void transferTo(ReplicaId to) {
     replica.transfer(to);
@@ -603,6 +609,7 @@ public final class Group<R> {
           rejoinListener.accept(from);
         }
       }
+      case GroupMessage.LacksRoom _ -> memberLacksRoomUntil = clock.getAsLong() + timeoutNanos;
       case GroupMessage.AskReport(long number) -> reports.onQuestion(from, number);
       case GroupMessage.Report(long number, var report) -> reports.onAnswer(from, number, report);
       case GroupMessage.AskTransfer(long node) -> onTransferRequest(node);
@@ -743,6 +750,9 @@ public final class Group<R> {
               && noRoom.fitsAlone();
       if (wantsToRejoin) {
         sendToOthers(new GroupMessage.AskRejoin());
+      }
+      if (event instanceof ImageEvent.NoRoom) {
+        sendToOthers(new GroupMessage.LacksRoom());
       }
       host.onImage(event);
     }

@@ -121,6 +121,9 @@ sealed interface GroupMessage {
   /// beside its present state. The plan then adds it again, empty.
   record AskRejoin() implements GroupMessage {}
 
+  /// The sender's disk has no room for the image that its replica needs. It is repeated.
+  record LacksRoom() implements GroupMessage {}
+
   /// Asks the leader to announce each decision at once, up to an index.
   record Awaiting(long upTo) implements GroupMessage {}
 
@@ -187,6 +190,7 @@ sealed interface GroupMessage {
       case NotOrdered _ -> 33;
       case AskTerm _ -> 34;
       case Term _ -> 35;
+      case LacksRoom _ -> 36;
     };
   }
 
@@ -229,7 +233,7 @@ sealed interface GroupMessage {
             case AskHash(long revision) -> out.u64(revision);
             case HashAnswer(var hash) -> StateHash.CODEC.write(hash, out);
             case KeepLeaders(long nanos) -> out.varint(nanos);
-            case Ping _, AskRejoin _ -> {}
+            case Ping _, AskRejoin _, LacksRoom _ -> {}
             case AskReport(long number) -> out.varint(number);
             case Report(long number, var report) -> {
               out.varint(number);
@@ -334,6 +338,7 @@ sealed interface GroupMessage {
             case 33 -> new NotOrdered(BatchId.CODEC.read(in));
             case 34 -> new AskTerm(in.count());
             case 35 -> new Term(in.count(), in.count(), in.count(), in.count() - 1);
+            case 36 -> new LacksRoom();
             default -> throw new MalformedException("unknown kind of group message: " + kind);
           };
         }

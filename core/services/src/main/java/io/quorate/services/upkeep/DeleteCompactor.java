@@ -40,10 +40,14 @@ final class DeleteCompactor {
   private static boolean isNeededByMember(GroupServices services) {
     var disks = services.served().node().diskStates();
     var store = services.store();
-    return disks.hasFullDisks()
-        && store.keptDeletionBytes() > Math.max(MIN_KEPT_BYTES, store.bytesInUse() / KEPT_PART)
-        && services.group().replica().era().members().stream()
-            .anyMatch(member -> disks.isFull(member.node()));
+    var group = services.group();
+    boolean isShort =
+        group.memberLacksRoom()
+            || (disks.hasFullDisks()
+                && group.replica().era().members().stream()
+                    .anyMatch(member -> disks.isFull(member.node())));
+    return isShort
+        && store.keptDeletionBytes() > Math.max(MIN_KEPT_BYTES, store.bytesInUse() / KEPT_PART);
   }
 
   private void propose(GroupServices services, long revision) {
