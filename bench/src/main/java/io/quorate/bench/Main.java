@@ -2,14 +2,18 @@ package io.quorate.bench;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.bench.network.DistantLinks;
+import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.CompileTime;
 import io.quorate.bench.report.Plots;
 import io.quorate.bench.report.Report;
 import io.quorate.bench.report.Sample;
 import io.quorate.bench.report.Table;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +47,28 @@ public final class Main implements Callable<Integer> {
       draw(options.draw);
     } else {
       options.check();
+      if (options.scenes.contains(Scene.REGIONS) && !Hosts.exist()) {
+        return runOnPrivateNetwork();
+      }
       measure();
     }
     return 0;
   }
 
+  /// Starts this program again, with the same arguments.
+  private int runOnPrivateNetwork() throws IOException, InterruptedException {
+    var command = new ArrayList<String>();
+    command.add(ProcessHandle.current().info().command().orElseThrow());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(requireNonNull(spec).commandLine().getParseResult().originalArgs());
+    var process = new ProcessBuilder(Hosts.beside(command)).inheritIO().start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    return process.waitFor();
+  }
+
   private void measure() throws Exception {
+    var links = options.scenes.contains(Scene.REGIONS) ? DistantLinks.open() : null;
     var systems = options.systems();
     var table = new Table();
     var compileTime = new CompileTime();
@@ -69,6 +89,9 @@ public final class Main implements Callable<Integer> {
         var turn = new Turn(options, round, system, table);
         try {
           turn.run();
+          if (links != null) {
+            turn.regions(links);
+          }
         } finally {
           Sample.write(table.samples(), options.dataFile); // a failure does not lose them
         }

@@ -43,9 +43,10 @@ final class Options {
       split = ",",
       description =
           "Comma-separated scenes, of ${COMPLETION-CANDIDATES} (default: all but small,"
-              + " neighbours, owners and bulk).")
+              + " neighbours, owners, bulk and regions).")
   Set<Scene> scenes =
-      EnumSet.complementOf(EnumSet.of(Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK));
+      EnumSet.complementOf(
+          EnumSet.of(Scene.SMALL, Scene.NEIGHBOURS, Scene.OWNERS, Scene.BULK, Scene.REGIONS));
 
   @Option(
       names = "--once",
@@ -80,7 +81,7 @@ final class Options {
       paramLabel = "REGEX",
       description =
           "Measure only the rows whose names match, such as 'random keys', in the scenes objects,"
-              + " clients, small, load, members, bulk and neighbours.")
+              + " clients, small, load, members, bulk, regions and neighbours.")
   Pattern rows = Pattern.compile("");
 
   @Option(
@@ -202,7 +203,8 @@ final class Options {
     var systems = new ArrayList<>(List.of(Product.QUORATE));
     systems.add(baseline == null ? Product.ETCD : Product.BASELINE);
     if (baseline == null
-        && Stream.of(Scene.CLIENTS, Scene.TREES, Scene.LOCKS).anyMatch(scenes::contains)) {
+        && Stream.of(Scene.CLIENTS, Scene.TREES, Scene.LOCKS, Scene.REGIONS)
+            .anyMatch(scenes::contains)) {
       systems.add(Product.ZOOKEEPER);
     }
     return systems.stream().filter(each -> only.isEmpty() || only.equals(each.label)).toList();

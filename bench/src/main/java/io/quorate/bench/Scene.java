@@ -36,6 +36,8 @@ enum Scene {
   OWNERS,
   /// A delete and the end of a lease with a million keys, and a restart with ten million.
   BULK,
+  /// Calls in three regions, writes on narrow links, and a new member far away.
+  REGIONS,
   /// Locks, also of ZooKeeper.
   LOCKS;
 

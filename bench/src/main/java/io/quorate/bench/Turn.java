@@ -4,6 +4,8 @@ import static io.quorate.bench.Options.DATA;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.bench.load.H2load;
+import io.quorate.bench.network.DistantLinks;
+import io.quorate.bench.network.Hosts;
 import io.quorate.bench.report.Column;
 import io.quorate.bench.report.Table;
 import io.quorate.bench.scenes.Bulk;
@@ -14,6 +16,7 @@ import io.quorate.bench.scenes.ManyOwners;
 import io.quorate.bench.scenes.MemberChanges;
 import io.quorate.bench.scenes.Neighbours;
 import io.quorate.bench.scenes.PlacedLoad;
+import io.quorate.bench.scenes.Regions;
 import io.quorate.bench.scenes.SessionCost;
 import io.quorate.bench.scenes.SmallRequests;
 import io.quorate.bench.scenes.TransactionLoad;
@@ -59,6 +62,27 @@ final class Turn {
     }
     if (scenes.contains(Scene.LOCKS)) {
       locks();
+    }
+  }
+
+  void regions(DistantLinks links) throws Exception {
+    if (!scenes.contains(Scene.REGIONS)) {
+      return;
+    }
+    var regions = new Regions(links, system, table, options.rows, options.warmUp().dividedBy(3));
+    if (system == Product.ZOOKEEPER) {
+      try (var servers = new ZooKeeper(DATA, Contender.NODES, Hosts::address)) {
+        regions.measure(servers.addresses(), servers.awaitLeader());
+      }
+      return;
+    }
+    try (var contender = Contender.onHosts(system, options.withoutQuota(system), DATA)) {
+      regions.measure(contender.addresses(), contender.awaitLeader());
+    }
+    if (options.selectsAny(List.of(Regions.NEW_MEMBER))) {
+      try (var contender = Contender.onHosts(system, options.withoutQuota(system), DATA)) {
+        regions.newMember(new MemberChanges(contender, table, 1, 1));
+      }
     }
   }
 

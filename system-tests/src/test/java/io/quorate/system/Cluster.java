@@ -5,6 +5,7 @@ import static io.quorate.test.Patience.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.StatusResponse;
+import io.quorate.bench.network.Hosts;
 import io.quorate.client.QuorateClient;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.LocalMember;
@@ -243,10 +244,9 @@ public final class Cluster implements AutoCloseable {
   public Cluster onPrivateNetwork() {
     for (int node = 1; node <= size(); node++) {
       var member =
-          new LocalMember(
-              "n" + node, PrivateNetwork.address(node), clientPort(node), peerPort(node));
+          new LocalMember("n" + node, Hosts.address(node), clientPort(node), peerPort(node));
       nodes.move(node - 1, member, data(node));
-      launch(node).runner = PrivateNetwork.on(node);
+      launch(node).runner = Hosts.on(node);
     }
     return this;
   }

@@ -1,41 +1,14 @@
 package io.quorate.system;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.quorate.bench.network.DistantLinks;
+import io.quorate.bench.network.Hosts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
-/// A network with links that fail on demand. Each of its four hosts is a network namespace, and a
-/// bridge joins them with the program that uses them.
-///
-/// That program runs in namespaces of its own, for processes and mounts too. The kernel removes
-/// them with everything in them when the program ends, even if it is killed. Their addresses are
-/// invisible outside.
+/// The [Hosts] of a private network, with links that fail on demand.
 public final class PrivateNetwork {
-  private static final int HOSTS = 4;
-
-  private static final String SET_UP =
-      """
-      set -e
-      mount -t tmpfs tmpfs /run
-      ip link set lo up
-      ip link add name bridge0 type bridge
-      ip addr add 10.0.0.254/24 dev bridge0
-      ip link set bridge0 up
-      for i in 1 2 3 4; do
-        ip netns add host$i
-        ip link add port$i type veth peer name eth0 netns host$i
-        ip link set port$i master bridge0 up
-        ip -n host$i link set lo up
-        ip -n host$i addr add 10.0.0.$i/24 dev eth0
-        ip -n host$i link set eth0 up
-      done
-      exec "$@"
-      """;
-
   private static final String FAIL = "pfifo limit 0";
   private static final String WORK = "noqueue";
 
@@ -54,6 +27,7 @@ public final class PrivateNetwork {
         inside(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
+            "--enable-native-access=ALL-UNNAMED",
             "-cp",
             System.getProperty("java.class.path"),
             program.getName());
@@ -62,31 +36,18 @@ public final class PrivateNetwork {
   }
 
   private static List<String> inside(String... command) {
-    var all =
-        new ArrayList<>(
-            List.of(
-                "unshare",
-                "--map-root-user",
-                "--net",
-                "--mount",
-                "--pid",
-                "--mount-proc",
-                "--kill-child",
-                "sh",
-                "-c",
-                SET_UP,
-                "sh"));
-    all.addAll(List.of(command));
-    return all;
+    return Hosts.beside(List.of(command));
   }
 
-  public static String address(int host) {
-    return "10.0.0." + host;
-  }
-
-  /// The beginning of a command line that runs a program on a host.
-  public static List<String> on(int host) {
-    return List.of("nsenter", "--net=/run/netns/host" + host);
+  /// Puts the hosts into the regions a, b, c and again a. The round trips are 30 ms for a–b, 50 for
+  /// a–c and 70 for b–c.
+  public static void spreadOverRegions() throws IOException {
+    var links = DistantLinks.open();
+    for (int inA : List.of(1, 4)) {
+      links.set(inA, 2, Duration.ofMillis(30), 0);
+      links.set(inA, 3, Duration.ofMillis(50), 0);
+    }
+    links.set(2, 3, Duration.ofMillis(70), 0);
   }
 
   /// Unplugs a host.
@@ -96,10 +57,10 @@ public final class PrivateNetwork {
 
   /// Breaks all links between a host and the other hosts. The program still reaches it.
   public static void isolate(int host) {
-    for (int other = 1; other <= HOSTS; other++) {
+    for (int other = 1; other <= Hosts.COUNT; other++) {
       if (other != host) {
-        run("ip -n host%d route add blackhole " + address(other), host);
-        run("ip -n host%d route add blackhole " + address(host), other);
+        run("ip -n host%d route add blackhole " + Hosts.address(other), host);
+        run("ip -n host%d route add blackhole " + Hosts.address(host), other);
       }
     }
   }
@@ -118,11 +79,16 @@ public final class PrivateNetwork {
   public static void separate(int host, int other) {
     run("ip link set port%d type bridge_slave isolated on", host);
     run("ip link set port%d type bridge_slave isolated on", other);
+    // Distant links pass the bridge's own address, which is not isolated.
+    Hosts.configure(
+        "ip rule add pref 1 from %1$s to %2$s blackhole; ip rule add pref 1 from %2$s to %1$s blackhole"
+            .formatted(Hosts.address(host), Hosts.address(other)));
   }
 
   /// Repairs everything.
   public static void heal() {
-    for (int host = 1; host <= HOSTS; host++) {
+    Hosts.configure("while ip rule del pref 1; do :; done");
+    for (int host = 1; host <= Hosts.COUNT; host++) {
       run("ip link set port%d type bridge_slave isolated off", host);
       run("tc -n host%d qdisc replace dev eth0 root " + WORK, host);
       run("tc qdisc replace dev port%d root " + WORK, host);
@@ -132,11 +98,6 @@ public final class PrivateNetwork {
   }
 
   private static void run(String command, int host) {
-    try {
-      var ran = Cluster.run(List.of(command.formatted(host).split(" ")));
-      assertThat(ran.exit()).as("%s: %s", command, ran.err()).isZero();
-    } catch (IOException | InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    Hosts.configure(command.formatted(host));
   }
 }

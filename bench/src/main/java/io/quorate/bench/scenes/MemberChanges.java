@@ -113,6 +113,16 @@ public final class MemberChanges {
     replacement(replacementName(megabytes), Writers::new);
   }
 
+  /// With large values, under a light load.
+  ///
+  /// @param whenFilled runs before the node is replaced
+  void quietReplacement(String name, int megabytes, Runnable whenFilled) throws Exception {
+    fill(megabytes);
+    contender.awaitSync();
+    whenFilled.run();
+    replacement(name, leader -> new Writers(leader, 1, LIGHT_PACE));
+  }
+
   /// With small values, under a light load.
   public void replacementWithSmallKeys(int keys) throws Exception {
     Bulk.fill(contender, keys, new Dataset(keys, SMALL_VALUE_BYTES)::putInOrder);

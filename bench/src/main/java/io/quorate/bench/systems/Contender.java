@@ -2,6 +2,7 @@ package io.quorate.bench.systems;
 
 import io.grpc.InsecureChannelCredentials;
 import io.quorate.api.MaintenanceGrpc.MaintenanceBlockingStub;
+import io.quorate.bench.network.Hosts;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.ConnectedCluster;
 import io.quorate.server.local.LocalMember;
@@ -10,9 +11,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// One of the compared systems: its processes on loopback.
+/// One of the compared systems: its processes on loopback, or on hosts of their own.
 public final class Contender extends ConnectedCluster {
   /// The compared systems.
   public enum Product {
@@ -52,14 +54,30 @@ public final class Contender extends ConnectedCluster {
   /// @param hasTls whether clients and peers use mutual TLS
   public Contender(Product system, List<String> program, Path parent, int nodes, boolean hasTls)
       throws IOException {
-    super(
-        system.label,
-        program,
-        LocalMember.onFreePorts(nodes),
-        Trees.recreate(parent.resolve(system.label)));
+    this(system, program, parent, LocalMember.onFreePorts(nodes), hasTls);
+  }
+
+  /// Starts three nodes on the first three [Hosts].
+  public static Contender onHosts(Product system, List<String> program, Path parent)
+      throws IOException {
+    var members =
+        IntStream.rangeClosed(1, NODES)
+            .mapToObj(host -> new LocalMember("n" + host, Hosts.address(host), 2379, 2380));
+    return new Contender(system, program, parent, members.toList(), false);
+  }
+
+  private Contender(
+      Product system, List<String> program, Path parent, List<LocalMember> members, boolean hasTls)
+      throws IOException {
+    super(system.label, program, members, Trees.recreate(parent.resolve(system.label)));
     this.system = system;
     security = hasTls ? new Security(directory().resolve("certificates")) : null;
     startAll(security == null ? InsecureChannelCredentials.create() : security.credentials());
+  }
+
+  @Override
+  protected List<String> commandOf(int node, List<String> program) {
+    return Hosts.at(machine(node).member().host(), program);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.bench.systems;
 
 import io.quorate.bench.load.Generator;
+import io.quorate.bench.network.Hosts;
 import io.quorate.server.disk.Trees;
 import io.quorate.server.local.NodeProcess;
 import java.io.IOException;
@@ -9,11 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// ZooKeeper processes on loopback, from the jars of this benchmark.
+/// ZooKeeper processes, from the jars of this benchmark.
 public final class ZooKeeper implements Ensemble {
   private static final int FIRST_PORT = 26_790;
 
@@ -22,6 +23,7 @@ public final class ZooKeeper implements Ensemble {
 
   private final List<NodeProcess> processes = new ArrayList<>();
   private final int nodes;
+  private final IntFunction<String> hosts;
   private final Path directory;
 
   /// Starts three servers on an empty directory, and returns once one of them leads.
@@ -30,6 +32,13 @@ public final class ZooKeeper implements Ensemble {
   }
 
   public ZooKeeper(Path parent, int nodes) throws IOException, InterruptedException {
+    this(parent, nodes, _ -> "127.0.0.1");
+  }
+
+  /// @param hosts the address of each node, by its number from 1
+  public ZooKeeper(Path parent, int nodes, IntFunction<String> hosts)
+      throws IOException, InterruptedException {
+    this.hosts = hosts;
     this.nodes = nodes;
     this.directory = parent.resolve("zookeeper");
     Trees.delete(directory);
@@ -45,16 +54,16 @@ public final class ZooKeeper implements Ensemble {
     return FIRST_PORT + 3 * node;
   }
 
-  private String servers(String line, String separator) {
+  private String servers() {
     return IntStream.rangeClosed(1, nodes)
         .mapToObj(node ->
-            String.format(Locale.ROOT, line, node, port(node), port(node) + 1, port(node) + 2))
-        .collect(Collectors.joining(separator));
+            "server.%s=%s:%s:%s".formatted(node, hosts.apply(node), port(node) + 1, port(node) + 2))
+        .collect(Collectors.joining("\n"));
   }
 
   /// @param node from 0
   public String address(int node) {
-    return "127.0.0.1:" + port(node + 1);
+    return hosts.apply(node + 1) + ":" + port(node + 1);
   }
 
   @Override
@@ -85,7 +94,7 @@ public final class ZooKeeper implements Ensemble {
         """
         dataDir=%s
         clientPort=%s
-        clientPortAddress=127.0.0.1
+        clientPortAddress=%s
         tickTime=2000
         initLimit=10
         syncLimit=5
@@ -94,21 +103,23 @@ public final class ZooKeeper implements Ensemble {
         4lw.commands.whitelist=srvr
         %s
         """
-            .formatted(data, port(node), servers("server.%1$s=127.0.0.1:%3$s:%4$s", "\n"));
+            .formatted(data, port(node), hosts.apply(node), servers());
     var file = Files.writeString(data.resolve("zoo.cfg"), settings);
     processes
         .get(node - 1)
         .start(
-            List.of(
-                ProcessHandle.current().info().command().orElse("java"),
-                "-Xms1g",
-                "-Xmx1g",
-                "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent
-                // collector
-                "-XX:+UseCompactObjectHeaders",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "org.apache.zookeeper.server.quorum.QuorumPeerMain"),
+            Hosts.at(
+                hosts.apply(node),
+                List.of(
+                    ProcessHandle.current().info().command().orElse("java"),
+                    "-Xms1g",
+                    "-Xmx1g",
+                    "-XX:+UseSerialGC", // as Quorate: the nodes leave no core for a concurrent
+                    // collector
+                    "-XX:+UseCompactObjectHeaders",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    "org.apache.zookeeper.server.quorum.QuorumPeerMain")),
             List.of(file.toString()));
   }
 

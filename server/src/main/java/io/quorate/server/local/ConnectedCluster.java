@@ -57,7 +57,12 @@ public abstract class ConnectedCluster extends ProcessCluster {
     }
     var flags = flags(node);
     flags.addAll(List.of(more));
-    machine(node).process().start(program, flags);
+    machine(node).process().start(commandOf(node, program), flags);
+  }
+
+  /// The command line that runs the program of a node.
+  protected List<String> commandOf(int node, List<String> program) {
+    return program;
   }
 
   public final ManagedChannel channel(int node) {

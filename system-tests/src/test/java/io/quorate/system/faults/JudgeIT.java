@@ -34,7 +34,10 @@ class JudgeIT {
     "PLACED, etcd, zab",
     "PLACED, kubernetes, raft",
     "HOME, etcd, paxos",
-    "HOME, kubernetes, zab"
+    "HOME, kubernetes, zab",
+    "DISTANT, etcd, raft",
+    "DISTANT, etcd, paxos",
+    "DISTANT, etcd, zab"
   })
   void etcdsModelAcceptsAllAnswers(JudgeRun.Subject subject, String traffic, String protocol)
       throws Exception {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -36,6 +37,8 @@ final class JudgeRun {
   /// The group that is judged.
   enum Subject {
     DEFAULT("default"),
+    /// `default`, with its nodes in three regions. It meets only faults of the network.
+    DISTANT("default"),
     /// On three of the four nodes, so that one node forwards.
     PLACED("judged", "-group=judged"),
     /// Also on three nodes. Its owner logs in, and names no group.
@@ -65,7 +68,11 @@ final class JudgeRun {
     SEPARATE,
     SWITCH,
     DRAIN,
-    REPLACE
+    REPLACE;
+
+    boolean isOfTheNetwork() {
+      return EnumSet.of(PAUSE, CUT_OFF, ISOLATE, DEAFEN, MUTE, SEPARATE).contains(this);
+    }
   }
 
   private final long start = System.nanoTime();
@@ -87,7 +94,7 @@ final class JudgeRun {
     } else {
       root = cluster.connect();
     }
-    if (subject != Subject.DEFAULT) {
+    if (!subject.group.equals("default")) {
       root.groups().create(subject.group, protocol, options);
     }
   }
@@ -98,8 +105,9 @@ final class JudgeRun {
     var subject = Subject.valueOf(arguments[1]);
     var traffic = arguments[2];
     var protocol = arguments[3];
-    var name = "judge-%s-%s".formatted(subject.name().toLowerCase(Locale.ROOT), traffic);
-    System.out.printf("%s with %s, seed %s%n", name, protocol, arguments[4]);
+    var name =
+        String.join("-", "judge", subject.name().toLowerCase(Locale.ROOT), traffic, protocol);
+    System.out.printf("%s, seed %s%n", name, arguments[4]);
     var random = new Random(Long.parseLong(arguments[4]) ^ name.hashCode());
     // With this little log, a node that was down often needs an image.
     try (var cluster =
@@ -109,6 +117,9 @@ final class JudgeRun {
             Suite.DEFAULT_TIMEOUT,
             "--protocol=" + protocol,
             "--snapshot-bytes=1048576")) {
+      if (subject == Subject.DISTANT) {
+        PrivateNetwork.spreadOverRegions();
+      }
       var run = new JudgeRun(cluster.onPrivateNetwork().startAll(), subject, protocol, random);
       run.judge(Path.of(arguments[0]), traffic, Integer.parseInt(arguments[5]));
       System.exit(0);
@@ -140,6 +151,7 @@ final class JudgeRun {
 
   private void disturb(int rounds) throws Exception {
     var faults = new ArrayList<>(List.of(Fault.values()));
+    faults.removeIf(fault -> subject == Subject.DISTANT && !fault.isOfTheNetwork());
     for (int round = 0; round < rounds; round++) {
       Collections.shuffle(faults, random);
       for (var fault : faults) {

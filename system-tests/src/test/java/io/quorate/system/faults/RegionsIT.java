@@ -1,0 +1,157 @@
+package io.quorate.system.faults;
+
+import static io.quorate.test.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.ZoneDistance;
+import io.quorate.system.Built;
+import io.quorate.system.Cluster;
+import io.quorate.system.PrivateNetwork;
+import io.quorate.system.Releases;
+import io.quorate.system.Suite;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Clusters across regions, on a private network with real distance. [#main] runs there.
+@Tag(Suite.FULL)
+class RegionsIT {
+  private static void runOnPrivateNetwork(String... arguments) throws Exception {
+    var ran = PrivateNetwork.run(Duration.ofMinutes(8), RegionsIT.class, arguments);
+    assertThat(ran.exit()).as("%s%s", ran.out(), ran.err()).isZero();
+  }
+
+  public static void main(String[] arguments) {
+    try {
+      PrivateNetwork.spreadOverRegions();
+      if (arguments.length == 0) {
+        loseTheLargerSite();
+      } else {
+        upgrade(arguments[0], Path.of(arguments[1]));
+      }
+      System.exit(0);
+    } catch (Exception | AssertionError e) {
+      e.printStackTrace();
+      System.exit(1); // clients may still be running
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.quorate.node.Protocols#names")
+  @Tag(Suite.UPGRADE)
+  void version5IsUpgradedOverDistantLinks(String protocol) throws Exception {
+    runOnPrivateNetwork(protocol, Releases.build("0.5.0").toString());
+  }
+
+  private static void upgrade(String protocol, Path release) throws Exception {
+    try (var cluster =
+        Cluster.of(3, "regions-" + protocol, Suite.DEFAULT_TIMEOUT, "--protocol=" + protocol)) {
+      for (int node = 1; node <= 3; node++) {
+        cluster.useBuild(node, release);
+        cluster.addFlag(node, "--zone=" + (char) ('a' + node - 1));
+      }
+      cluster.onPrivateNetwork().startAll();
+      try (var load = new CheckedLoad(cluster, 8, 1);
+          var client = cluster.connect()) {
+        for (int node = 1; node <= 3; node++) {
+          load.awaitProgress();
+          assertThat(client.membership().distances("default")).isEmpty();
+          assertThat(cluster.terminate(node)).isZero();
+          cluster.useBuild(node, Built.ROOT);
+          cluster.start(node);
+          cluster.awaitReady(node);
+        }
+        Awaitility.await("the nodes know their distances")
+            .atMost(PATIENCE)
+            .untilAsserted(() ->
+                assertThat(client.membership().distances("default"))
+                    .map(ZoneDistance::zone)
+                    .containsExactly("a", "b", "c"));
+        load.awaitProgress();
+        assertThat(cluster.command("status").success()).contains("A WRITE TO default");
+        load.judge(1, 2, 3);
+      }
+    }
+  }
+
+  /// Follows "Two sites" in `docs/regions.md`.
+  @Test
+  void smallerOfTwoSitesTakesOverAndRetiresTheOther() throws Exception {
+    runOnPrivateNetwork();
+  }
+
+  private static QuorateClient connect(Cluster cluster, int node) {
+    return QuorateClient.connect(cluster.endpoint(node)).within(PATIENCE);
+  }
+
+  private static String atSurvivor(Cluster cluster, String... arguments) throws Exception {
+    var command = Cluster.quorate(arguments);
+    command.add("--endpoints=" + cluster.endpoint(3));
+    return Cluster.run(command).success();
+  }
+
+  private static void loseTheLargerSite() throws Exception {
+    try (var cluster =
+            Cluster.of(3, "two-sites", Suite.DEFAULT_TIMEOUT).onPrivateNetwork().startAll();
+        var larger = connect(cluster, 1);
+        var smaller = connect(cluster, 3)) {
+      smaller.put("before", "kept");
+      PrivateNetwork.isolate(3);
+      larger.put("meanwhile", "lost");
+
+      assertThat(cluster.terminate(3)).isZero();
+      cluster.start(3, "--force-new-cluster");
+      cluster.awaitReady(3);
+      atSurvivor(cluster, "put", "after", "new");
+      assertThat(atSurvivor(cluster, "member", "retire")).contains("n1", "n2", "not retired");
+
+      var mistyped =
+          Cluster.quorate("member", "retire", "n1", "n9", "--endpoints=" + cluster.endpoint(3));
+      assertThat(Cluster.run(mistyped).err()).contains("no node \"n9\", so none was retired");
+
+      // Without the command, the old side continues, as it must after a drill.
+      PrivateNetwork.heal();
+      cluster.awaitLog(3, "refused a peer");
+      larger.put("still", "lost");
+
+      PrivateNetwork.isolate(3);
+      assertThat(atSurvivor(cluster, "member", "retire", "n1", "n2")).contains("but not told yet");
+      cluster.kill(3);
+      cluster.start(3);
+      cluster.awaitReady(3);
+      PrivateNetwork.heal();
+      List.of(1, 2).forEach(node -> cluster.awaitLog(node, "it is retired"));
+      assertThat(atSurvivor(cluster, "member", "retire")).contains("retired, and out of service");
+
+      // They stay retired, also out of the new cluster's reach.
+      PrivateNetwork.isolate(3);
+      for (int node : List.of(1, 2)) {
+        cluster.kill(node);
+        cluster.start(node);
+        cluster.awaitLog(node, "this node serves no clients");
+      }
+      assertThatThrownBy(() -> larger.within(Duration.ofSeconds(3)).put("late", "refused"))
+          .isInstanceOf(QuorateException.class)
+          .hasMessageContaining("retired");
+
+      PrivateNetwork.heal();
+      cluster.wipe(1);
+      atSurvivor(cluster, "member", "add", "n1", "--peer-urls=" + cluster.peerUrl(1));
+      cluster.start(1, "--initial-cluster-state=existing");
+      cluster.awaitReady(1);
+      try (var client = connect(cluster, 1)) {
+        assertThat(List.of("before", "meanwhile", "after", "still", "late"))
+            .filteredOn(key -> client.get(key).isPresent())
+            .containsExactly("before", "after");
+      }
+    }
+  }
+}
