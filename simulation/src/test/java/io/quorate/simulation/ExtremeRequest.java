@@ -106,6 +106,7 @@ final class ExtremeRequest {
           message.equals("SeenRange") ? "unused" + element : KEY + (element == 0 ? "" : element);
       case "name" -> message.matches("(Switch|Configure)GroupRequest") ? GROUP : NAME;
       case "user", "role" -> NAME;
+      case "names" -> "zone" + element;
       case "value" -> field.getName();
       case "protocol" -> message.equals("SwitchGroupRequest") ? "raft" : "";
       case "peerURLs", "peer_urls" -> "http://new%s:2380".formatted(element);

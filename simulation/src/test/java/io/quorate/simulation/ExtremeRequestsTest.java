@@ -82,6 +82,7 @@ class ExtremeRequestsTest {
           "FinishRestore",
           "Recover",
           "Resolve",
+          "Retire",
           "MemberRemove",
           "MemberUpdate",
           "MemberPromote",
