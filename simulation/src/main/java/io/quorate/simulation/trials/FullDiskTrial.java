@@ -30,6 +30,7 @@ public final class FullDiskTrial {
   /// The time for a call of the operator, with its retries.
   private static final long CALL_NANOS = 15 * SECOND;
 
+  private static final long CATCH_UP_NANOS = 10 * SECOND;
   private static final long RETURN_NANOS = 60 * SECOND;
 
   /// Where the bytes of a put are. Each change of a key stores that key again, even its delete.
@@ -65,7 +66,7 @@ public final class FullDiskTrial {
     var ends = victims.stream().map(site -> site.host.disk().crowd(FREE_BYTES)).toList();
     world.run(2 * SECOND);
 
-    boolean isRefused = fill(group, bulk);
+    boolean isRefused = fill(group, bulk, mustGoOn);
     check(!(isRefused && mustGoOn), "F1", "the disk of %s stops group %s", victims, group);
 
     long revision =
@@ -80,17 +81,26 @@ public final class FullDiskTrial {
     ends.forEach(Runnable::run);
   }
 
-  /// @return whether a put was refused for lack of space
-  private boolean fill(String group, Bulk bulk) {
+  /// A group refuses puts while a voter with room catches up, and over long round trips one may
+  /// fall behind the puts. So a refusal counts only if it lasts.
+  ///
+  /// @param mayPause whether to try again after a refusal
+  /// @return whether puts are refused for lack of space
+  private boolean fill(String group, Bulk bulk, boolean mayPause) {
     var padding = "x".repeat(PUT_BYTES);
+    boolean wasRefused = false;
     for (int i = 0; i < PUTS; i++) {
       var key = PREFIX + i + (bulk == Bulk.KEY ? padding : "");
       var call = cluster.calls.put(serving(), group, key, bulk == Bulk.KEY ? "" : padding);
       world.run(10 * MILLISECOND);
       await(call);
-      if (call.error().equals(Failure.NO_SPACE.text())) {
+      boolean isRefused = call.error().equals(Failure.NO_SPACE.text());
+      if (isRefused && (wasRefused || !mayPause)) {
         return true;
+      } else if (isRefused) {
+        world.run(CATCH_UP_NANOS);
       }
+      wasRefused = isRefused;
     }
     return false;
   }

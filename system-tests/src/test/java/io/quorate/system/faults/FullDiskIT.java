@@ -209,6 +209,7 @@ class FullDiskIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   @Tag(Suite.UPGRADE)
   void oneFullDiskRefusesPutsUntilTheLastNodeIsUpgraded() throws Exception {
     try (var cluster = Cluster.of(3, "full-mixed", SMALL_JOURNAL)) {
@@ -229,6 +230,7 @@ class FullDiskIT {
   }
 
   @Test
+  @Tag(Suite.FULL)
   @Tag(Suite.UPGRADE)
   void nodeRecoversFromADeleteThatStoppedTheLastRelease() throws Exception {
     try (var cluster = Cluster.of(1, "full-loop", SMALL_JOURNAL)) {
