@@ -67,6 +67,12 @@ public final class Regions {
     links.set(nodes.get(0) + 1, nodes.get(2) + 1, Duration.ofMillis(80), 0);
     links.set(nodes.get(1) + 1, nodes.get(2) + 1, Duration.ofMillis(100), 0);
     awaitNotice();
+    if (hasGroups()) {
+      // The nodes notice their distances at different times, so the leader may have moved.
+      try (var client = QuorateClient.connect(inRegions)) {
+        leadAtFirstEndpoint(client);
+      }
+    }
     for (int region = 0; region < inRegions.size(); region++) {
       calls(inRegions.get(region), " in %s, ms".formatted((char) ('a' + region)));
     }
