@@ -38,8 +38,12 @@ public interface Links {
     return longest;
   }
 
-  /// How long a message to a member and its answer may be under way.
+  /// How long a message to a node and its answer may be under way.
+  default long underWayNanos(long node) {
+    return roundTripNanos(node) + backlogNanos(node);
+  }
+
   default long underWayNanos(ReplicaId to) {
-    return roundTripNanos(to.node()) + backlogNanos(to.node());
+    return underWayNanos(to.node());
   }
 }

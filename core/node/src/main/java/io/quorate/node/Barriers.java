@@ -128,8 +128,7 @@ final class Barriers {
 
   /// When a barrier may begin although others are under way.
   private long followsAt() {
-    long spacing = Distances.spacingNanos(roundTrip());
-    return spacing == Long.MAX_VALUE ? spacing : lastBegunAt + spacing;
+    return Distances.followsAt(lastBegunAt, roundTrip());
   }
 
   private long roundTrip() {

@@ -62,17 +62,17 @@ public final class Distances implements Proximity {
     return roundTrip > FAR_NANOS;
   }
 
-  /// Whether one round trip is so much longer than another that a leader or a call should move.
+  /// Whether a leader or a call should move, because one round trip is clearly the longer one.
   public static boolean isMuchFarther(long roundTrip, long than) {
     return roundTrip > than + than / 2 + NOISE_NANOS;
   }
 
-  /// The time between two small requests that are under way together; `Long.MAX_VALUE` if each
-  /// should wait for the one before, which then collects more work.
-  static long spacingNanos(long roundTrip) {
+  /// When a small request may follow one that is still under way; `Long.MAX_VALUE` if it should
+  /// wait for the answer, and collect more work meanwhile.
+  static long followsAt(long lastSentAt, long roundTrip) {
     return roundTrip <= PIPELINED_NANOS
         ? Long.MAX_VALUE
-        : Math.max(PIPELINED_NANOS / 2, roundTrip / MAX_PER_ROUND_TRIP);
+        : lastSentAt + Math.max(PIPELINED_NANOS / 2, roundTrip / MAX_PER_ROUND_TRIP);
   }
 
   /// Takes this node's present round trips, by node.

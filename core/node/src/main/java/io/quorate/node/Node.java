@@ -509,7 +509,7 @@ public final class Node<R> implements Scheduler {
 
     @Override
     public long underWayNanos(long node) {
-      return links.roundTripNanos(node) + links.backlogNanos(node);
+      return links.underWayNanos(node);
     }
 
     @Override

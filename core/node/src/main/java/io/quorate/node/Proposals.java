@@ -181,8 +181,7 @@ public final class Proposals<R> {
   /// When a small batch may be sent although others are in flight.
   private long followsAt() {
     var to = leader.leadership().leader();
-    long spacing = Distances.spacingNanos(to == null ? 0 : route.roundTripNanos(to));
-    return spacing == Long.MAX_VALUE ? spacing : lastOpenedAt + spacing;
+    return Distances.followsAt(lastOpenedAt, to == null ? 0 : route.roundTripNanos(to));
   }
 
   void turn(long now) {
