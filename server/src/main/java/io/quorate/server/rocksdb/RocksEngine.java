@@ -53,7 +53,7 @@ final class RocksEngine implements Engine {
   private static final String RUNNING_FLUSHES = "rocksdb.num-running-flushes";
 
   /// After this many checks in a row without a flush, RocksDB counts as having given up.
-  private static final int MAX_STUCK_CHECKS = 10;
+  private static final long MAX_STUCK_CHECKS = SpaceRecovery.PATIENCE.toSeconds();
 
   /// Size of RocksDB's own files, such as MANIFEST and OPTIONS, in an empty database.
   private static final long OWN_FILES = 20 << 10;
@@ -211,7 +211,7 @@ final class RocksEngine implements Engine {
   public void write(Batch batch) {
     try (var out = new WriteBatch(batches.encode(batch))) {
       long start = System.nanoTime();
-      database.write(unlogged, out);
+      SpaceRecovery.run(database, () -> database.write(unlogged, out));
       times.onWrite(System.nanoTime() - start);
       setUnflushed(unflushed + out.getDataSize());
     } catch (RocksDBException e) {
@@ -235,7 +235,11 @@ final class RocksEngine implements Engine {
   @Override
   public void removeRange(Family family, Bytes from, Bytes to) {
     try {
-      database.deleteRange(handle(family), unlogged, RocksView.exact(from), RocksView.exact(to));
+      SpaceRecovery.run(
+          database,
+          () ->
+              database.deleteRange(
+                  handle(family), unlogged, RocksView.exact(from), RocksView.exact(to)));
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }
@@ -246,7 +250,7 @@ final class RocksEngine implements Engine {
     try {
       // All families are named, because RocksDB would flush only one, whatever the option.
       long start = System.nanoTime();
-      database.flush(complete, handles);
+      SpaceRecovery.run(database, () -> database.flush(complete, handles));
       times.onFlush(System.nanoTime() - start);
       setUnflushed(0);
       allowCompactionsIfRoom();

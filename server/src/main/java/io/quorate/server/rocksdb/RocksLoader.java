@@ -77,7 +77,9 @@ final class RocksLoader implements Engine.Loader {
       file = null;
       fileBytes = 0;
       complete.finish();
-      database.ingestExternalFile(family, List.of(path.toString()), how.setMoveFiles(true));
+      how.setMoveFiles(true);
+      SpaceRecovery.run(
+          database, () -> database.ingestExternalFile(family, List.of(path.toString()), how));
     } catch (RocksDBException e) {
       throw RocksErrors.of("the store cannot be written", e);
     }

@@ -1,0 +1,119 @@
+package io.quorate.server.rocksdb;
+
+import static io.quorate.test.Patience.PATIENCE_SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.base.Bytes;
+import io.quorate.store.engine.Batch;
+import io.quorate.store.engine.Engine.Family;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/// The disk is full because the names of RocksDB's next files are links to `/dev/full`.
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+class RocksFullDiskTest {
+  private static final Bytes KEY = Bytes.utf8("key");
+  private static final Bytes BEFORE = Bytes.utf8("before");
+
+  private final Path directory;
+  private final RocksEngines engines;
+  private final RocksEngine engine;
+  private final List<Path> links = new ArrayList<>();
+
+  RocksFullDiskTest(@TempDir Path root) {
+    directory = root.resolve("1");
+    engines = new RocksEngines(root);
+    engine = (RocksEngine) engines.open("1");
+    put(BEFORE);
+  }
+
+  @AfterEach
+  void end() {
+    engine.close();
+    engines.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"write", "remove", "load", "flush"})
+  void engineContinuesAfterARewriteHasFilledTheDisk(String next) throws Exception {
+    fillDisk();
+    assertThat(rewrite()).get().asString().contains("No space left");
+    var freed =
+        CompletableFuture.runAsync(
+            () -> links.forEach(link -> link.toFile().delete()),
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+
+    switch (next) {
+      case "write" -> put(KEY);
+      case "remove" -> engine.removeRange(Family.REV, Bytes.EMPTY, KEY);
+      case "load" -> load(KEY);
+      default -> engine.sync();
+    }
+
+    freed.get();
+    put(KEY);
+    engine.sync();
+    assertThat(engine.durable(BEFORE)).isEqualTo(BEFORE);
+    assertThat(engine.durable(KEY)).isEqualTo(KEY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NoSpace, true", "None, false"})
+  void failureThatStaysIsReported(Status.SubCode cause, boolean isRepeated) {
+    var failure = new RocksDBException(new Status(Status.Code.IOError, cause, ""));
+    var attempts = new AtomicInteger();
+    SpaceRecovery.Change change =
+        () -> {
+          attempts.incrementAndGet();
+          throw failure;
+        };
+
+    assertThatThrownBy(() -> SpaceRecovery.run(engine.database(), change)).isSameAs(failure);
+    assertThat(attempts.get() > 1).isEqualTo(isRepeated);
+  }
+
+  private void put(Bytes key) {
+    var batch = new Batch();
+    batch.put(Family.META, key, key);
+    engine.write(batch);
+  }
+
+  private void load(Bytes key) {
+    try (var loader = engine.load(Family.REV)) {
+      loader.add(key, key);
+      loader.finish();
+    }
+  }
+
+  private void fillDisk() throws IOException {
+    for (int number = 1; number < 3_000; number++) {
+      var link = directory.resolve("%06d.sst".formatted(number));
+      links.add(Files.createSymbolicLink(link, Path.of("/dev/full")));
+    }
+  }
+
+  private Optional<String> rewrite() throws Exception {
+    var failure = new CompletableFuture<Optional<String>>();
+    engine.defragment(Bytes.EMPTY, KEY, failure::complete);
+    return failure.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+  }
+}
