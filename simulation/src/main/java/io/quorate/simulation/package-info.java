@@ -7,7 +7,7 @@
 /// | `world` | nodes, clocks, disks and network |
 /// | `faults` | what strikes them |
 /// | `workloads` | clients |
-/// | `watch` | the interface between a world and its checks |
+/// | `checks` | the interface between a world and its checks |
 /// | `consensus` | invariants that all protocols share |
 /// | `raft`, `paxos`, `zab` | invariants of one protocol |
 /// | `era` | invariants across eras and groups |

@@ -121,11 +121,11 @@ class ChangeCrashPointsTest {
 
     private boolean isReached() {
       if (change == Change.SWITCH) {
-        return scenario.cluster.watch.era(Node.DEFAULT_GROUP).protocol().equals(nextProtocol());
+        return scenario.cluster.checker.era(Node.DEFAULT_GROUP).protocol().equals(nextProtocol());
       }
       int voters = change == Change.JOIN ? 4 : change == Change.REMOVAL ? 2 : 3;
       return IntStream.rangeClosed(Node.DEFAULT_GROUP, ChangeScenario.GROUP_B)
-          .mapToObj(scenario.cluster.watch::era)
+          .mapToObj(scenario.cluster.checker::era)
           .allMatch(era ->
               era.voters().size() == voters
                   && (change == Change.JOIN || era.memberOn(thirdId) == null));

@@ -113,7 +113,7 @@ final class ChangeScenario {
 
   /// The nodes that vote in the newest era of a group.
   List<Long> voters(int group) {
-    return cluster.watch.era(group).voters().stream().map(ReplicaId::node).toList();
+    return cluster.checker.era(group).voters().stream().map(ReplicaId::node).toList();
   }
 
   /// The sites of those nodes.
@@ -208,13 +208,13 @@ final class ChangeScenario {
   }
 
   AdminCall<MemberRemoveResponse> beginRemoval(Site at, Site removed) {
-    cluster.watch.allowRemoval(removed.host.nodeId());
+    cluster.checker.allowRemoval(removed.host.nodeId());
     return calls.remove(at, removed.host.nodeId());
   }
 
   /// Marks a member as leaving, without the checks of the call.
   void planRemoval(Site at, Site removed) {
-    cluster.watch.allowRemoval(removed.host.nodeId());
+    cluster.checker.allowRemoval(removed.host.nodeId());
     var removal = new PlanChange.Remove(removed.host.nodeId()).command();
     assertThat(propose(at, Node.DEFAULT_GROUP, removal)).isInstanceOf(Outcome.Done.class);
   }

@@ -10,7 +10,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -35,7 +35,7 @@ class CorruptionCheckTest {
 
   /// Without invariant checks, which would stop a replica whose data differ.
   private final Scenario scenario =
-      new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE);
+      new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE);
 
   private final World world = scenario.world;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.consensus.Protocol;
 import io.quorate.journal.Journal;
 import io.quorate.node.Node;
-import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.simulation.history.KvHistory;
 import io.quorate.simulation.history.RevisionCheck;
 import io.quorate.simulation.history.WatchHistory;
@@ -82,7 +82,7 @@ class CrashPointsTest {
               usual.limits(),
               new Journal.Options(1 << 16),
               story.snapshotBytes);
-      world = new World(1, settings, machines, new ClusterWatch(), Trace.NONE);
+      world = new World(1, settings, machines, new ClusterChecker(), Trace.NONE);
       var requests = new KvRequests(new Draw(2), (double) story.writing / GAP);
       clients =
           new KvClients(

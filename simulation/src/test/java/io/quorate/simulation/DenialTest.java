@@ -15,7 +15,7 @@ import io.quorate.services.ClientApi;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Credentials;
 import io.quorate.services.tree.TreeService;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.World;
 import java.util.Arrays;
@@ -83,7 +83,7 @@ class DenialTest extends AuthFixture {
   DenialTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Watch.NONE));
+            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Checker.NONE));
   }
 
   static Stream<Named<MethodDescriptor>> methods() {

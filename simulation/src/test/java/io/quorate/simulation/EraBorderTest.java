@@ -51,12 +51,12 @@ class EraBorderTest {
     scenario.world.run(SECOND);
     scenario.withhold(lagging, Node.DEFAULT_GROUP);
     scenario.calls.await(scenario.calls.switchGroup(first, ChangeScenario.switching("a", "raft")));
-    var switched = scenario.cluster.watch.era(GROUP_A);
+    var switched = scenario.cluster.checker.era(GROUP_A);
 
     var target = scenario.group(lagging, GROUP_A);
     first.host.onLoop(() -> scenario.group(first, GROUP_A).transferTo(target.replica().id()));
     scenario.until("the node that lags leads", target::isLeader);
     scenario.world.run(3 * SECOND);
-    assertThat(scenario.cluster.watch.era(GROUP_A)).isEqualTo(switched);
+    assertThat(scenario.cluster.checker.era(GROUP_A)).isEqualTo(switched);
   }
 }

@@ -37,7 +37,7 @@ import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
 import io.quorate.simulation.ExtremeRequest.Change;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
@@ -161,7 +161,7 @@ class ExtremeRequestsTest {
       this.random = random;
       var protocols = Scenario.protocols();
       var settings = World.Settings.of(nodes, protocols.get(random.nextInt(protocols.size())));
-      scenario = new Scenario(random.nextLong(), settings, KvMachines.ofProduction(), Watch.NONE);
+      scenario = new Scenario(random.nextLong(), settings, KvMachines.ofProduction(), Checker.NONE);
       host = scenario.world.host(0);
       scenario.begin();
       scenario.serve();

@@ -350,7 +350,7 @@ class ForwardingTest {
 
   @Test
   void groupIsDeletedThroughTheNode() {
-    scenario.cluster.watch.allowDeletions(GROUP_A);
+    scenario.cluster.checker.allowDeletions(GROUP_A);
     scenario.calls.await(scenario.calls.delete(joined, "a", false));
     var put = scenario.calls.put(joined, "a", "late", "");
     scenario.until("the call ends", put::isOver);

@@ -7,7 +7,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.node.peers.FoundingGuard;
 import io.quorate.node.peers.Members;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.Site;
 import io.quorate.simulation.world.World;
@@ -49,7 +49,7 @@ class FoundingTest {
   /// The checks know only one cluster.
   private void loseFirstDiskUnwatched() {
     scenario.cluster.loseDisk(first);
-    scenario.world.replaceWatch(Watch.NONE);
+    scenario.world.replaceChecker(Checker.NONE);
     scenario.restart(second);
     scenario.restart(third);
   }

@@ -46,7 +46,7 @@ class FullDiskTest {
     scenario.world.run(10 * SECOND);
 
     assertThat(waitingReasons(spare)).containsExactly("no_room");
-    assertThat(scenario.cluster.watch.era(GROUP_A).number()).isOne();
+    assertThat(scenario.cluster.checker.era(GROUP_A).number()).isOne();
     scenario.write(spare);
     endCrowding.run();
     scenario.until("the replica is replaced", () -> scenario.with(GROUP_A).contains(spare));
@@ -63,11 +63,11 @@ class FullDiskTest {
             .toList();
     scenario.calls.await(scenario.calls.drain(drained, drained.host.nodeId()));
     scenario.until(
-        "the copy begins", () -> !scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+        "the copy begins", () -> !scenario.cluster.checker.era(GROUP_A).learners().isEmpty());
 
     spare.host.disk().crowd(2 << 20);
     scenario.until(
-        "the move is taken back", () -> scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+        "the move is taken back", () -> scenario.cluster.checker.era(GROUP_A).learners().isEmpty());
     toSpare.forEach(Runnable::run);
 
     assertThat(Scenario.nodeOf(spare.host).table().receivedBytes()).isLessThan(400_000);

@@ -84,7 +84,7 @@ class GroupRecoveryTest {
     scenario.world.run(5 * SECOND);
     scenario.settle();
     scenario.write(scenario.site(1));
-    scenario.cluster.watch.allowDeletions(GROUP_A);
+    scenario.cluster.checker.allowDeletions(GROUP_A);
   }
 
   private List<Site> with(int group) {
@@ -179,7 +179,7 @@ class GroupRecoveryTest {
             quota,
             ConfigureGroupResponse.parser()));
     var before = content("a");
-    var era = scenario.cluster.watch.era(GROUP_A);
+    var era = scenario.cluster.checker.era(GROUP_A);
     var limits = directory(scenario.site(1)).limitsOf(GROUP_A);
     var lost = lose(GROUP_A, 1);
 
@@ -189,7 +189,7 @@ class GroupRecoveryTest {
     scenario.world.run(10 * SECOND);
     assertThat(content("a")).isEqualTo(before);
     assertThat(directory(running().getFirst()).limitsOf(RECOVERED)).isEqualTo(limits);
-    assertThat(Target.of(scenario.cluster.watch.era(RECOVERED))).isEqualTo(Target.of(era));
+    assertThat(Target.of(scenario.cluster.checker.era(RECOVERED))).isEqualTo(Target.of(era));
     assertThat(with(RECOVERED)).doesNotContainAnyElementsOf(lost);
   }
 

@@ -8,7 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
-import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.simulation.runs.Simulation;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;
@@ -35,7 +35,7 @@ class GroupSleepFaultsTest {
   @MethodSource("runs")
   void replicasAgreeAndSleepAfterFaultsWithoutARequest(Protocol protocol, long seed) {
     var settings = World.Settings.of(seed % 4 == 0 ? 5 : 3, protocol);
-    var run = new Run(new Scenario(seed, settings, new ClusterWatch()), new Draw(seed));
+    var run = new Run(new Scenario(seed, settings, new ClusterChecker()), new Draw(seed));
     run.begin();
     run.create(0, "orders", protocol.name());
     run.world.focusOn(Node.DEFAULT_GROUP + 1);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.consensus.Leadership;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Group;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedNetwork;
 import io.quorate.simulation.world.World;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupSleepTest extends GroupFixture {
   /// The invariant checks cannot tell two groups with the same protocol apart.
   GroupSleepTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE));
   }
 
   private Group<Outcome> group(int node) {

@@ -22,7 +22,7 @@ import io.quorate.api.quorate.SettleRequest;
 import io.quorate.base.Bytes;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.services.rpc.Rpc;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.workloads.HeavyRequest;
 import io.quorate.simulation.workloads.ServedCall;
 import io.quorate.simulation.world.KvMachines;
@@ -55,7 +55,7 @@ class HeavyCallersTest extends AuthFixture {
   HeavyCallersTest() {
     super(
         new Scenario(
-            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Watch.NONE));
+            1, World.Settings.of(1, Raft.PROTOCOL), KvMachines.ofProduction(), Checker.NONE));
   }
 
   @BeforeEach

@@ -11,8 +11,8 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
-import io.quorate.simulation.watch.PeerFrames;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.PeerFrames;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.GroupEntry;
@@ -153,7 +153,7 @@ class JoiningTest {
     world.onWipe(copied);
     copied.disk().restore(copy);
     var eras = new TreeSet<Long>();
-    world.replaceWatch(erasOfMessages(copied.nodeId(), eras));
+    world.replaceChecker(erasOfMessages(copied.nodeId(), eras));
     world.network().slow(knowing.host.id(), copied.id(), 700 * MILLISECOND);
     copied.start();
     scenario.until("the copy is refused", () -> !Scenario.nodeOf(copied).refusedBy().isEmpty());
@@ -164,8 +164,8 @@ class JoiningTest {
     assertThat(eras).as("eras in which the copy took part").isSubsetOf(1L);
   }
 
-  private static Watch erasOfMessages(long sender, Set<Long> eras) {
-    return new Watch() {
+  private static Checker erasOfMessages(long sender, Set<Long> eras) {
+    return new Checker() {
       @Override
       public void onSent(long from, long to, Bytes frame) {
         PeerFrames.forEach(
@@ -232,7 +232,7 @@ class JoiningTest {
     for (int number = 1; number <= 3; number++) {
       var lost = scenario.site(number);
       long old = scenario.id(number);
-      scenario.cluster.watch.allowRemoval(old);
+      scenario.cluster.checker.allowRemoval(old);
       scenario.cluster.loseDisk(lost);
       scenario.world.run(5 * SECOND);
       scenario.calls.await(scenario.calls.replace(scenario.site(number % 3 + 1), old));
@@ -281,7 +281,7 @@ class JoiningTest {
     }
     scenario.site(2).host.crash(Loss.NOTHING);
     scenario.site(3).host.crash(Loss.NOTHING);
-    scenario.world.replaceWatch(Watch.NONE); // two clusters with one id break the invariants
+    scenario.world.replaceChecker(Checker.NONE); // two clusters with one id break the invariants
     scenario.cluster.startEmptyAsFounder(founder);
     scenario.world.run(5 * SECOND);
     assertThat(Scenario.nodeOf(founder.host).outOfService()).isNull();

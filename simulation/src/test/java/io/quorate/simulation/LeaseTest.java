@@ -9,8 +9,8 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.CallFailure;
 import io.quorate.node.Callback;
-import io.quorate.simulation.era.ClusterWatch;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
+import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class LeaseTest {
 
   private final List<Long> answered = new ArrayList<>();
 
-  private final ClusterWatch watch = new ClusterWatch();
+  private final ClusterChecker watch = new ClusterChecker();
 
   private Scenario scenario(long seed) {
     var options = Era.Options.DEFAULT.withLeases(1_000, BOUND_PPM);

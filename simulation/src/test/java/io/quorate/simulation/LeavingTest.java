@@ -133,7 +133,7 @@ class LeavingTest {
     scenario.write(scenario.site(1));
     assertThat(scenario.voters(GROUP_B)).doesNotContain(leaving);
     assertThat(scenario.voters(GROUP_A)).contains(leaving);
-    assertThat(scenario.cluster.watch.era(Node.DEFAULT_GROUP).memberOn(leaving))
+    assertThat(scenario.cluster.checker.era(Node.DEFAULT_GROUP).memberOn(leaving))
         .as("the leaving node needs the directory")
         .isNotNull();
     assertThat(removal.isOver()).isFalse();
@@ -190,7 +190,7 @@ class LeavingTest {
   void lateCreationNamesNoRemovedNode() {
     var scenario = ChangeScenario.of(3, RAFT);
     var first = scenario.site(1);
-    var late = new GroupEntry(0, "late", scenario.cluster.watch.era(GROUP_A));
+    var late = new GroupEntry(0, "late", scenario.cluster.checker.era(GROUP_A));
     scenario.remove(first, scenario.site(3));
     var creation = Command.of(Command.Type.CREATE_GROUP, GroupEntry.CODEC.encode(late)).encode();
     assertThat(scenario.propose(first, Node.DEFAULT_GROUP, creation))

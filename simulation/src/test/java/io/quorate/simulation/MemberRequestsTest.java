@@ -14,7 +14,7 @@ import io.quorate.api.quorate.ReplaceMemberRequest;
 import io.quorate.api.quorate.SwitchGroupRequest;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import io.quorate.store.directory.ClusterPlan;
@@ -29,7 +29,7 @@ class MemberRequestsTest extends GroupFixture {
   private static final String UNHEALTHY = Failure.UNHEALTHY.text();
 
   MemberRequestsTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE));
   }
 
   /// @return the error; empty if the call succeeds

@@ -13,7 +13,7 @@ import io.quorate.client.core.Promise;
 import io.quorate.client.core.RangeFollower;
 import io.quorate.client.core.View;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class NewHistoryTest extends ClientScenario {
 
   /// The invariant checks would take the second history for a violation.
   NewHistoryTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE));
   }
 
   private void foundAgain() {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Protocol;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk.Loss;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.World;
@@ -41,7 +41,7 @@ class OldCopyTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
   void olderCopyIsRefusedAtAnyIncarnation(int starts) {
-    var scenario = new Scenario(1, World.Settings.of(3, protocol), Watch.NONE);
+    var scenario = new Scenario(1, World.Settings.of(3, protocol), Checker.NONE);
     var world = scenario.world;
     scenario.begin();
     var copied = scenario.followers().getFirst();
@@ -98,7 +98,7 @@ class OldCopyTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void copyOfARunningNodeIsRefused(boolean restarted) {
-    var scenario = new Scenario(1, World.Settings.of(3, protocol), Watch.NONE);
+    var scenario = new Scenario(1, World.Settings.of(3, protocol), Checker.NONE);
     var world = scenario.world;
     scenario.begin();
     var copied = scenario.followers().getFirst();

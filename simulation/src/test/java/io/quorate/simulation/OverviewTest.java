@@ -11,7 +11,7 @@ import io.quorate.api.quorate.NodeOverview;
 import io.quorate.api.quorate.OverviewRequest;
 import io.quorate.api.quorate.OverviewResponse;
 import io.quorate.consensus.raft.Raft;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.World;
 import io.quorate.store.directory.GroupEntry;
@@ -25,7 +25,7 @@ class OverviewTest extends GroupFixture {
   private static final String GROUP = "orders";
 
   OverviewTest() {
-    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Watch.NONE));
+    super(new Scenario(1, World.Settings.of(3, Raft.PROTOCOL), Checker.NONE));
   }
 
   private OverviewResponse overview() {

@@ -366,7 +366,7 @@ class PlacementTest {
     scenario.without(GROUP_A).forEach(site -> site.host.hangStorage(20 * SECOND));
     scenario.calls.await(scenario.calls.drain(leaving, leaving.host.nodeId()));
     scenario.until(
-        "the copy begins", () -> !scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+        "the copy begins", () -> !scenario.cluster.checker.era(GROUP_A).learners().isEmpty());
     return leaving;
   }
 
@@ -393,7 +393,8 @@ class PlacementTest {
 
     scenario.calls.await(scenario.calls.undrain(leaving, leaving.host.nodeId()));
 
-    scenario.until("the copy ends", () -> scenario.cluster.watch.era(GROUP_A).learners().isEmpty());
+    scenario.until(
+        "the copy ends", () -> scenario.cluster.checker.era(GROUP_A).learners().isEmpty());
     assertThat(scenario.voters(GROUP_A)).isEqualTo(before);
   }
 

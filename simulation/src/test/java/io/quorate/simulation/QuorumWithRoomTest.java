@@ -293,7 +293,7 @@ class QuorumWithRoomTest {
     deleteAndCompact("default", "filler/");
     scenario.world.run(15 * SECOND);
 
-    assertThat(scenario.cluster.watch.era(Node.DEFAULT_GROUP).number()).isOne();
+    assertThat(scenario.cluster.checker.era(Node.DEFAULT_GROUP).number()).isOne();
     assertThat(warnings(full)).anyMatch(line -> line.contains("quorate member replace n1"));
   }
 }

@@ -35,7 +35,7 @@ class RestoreCrashPointsTest {
     Run(Protocol protocol) {
       scenario = ChangeScenario.of(3, protocol);
       world = scenario.world;
-      scenario.cluster.watch.allowDeletions(ChangeScenario.GROUP_B);
+      scenario.cluster.checker.allowDeletions(ChangeScenario.GROUP_B);
       world
           .timeline()
           .repeat(world.timeline().now(), Long.MAX_VALUE, () -> SECOND / 2, this::restart);

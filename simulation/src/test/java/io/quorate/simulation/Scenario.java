@@ -13,8 +13,8 @@ import io.quorate.node.Protocols;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.simulation.era.ClusterWatch;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.simulation.workloads.SimulatedClient;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
@@ -52,22 +52,22 @@ final class Scenario {
   final World world;
   private final KvMachines machines;
 
-  Scenario(long seed, World.Settings settings, Watch watch) {
+  Scenario(long seed, World.Settings settings, Checker watch) {
     this(seed, settings, new KvMachines(), watch);
   }
 
-  Scenario(long seed, World.Settings settings, KvMachines machines, Watch watch) {
+  Scenario(long seed, World.Settings settings, KvMachines machines, Checker watch) {
     this.machines = machines;
     machines.serveOnDemand();
     world = new World(seed, settings, machines, watch, Trace.NONE);
   }
 
   Scenario(long seed, World.Settings settings) {
-    this(seed, settings, Boolean.getBoolean(UNWATCHED) ? Watch.NONE : allowingDeletions());
+    this(seed, settings, Boolean.getBoolean(UNWATCHED) ? Checker.NONE : allowingDeletions());
   }
 
-  private static Watch allowingDeletions() {
-    var watch = new ClusterWatch();
+  private static Checker allowingDeletions() {
+    var watch = new ClusterChecker();
     watch.allowDeletions(FIRST_GROUP);
     return watch;
   }

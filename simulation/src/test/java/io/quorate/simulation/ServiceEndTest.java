@@ -14,7 +14,7 @@ import io.quorate.api.quorate.SaveBackupRequest;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.workloads.BackupCall;
 import io.quorate.simulation.workloads.WatchCall;
 import io.quorate.simulation.world.SimulatedCluster;
@@ -89,7 +89,7 @@ class ServiceEndTest {
     third.host.start();
     scenario.world.run(SECOND);
     scenario.world.hosts().forEach(host -> host.crash(Loss.NOTHING));
-    scenario.world.replaceWatch(Watch.NONE); // the copy takes part while it is alone
+    scenario.world.replaceChecker(Checker.NONE); // the copy takes part while it is alone
     scenario.world.onDataLost(third.host);
     third.host.disk().restore(copy);
     third.host.start();
@@ -105,7 +105,7 @@ class ServiceEndTest {
   @Test
   void memberOfAReplacedClusterRefusesReads() {
     scenario.world.hosts().forEach(host -> host.crash(Loss.NOTHING));
-    scenario.world.replaceWatch(Watch.NONE); // the checks know only one cluster
+    scenario.world.replaceChecker(Checker.NONE); // the checks know only one cluster
     var first = scenario.site(1);
     var alone = Members.of("another token", Map.of(first.name, List.of(first.url())));
     scenario.cluster.startEmpty(first, new World.Flags(alone.named(first.name).id(), alone, false));

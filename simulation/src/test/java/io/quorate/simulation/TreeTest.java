@@ -168,7 +168,7 @@ class TreeTest {
     call(watcher, watch("/b"));
     world.run(SECOND);
 
-    assertThat(scenario.cluster.watch.coverage().keySet())
+    assertThat(scenario.cluster.checker.coverage().keySet())
         .anyMatch(each -> each.contains("image installed"));
     assertThat(watcher.notified()).isEqualTo(1);
   }

@@ -66,13 +66,13 @@ class ZoneTest {
   private void awaitZones(List<String> voters, List<String> learners) {
     scenario.world.runUntil(
         () -> {
-          var era = scenario.cluster.watch.era(GROUP_A);
+          var era = scenario.cluster.checker.era(GROUP_A);
           return zonesOf(era.voters()).equals(voters) && zonesOf(era.learners()).equals(learners);
         },
         SECOND / 2,
         60 * SECOND);
     scenario.world.run(5 * SECOND);
-    var era = scenario.cluster.watch.era(GROUP_A);
+    var era = scenario.cluster.checker.era(GROUP_A);
     assertThat(zonesOf(era.voters())).isEqualTo(voters);
     assertThat(zonesOf(era.learners())).isEqualTo(learners);
   }
@@ -156,7 +156,7 @@ class ZoneTest {
     begin(6, 10, 10, 10);
     set(settings().setZones(zones("zone0")));
     scenario.world.run(20 * SECOND);
-    assertThat(zonesOf(scenario.cluster.watch.era(GROUP_A).voters()))
+    assertThat(zonesOf(scenario.cluster.checker.era(GROUP_A).voters()))
         .hasSize(3)
         .startsWith("zone0", "zone0");
     assertThat(changes().getWaitingList())

@@ -1,12 +1,12 @@
 package io.quorate.simulation.consensus;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.BatchId;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Point;
-import io.quorate.simulation.watch.Coverage;
+import io.quorate.simulation.checks.Coverage;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

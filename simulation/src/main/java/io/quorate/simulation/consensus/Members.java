@@ -1,6 +1,6 @@
 package io.quorate.simulation.consensus;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Point;

@@ -1,11 +1,11 @@
 package io.quorate.simulation.consensus;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Input;
 import io.quorate.consensus.ReadId;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.Emission;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

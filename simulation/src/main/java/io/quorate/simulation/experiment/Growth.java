@@ -69,7 +69,7 @@ public final class Growth {
     world = cluster.world;
     draw = new Draw(seed);
     tally = new Tally(protocol, world.timeline()::now);
-    world.replaceWatch(tally);
+    world.replaceChecker(tally);
     cluster.useZones(PlacerTask.Settings.DEFAULT.deadAfterNanos());
     world.startAll();
     world.run(5 * SECOND); // until all nodes support placement

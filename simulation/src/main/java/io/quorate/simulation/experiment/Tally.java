@@ -10,8 +10,8 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Status;
 import io.quorate.node.Node;
-import io.quorate.simulation.watch.Emission;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.Emission;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Counts messages, forced writes and changes of leadership in a cluster. Checks no invariants.
-final class Tally implements Watch {
+final class Tally implements Checker {
   // Layers and kinds of messages in the wire format.
   private static final int REPLICA_LAYER = 1;
   private static final int OF_MACHINE = 1;
@@ -102,7 +102,7 @@ final class Tally implements Watch {
   }
 
   @Override
-  public Watch ofGroup(int number) {
+  public Checker ofGroup(int number) {
     return number == Node.DEFAULT_GROUP ? this : NONE;
   }
 

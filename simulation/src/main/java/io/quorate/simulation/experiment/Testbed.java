@@ -72,7 +72,7 @@ public final class Testbed extends NumberedCluster {
   public Testbed(long seed, int nodes, Protocol protocol) {
     super(seed, nodes, protocol, Trace.NONE);
     tally = new Tally(protocol, this::now);
-    world.replaceWatch(tally);
+    world.replaceChecker(tally);
   }
 
   /// Sets the exact one-way delay between nodes and the typical duration of forced writes. Storage

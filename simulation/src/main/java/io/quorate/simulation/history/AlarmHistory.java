@@ -1,6 +1,6 @@
 package io.quorate.simulation.history;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.simulation.history.KvHistory.Call;
 import io.quorate.simulation.history.KvRequest.Put;

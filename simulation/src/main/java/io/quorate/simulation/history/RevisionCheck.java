@@ -1,8 +1,10 @@
 package io.quorate.simulation.history;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.services.rpc.Consistency;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvAnswer.OfRange;
@@ -16,8 +18,6 @@ import io.quorate.simulation.history.KvRequest.Put;
 import io.quorate.simulation.history.KvRequest.Range;
 import io.quorate.simulation.history.KvRequest.Step;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.ViolationException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.history;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import java.util.Map;
 import java.util.Set;

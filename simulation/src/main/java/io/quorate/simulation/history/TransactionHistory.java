@@ -1,8 +1,8 @@
 package io.quorate.simulation.history;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.quorate.simulation.lab;
 
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.runs.Plan;
 import io.quorate.simulation.runs.Simulation;
-import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Trace;
 import java.util.List;
 

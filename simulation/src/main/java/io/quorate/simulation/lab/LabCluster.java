@@ -4,11 +4,11 @@ import com.google.protobuf.MessageLite;
 import io.quorate.consensus.Protocol;
 import io.quorate.consensus.Self;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.Onlooker;
 import io.quorate.simulation.experiment.Testbed;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;
-import io.quorate.simulation.watch.Onlooker;
-import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.world.NumberedCluster;
 import io.quorate.simulation.world.SimulatedDisk;
 import io.quorate.simulation.world.SimulatedHost;
@@ -40,7 +40,7 @@ public final class LabCluster extends NumberedCluster {
   LabCluster(long seed, int nodes, Protocol protocol, Onlooker onlooker, boolean isChecked) {
     super(seed, nodes, protocol, Trace.seenBy(onlooker));
     if (!isChecked) {
-      world.replaceWatch(Watch.NONE);
+      world.replaceChecker(Checker.NONE);
     }
     world.network().begin(new SimulatedNetwork.Conditions(0, 0, 0, 0, 0));
     world.network().apart(DELAY);

@@ -9,7 +9,7 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Status;
-import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.checks.Emission;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -11,7 +11,7 @@ import io.quorate.consensus.Status;
 import io.quorate.consensus.paxos.PaxosRecord;
 import io.quorate.consensus.raft.RaftRecord;
 import io.quorate.consensus.zab.ZabRecord;
-import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.checks.Emission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

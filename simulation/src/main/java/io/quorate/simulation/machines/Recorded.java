@@ -5,7 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Codec;
 import io.quorate.client.Machine;
 import io.quorate.client.MachineType;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

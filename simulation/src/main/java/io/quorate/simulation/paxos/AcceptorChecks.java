@@ -1,6 +1,6 @@
 package io.quorate.simulation.paxos;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.paxos.Ballot;
 import io.quorate.consensus.paxos.PaxosMessage;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.paxos;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
@@ -9,10 +9,10 @@ import io.quorate.consensus.paxos.Ballot;
 import io.quorate.consensus.paxos.PaxosMessage;
 import io.quorate.consensus.paxos.PaxosRecord;
 import io.quorate.consensus.paxos.Proposal;
+import io.quorate.simulation.checks.Coverage;
 import io.quorate.simulation.consensus.Fold;
 import io.quorate.simulation.consensus.Member;
 import io.quorate.simulation.consensus.Members;
-import io.quorate.simulation.watch.Coverage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

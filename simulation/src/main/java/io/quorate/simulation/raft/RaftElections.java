@@ -1,17 +1,17 @@
 package io.quorate.simulation.raft;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Input;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.raft.RaftMessage;
 import io.quorate.consensus.raft.RaftRecord;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.Emission;
 import io.quorate.simulation.consensus.Leaderships;
 import io.quorate.simulation.consensus.Member;
 import io.quorate.simulation.consensus.Members;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.Emission;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

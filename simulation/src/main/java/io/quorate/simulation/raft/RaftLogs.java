@@ -1,13 +1,13 @@
 package io.quorate.simulation.raft;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Point;
 import io.quorate.consensus.raft.RaftRecord;
+import io.quorate.simulation.checks.Coverage;
 import io.quorate.simulation.consensus.Fold;
 import io.quorate.simulation.consensus.Member;
-import io.quorate.simulation.watch.Coverage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-/// Checks of the invariants of Raft. `docs/internals/testing.md` lists them by id. [RaftWatch] is
+/// Checks of the invariants of Raft. `docs/internals/testing.md` lists them by id. [RaftChecker] is
 /// the entry point.
 @NullMarked
 package io.quorate.simulation.raft;

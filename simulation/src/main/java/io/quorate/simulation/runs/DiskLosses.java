@@ -1,7 +1,7 @@
 package io.quorate.simulation.runs;
 
 import io.quorate.consensus.ReplicaId;
-import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.era.ClusterChecker;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,12 +13,12 @@ import java.util.function.Predicate;
 /// must also spare the eras that leaders may still propose. In the worst of these, all lost members
 /// vote, and all members that a command may remove are gone.
 final class DiskLosses {
-  private final ClusterWatch watch;
+  private final ClusterChecker checker;
   private final Set<Long> lost = new TreeSet<>();
   private final Set<Long> leaving = new TreeSet<>();
 
-  DiskLosses(ClusterWatch watch) {
-    this.watch = watch;
+  DiskLosses(ClusterChecker checker) {
+    this.checker = checker;
   }
 
   void onLost(long node) {
@@ -45,7 +45,7 @@ final class DiskLosses {
 
   /// @param least the number of lost members to assume in an era that names none yet
   private boolean keepsQuorums(Set<Long> gone, Set<Long> going, int least) {
-    for (var era : watch.neededEras()) {
+    for (var era : checker.neededEras()) {
       long dead = Math.max(least, count(era.members(), gone::contains));
       long staying = count(era.voters(), node -> !gone.contains(node) && !going.contains(node));
       if (dead > 0 && staying <= dead) {

@@ -1,6 +1,6 @@
 package io.quorate.simulation.runs;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.api.quorate.ChangesResponse;
 import io.quorate.api.quorate.GroupSettings;
@@ -96,7 +96,7 @@ final class Operator {
     this.calls = cluster.calls;
     this.draw = draw;
     this.habits = habits;
-    this.losses = new DiskLosses(cluster.watch);
+    this.losses = new DiskLosses(cluster.checker);
     if (habits.autoJoin) {
       cluster.machines.allowAutoJoin();
     }
@@ -246,7 +246,7 @@ final class Operator {
     }
     areFoundersUntouched = false;
     losses.onRemovalAsked(node);
-    cluster.watch.allowRemoval(node);
+    cluster.checker.allowRemoval(node);
     var call = calls.remove(anyMember(), node);
     whenOver(
         isLeader ? "leader removed" : "member removed",
@@ -347,7 +347,7 @@ final class Operator {
 
   /// Whether a node is a member of `default`, and the latest list does not show it as leaving.
   private boolean isStaying(long id) {
-    return cluster.watch.era(Node.DEFAULT_GROUP).members().stream()
+    return cluster.checker.era(Node.DEFAULT_GROUP).members().stream()
             .anyMatch(each -> each.node() == id)
         && seen.getNodesList().stream()
             .noneMatch(node -> node.getId() == id && node.getStage() == NodeState.Stage.LEAVING);
@@ -359,7 +359,7 @@ final class Operator {
     var group = draw.pick(cluster.groups());
     var protocol = draw.pick(Protocols.names());
     boolean hasLeases = habits.leases && protocol.equals("raft") && draw.chance(0.6);
-    int voters = cluster.watch.era(cluster.numberOf(group)).voters().size();
+    int voters = cluster.checker.era(cluster.numberOf(group)).voters().size();
     int deciding = habits.quorums && draw.chance(0.6) ? 1 + draw.below(voters) : 0;
     int least = protocol.equals("paxos") ? 1 : voters / 2 + 1;
     var request =
@@ -381,7 +381,7 @@ final class Operator {
   }
 
   private void deleteGroup() {
-    cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+    cluster.checker.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
     whenOver("group deleted", calls.delete(anyMember(), TEMPORARY, draw.chance(0.3)), () -> {});
   }
 
@@ -401,7 +401,7 @@ final class Operator {
                 "a restored group is incomplete or missing: %s",
                 read));
     if (upload == null || upload.isOver()) {
-      cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+      cluster.checker.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
       int steps = draw.chance(0.8) ? GroupUpload.STEPS : 1 + draw.below(GroupUpload.STEPS - 1);
       upload = new GroupUpload(cluster, RESTORED, this::anyMember, steps);
       upload.begin(draw.pick(Protocols.names()));

@@ -1,8 +1,10 @@
 package io.quorate.simulation.runs;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
-import io.quorate.simulation.era.ClusterWatch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.ViolationException;
+import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.simulation.faults.BorderFaults;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;
@@ -18,8 +20,6 @@ import io.quorate.simulation.trials.DistanceTrial;
 import io.quorate.simulation.trials.FullDiskTrial;
 import io.quorate.simulation.trials.OutageTrial;
 import io.quorate.simulation.trials.RecoveryTrial;
-import io.quorate.simulation.watch.ViolationException;
-import io.quorate.simulation.watch.Watch;
 import io.quorate.simulation.workloads.KeyWorkload;
 import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.workloads.TransactionWorkload;
@@ -88,7 +88,7 @@ public final class Simulation {
             draw.below(Long.MAX_VALUE), mix.settings, new KvMachines(), mix.spares, trace);
     world = cluster.world;
     if (checks == Checks.HISTORY) {
-      world.replaceWatch(Watch.NONE);
+      world.replaceChecker(Checker.NONE);
     }
     if (mix.placing != null) {
       cluster.useZones(mix.placing.deadAfter());
@@ -248,7 +248,7 @@ public final class Simulation {
   }
 
   private void finish() {
-    var terms = cluster.watch.highestTerms();
+    var terms = cluster.checker.highestTerms();
     workloads.forEach(Workload::finish);
     awaitChanges(); // a late command may have taken effect
     checkTermsStay(terms);
@@ -297,9 +297,9 @@ public final class Simulation {
     }
   }
 
-  private void checkTermsStay(Map<Integer, ClusterWatch.Term> before) {
+  private void checkTermsStay(Map<Integer, ClusterChecker.Term> before) {
     cluster
-        .watch
+        .checker
         .highestTerms()
         .forEach((group, now) -> {
           var then = before.get(group);
@@ -324,7 +324,7 @@ public final class Simulation {
 
   private Report report(@Nullable Violation violation) {
     var coverage = new TreeMap<>(world.coverage().counts());
-    cluster.watch.coverage().forEach((what, times) -> coverage.merge(what, times, Integer::sum));
+    cluster.checker.coverage().forEach((what, times) -> coverage.merge(what, times, Integer::sum));
     return new Report(
         plan,
         violation,
@@ -332,9 +332,9 @@ public final class Simulation {
         world.timeline().now(),
         new TreeMap<>(striking.struck()),
         coverage,
-        cluster.watch.leaderships(),
+        cluster.checker.leaderships(),
         world.starts(),
-        cluster.watch.decided(),
+        cluster.checker.decided(),
         workloads.stream()
             .map(Workload::counts)
             .reduce(Workload.Counts.NONE, Workload.Counts::plus));

@@ -1,6 +1,6 @@
 package io.quorate.simulation.trees;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.store.tree.wire.EventType;
 import java.util.ArrayList;

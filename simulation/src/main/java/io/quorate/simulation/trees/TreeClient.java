@@ -1,12 +1,12 @@
 package io.quorate.simulation.trees;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
 import io.quorate.base.WireReader;
 import io.quorate.base.WireWriter;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;

@@ -1,10 +1,10 @@
 package io.quorate.simulation.trees;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
-import io.quorate.simulation.watch.Coverage;
+import io.quorate.simulation.checks.Coverage;
 import io.quorate.store.CommandObserver;
 import io.quorate.store.KvStore;
 import io.quorate.store.command.Action;

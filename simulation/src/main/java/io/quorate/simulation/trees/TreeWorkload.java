@@ -1,8 +1,8 @@
 package io.quorate.simulation.trees;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.workloads.Workload;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;

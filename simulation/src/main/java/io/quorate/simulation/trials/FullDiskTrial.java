@@ -1,6 +1,6 @@
 package io.quorate.simulation.trials;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.api.errors.Failure;
 import io.quorate.simulation.world.AdminCall;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.trials;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Node;
@@ -37,12 +37,12 @@ public final class RecoveryTrial {
 
   /// It does nothing unless `default` can lose two voters.
   public void run() {
-    var ofDefault = cluster.watch.era(Node.DEFAULT_GROUP);
+    var ofDefault = cluster.checker.era(Node.DEFAULT_GROUP);
     if (ofDefault.voters().size() < 5 || ofDefault.options().deciding() != 0) {
       return;
     }
     world.run(4 * SECOND); // until the faults of an earlier trial are over
-    cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+    cluster.checker.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
     cluster.calls.await(
         cluster.calls.create(cluster.serving(), GROUP, draw.pick(Protocols.names()), 3));
     cluster.calls.await(cluster.calls.put(cluster.serving(), GROUP, "first", ""));
@@ -81,7 +81,7 @@ public final class RecoveryTrial {
             .groups()
             .numberOf(GROUP)
             .orElseThrow();
-    return cluster.watch.era(number).voters().stream()
+    return cluster.checker.era(number).voters().stream()
         .map(ReplicaId::node)
         .map(node -> Objects.requireNonNull(cluster.siteOf(node)))
         .toList();

@@ -2,7 +2,7 @@ package io.quorate.simulation.workloads;
 
 import static io.quorate.client.core.Loop.MILLISECOND;
 import static io.quorate.client.core.Loop.SECOND;
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.RangeRequest;
@@ -16,9 +16,9 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.recipes.Acquirable;
 import io.quorate.client.core.recipes.Keys;
 import io.quorate.client.core.recipes.LockQueue;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.faults.Fault;
 import io.quorate.simulation.faults.Faults;
-import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedDisk;

@@ -1,7 +1,8 @@
 package io.quorate.simulation.workloads;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.faults.Profile;
 import io.quorate.simulation.history.AlarmHistory;
 import io.quorate.simulation.history.KvHistory;
@@ -9,7 +10,6 @@ import io.quorate.simulation.history.RegisterOp;
 import io.quorate.simulation.history.RegisterSearch;
 import io.quorate.simulation.history.RevisionCheck;
 import io.quorate.simulation.history.WatchHistory;
-import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;

@@ -19,6 +19,7 @@ import io.quorate.api.mvcc.KeyValue;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Rpc;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvAnswer;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
@@ -33,7 +34,6 @@ import io.quorate.simulation.history.KvRequest.Put;
 import io.quorate.simulation.history.KvRequest.Range;
 import io.quorate.simulation.history.KvRequest.Step;
 import io.quorate.simulation.history.KvRequest.Target;
-import io.quorate.simulation.watch.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.quorate.simulation.workloads;
 
 import static io.quorate.client.core.Loop.MILLISECOND;
 import static io.quorate.client.core.Loop.SECOND;
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.grpc.Status;
 import io.quorate.client.Machine;
@@ -13,9 +13,9 @@ import io.quorate.client.core.View;
 import io.quorate.client.core.machine.Copy;
 import io.quorate.client.core.machine.Pending;
 import io.quorate.client.core.machine.Reply;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.machines.MachineHistory;
 import io.quorate.simulation.machines.Recorded;
-import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.World;

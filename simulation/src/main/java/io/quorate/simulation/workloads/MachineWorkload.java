@@ -2,7 +2,7 @@ package io.quorate.simulation.workloads;
 
 import static io.quorate.client.core.Loop.MILLISECOND;
 import static io.quorate.client.core.Loop.SECOND;
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.api.CompactionRequest;
 import io.quorate.client.Machine;

@@ -1,6 +1,6 @@
 package io.quorate.simulation.workloads;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.api.AuthUserAddRequest;
@@ -46,7 +46,7 @@ final class Owners {
   void begin(long until) {
     isBusy = users < MAX_USERS && (users == 0 || cluster.world.timeline().now() < until);
     if (isBusy) {
-      cluster.watch.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
+      cluster.checker.allowDeletions(Node.DEFAULT_GROUP + cluster.groups().size());
       var name = "owner" + ++users;
       var add = AuthUserAddRequest.newBuilder().setName(name).setPassword(name);
       calls.asRoot(

@@ -1,7 +1,7 @@
 package io.quorate.simulation.workloads;
 
 import io.quorate.client.core.machine.CopyThread;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.world.Draw;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

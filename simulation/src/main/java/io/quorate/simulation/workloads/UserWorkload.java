@@ -1,6 +1,6 @@
 package io.quorate.simulation.workloads;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;

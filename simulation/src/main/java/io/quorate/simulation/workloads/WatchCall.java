@@ -8,7 +8,7 @@ import io.quorate.base.Bytes;
 import io.quorate.node.Node;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.SimulatedHost;
 import io.quorate.simulation.world.Trace;

@@ -6,7 +6,7 @@ import io.quorate.api.errors.Code;
 import io.quorate.base.Bytes;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -19,7 +19,7 @@ import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Self;
 import io.quorate.consensus.Standing;
 import io.quorate.consensus.Status;
-import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.checks.Emission;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,7 +35,7 @@ final class ObservedProtocol implements Protocol {
     /// crash.
     void onStep(List<Input> inputs, List<Emission> emissions, Status after);
 
-    /// See [io.quorate.simulation.watch.Onlooker#onDeadline].
+    /// See [io.quorate.simulation.checks.Onlooker#onDeadline].
     default void onDeadline(long nanos) {}
   }
 

@@ -55,7 +55,7 @@ final class PlacementRules {
     var voters = new TreeSet<>(group.getVotersList());
     var learners = new TreeSet<>(group.getLearnersList());
     if (cluster.groups().contains(group.getGroup())) {
-      var era = cluster.watch.era(cluster.numberOf(group.getGroup()));
+      var era = cluster.checker.era(cluster.numberOf(group.getGroup()));
       boolean isNewest =
           nodesOf(era.voters()).equals(voters) && nodesOf(era.learners()).equals(learners);
       expect(isNewest, group, "is in a later era");
@@ -68,7 +68,7 @@ final class PlacementRules {
       expect(learners.isEmpty(), group, "has learners");
       checkVoters(group, group.getReplicas());
     } else {
-      var ofDefault = nodesOf(cluster.watch.era(Node.DEFAULT_GROUP).voters());
+      var ofDefault = nodesOf(cluster.checker.era(Node.DEFAULT_GROUP).voters());
       var wanted = nodes(node -> node.getIsLearner() && !node.getIsDrained());
       expect(voters.equals(ofDefault) && learners.equals(wanted), group, "does not follow default");
     }

@@ -1,6 +1,6 @@
 package io.quorate.simulation.world;
 
-import io.quorate.simulation.watch.JournalFrames;
+import io.quorate.simulation.checks.JournalFrames;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.quorate.simulation.world;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.RangeResponse;
@@ -13,8 +13,8 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
 import io.quorate.services.placement.PlacerTask;
-import io.quorate.simulation.era.ClusterWatch;
-import io.quorate.simulation.watch.ViolationException;
+import io.quorate.simulation.checks.ViolationException;
+import io.quorate.simulation.era.ClusterChecker;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.GroupEntry;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class SimulatedCluster {
   private static final int ZONES = 3;
 
   public final KvMachines machines;
-  public final ClusterWatch watch = new ClusterWatch();
+  public final ClusterChecker checker = new ClusterChecker();
   public final World world;
 
   /// Calls without credentials.
@@ -58,7 +58,7 @@ public final class SimulatedCluster {
   public SimulatedCluster(
       long seed, World.Settings settings, KvMachines machines, int spares, Trace trace) {
     this.machines = machines;
-    world = new World(seed, settings, machines, watch, trace);
+    world = new World(seed, settings, machines, checker, trace);
     caller = new Caller(machines);
     root = caller.asRoot();
     calls = new AdminCalls(world, root);
@@ -73,7 +73,7 @@ public final class SimulatedCluster {
       sites.add(site);
     }
     world.whenRemoved(host -> onRemoved(host.nodeId()));
-    watch.expectRejoinsOnlyOf(node ->
+    checker.expectRejoinsOnlyOf(node ->
         world.hosts().stream().anyMatch(host -> host.nodeId() == node && host.disk().wasCrowded()));
   }
 
@@ -83,7 +83,7 @@ public final class SimulatedCluster {
   /// @param deadAfter nanoseconds after which the replicas of a node that is down are replaced
   public void useZones(long deadAfter) {
     isPlacing = true;
-    watch.expectDeadNodesOnlyIf(() -> world.timeline().now() > deadAfter / 2);
+    checker.expectDeadNodesOnlyIf(() -> world.timeline().now() > deadAfter / 2);
     machines.placeWith(host -> new PlacerTask.Settings(zoneOf(host), deadAfter));
   }
 
@@ -234,7 +234,7 @@ public final class SimulatedCluster {
 
   /// The cluster says that a node is removed. Its host is switched off at once.
   public void onRemoved(long node) {
-    watch.onRemoved(node);
+    checker.onRemoved(node);
     for (var site : sites()) {
       if (site.host.nodeId() == node && node != site.idByFlags && isInUse(site)) {
         site.host.switchOff();
@@ -279,7 +279,7 @@ public final class SimulatedCluster {
   ///
   /// @return what is unfinished; empty if nothing is
   public String unfinished() {
-    var members = nodesOf(watch.era(Node.DEFAULT_GROUP).members());
+    var members = nodesOf(checker.era(Node.DEFAULT_GROUP).members());
     for (long member : members) {
       var site = siteOf(member);
       if (site == null) {
@@ -298,7 +298,7 @@ public final class SimulatedCluster {
     for (var site : sites()) {
       long node = site.host.nodeId();
       if (site.use == Site.Use.MEMBER && !members.contains(node)) {
-        if (!watch.isReleased(node)) {
+        if (!checker.isReleased(node)) {
           return "%s has joined as %x, which is no member".formatted(site, node);
         }
         world.coverage().record("removed node has not heard of it");
@@ -326,7 +326,7 @@ public final class SimulatedCluster {
         && listed.equals(members)
         && (isPlacing
             || groups.stream()
-                .map(group -> watch.era(numberOf(group)))
+                .map(group -> checker.era(numberOf(group)))
                 .allMatch(era ->
                     nodesOf(era.voters()).equals(voters) && nodesOf(era.members()).equals(listed)));
   }
@@ -345,7 +345,7 @@ public final class SimulatedCluster {
   private List<SimulatedHost> holders(int group) {
     boolean isEverywhere = !isPlacing || group == Node.DEFAULT_GROUP;
     return members().stream()
-        .filter(host -> isEverywhere || watch.isMember(group, host.nodeId()))
+        .filter(host -> isEverywhere || checker.isMember(group, host.nodeId()))
         .toList();
   }
 
@@ -415,9 +415,9 @@ public final class SimulatedCluster {
 
   /// N8: no group begins a further era in this time.
   public void checkAtRest(long nanos) {
-    var before = openGroups().stream().map(watch::era).toList();
+    var before = openGroups().stream().map(checker::era).toList();
     world.run(nanos);
-    var after = openGroups().stream().map(watch::era).toList();
+    var after = openGroups().stream().map(checker::era).toList();
     check(
         before.equals(after), "N8", "replicas move without a cause, from %s to %s", before, after);
   }

@@ -12,9 +12,9 @@ import io.quorate.journal.DamageException;
 import io.quorate.journal.DiskException;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Network;
-import io.quorate.simulation.watch.Emission;
-import io.quorate.simulation.watch.JournalFrames;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.Emission;
+import io.quorate.simulation.checks.JournalFrames;
 import io.quorate.store.engine.Readers;
 import io.quorate.store.request.Outcome;
 import java.util.ArrayList;
@@ -294,12 +294,12 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     if (underWay != null) {
       world.coverage().record("crash in the middle of a journal write");
       if (survived(underWay)) {
-        world.watch().onDurable(lastNodeId, underWay);
+        world.checker().onDurable(lastNodeId, underWay);
       } else {
         tornTail |= isTorn(underWay);
       }
     }
-    world.watch().onCrash(lastNodeId);
+    world.checker().onCrash(lastNodeId);
     world.network().onCrash(this);
     crashListeners.forEach(Runnable::run);
     crashListeners.clear();
@@ -582,24 +582,24 @@ public final class SimulatedHost implements SimulatedNetwork.Host, SimulatedDisk
     var frame = frameUnderWay;
     frameUnderWay = null;
     if (frame != null) {
-      world.watch().onDurable(nodeId(), frame);
+      world.checker().onDurable(nodeId(), frame);
     }
   }
 
   // Callbacks of the protocol machines
 
-  /// Passes the events of a group's protocol machines to a watch.
-  ObservedProtocol.Observer observerFor(Watch watch) {
+  /// Passes the events of a group's protocol machines to a checker.
+  ObservedProtocol.Observer observerFor(Checker checker) {
     return new ObservedProtocol.Observer() {
       @Override
       public void onStart(Era era, Point decided, List<JournalRecord> records) {
-        watch.onStart(nodeId(), era, decided, records);
+        checker.onStart(nodeId(), era, decided, records);
       }
 
       @Override
       public void onStep(List<Input> inputs, List<Emission> emissions, Status after) {
-        watch.onStepTime(nodeId(), trueTime());
-        watch.onStep(nodeId(), inputs, emissions, after);
+        checker.onStepTime(nodeId(), trueTime());
+        checker.onStep(nodeId(), inputs, emissions, after);
         afterStep(inputs, emissions);
       }
     };

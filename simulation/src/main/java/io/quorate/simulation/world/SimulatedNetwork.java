@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
 import io.quorate.node.peers.Network;
-import io.quorate.simulation.watch.Onlooker;
+import io.quorate.simulation.checks.Onlooker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

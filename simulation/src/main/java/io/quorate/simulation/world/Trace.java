@@ -1,6 +1,6 @@
 package io.quorate.simulation.world;
 
-import io.quorate.simulation.watch.Onlooker;
+import io.quorate.simulation.checks.Onlooker;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

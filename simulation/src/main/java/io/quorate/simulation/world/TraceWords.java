@@ -3,7 +3,7 @@ package io.quorate.simulation.world;
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
 import io.quorate.consensus.Payload;
-import io.quorate.simulation.watch.Emission;
+import io.quorate.simulation.checks.Emission;
 import java.util.ArrayList;
 import java.util.List;
 

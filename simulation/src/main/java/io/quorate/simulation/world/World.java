@@ -16,9 +16,9 @@ import io.quorate.node.Group;
 import io.quorate.node.Node;
 import io.quorate.node.Protocols;
 import io.quorate.node.peers.Members;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.Emission;
-import io.quorate.simulation.watch.Watch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.Emission;
 import io.quorate.store.request.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,7 @@ public final class World {
   private final Settings settings;
   private final Members members;
   private final KvMachines machines;
-  private Watch watch;
+  private Checker checker;
   private final Trace trace;
   private final SimulatedNetwork network;
   private final Map<Long, SimulatedHost> hosts = new TreeMap<>(Long::compareUnsigned);
@@ -120,20 +120,20 @@ public final class World {
   private long operations;
   private @Nullable CrashPoint crashPoint;
 
-  public World(long seed, Settings settings, KvMachines machines, Watch watch, Trace trace) {
+  public World(long seed, Settings settings, KvMachines machines, Checker checker, Trace trace) {
     this.draw = new Draw(seed);
     this.trace = trace;
     trace.clock(timeline::now);
     this.settings = settings;
     this.machines = machines;
     this.members = membersOf(settings.nodes);
-    this.watch = watch;
+    this.checker = checker;
     this.network =
         new SimulatedNetwork(
             timeline,
             draw.split(),
             trace.onlooker(),
-            (from, to, frame) -> this.watch.onSent(from, to, Bytes.of(frame.toArray())));
+            (from, to, frame) -> this.checker.onSent(from, to, Bytes.of(frame.toArray())));
     for (var member : members.nodes().values()) {
       var host = new SimulatedHost(member.id(), this, draw.split(), this::makeNode);
       hosts.put(member.id(), host);
@@ -212,7 +212,7 @@ public final class World {
   }
 
   private Protocol protocolOf(SimulatedHost host, int group, String name) {
-    return new ObservedProtocol(Protocols.named(name), host.observerFor(watch.ofGroup(group)));
+    return new ObservedProtocol(Protocols.named(name), host.observerFor(checker.ofGroup(group)));
   }
 
   /// Lets the onlooker of the trace see the steps of a protocol.
@@ -278,14 +278,14 @@ public final class World {
     return network;
   }
 
-  Watch watch() {
-    return watch;
+  Checker checker() {
+    return checker;
   }
 
   /// Replaces the checks, for a scenario that breaks an assumption of theirs. Machines that run
   /// already still report their steps to the former ones.
-  public void replaceWatch(Watch now) {
-    watch = now;
+  public void replaceChecker(Checker now) {
+    checker = now;
   }
 
   public Trace trace() {
@@ -299,7 +299,7 @@ public final class World {
   /// Records that the data of a host are lost.
   public void onDataLost(SimulatedHost host) {
     machines.onWipe(host);
-    watch.onDataLost(host.nodeId());
+    checker.onDataLost(host.nodeId());
   }
 
   /// Deletes the stores of a host.
@@ -392,10 +392,10 @@ public final class World {
   void onTurn(SimulatedHost host, Node<Outcome> node) {
     var ofDefault = machines.all(host).get(Node.DEFAULT_GROUP);
     if (ofDefault != null && ofDefault.plan().topology().isInUse()) {
-      watch.onPlan(node.id(), ofDefault.plan());
+      checker.onPlan(node.id(), ofDefault.plan());
     }
     for (var group : node.groups()) {
-      watch.onTurn(node.id(), group, () -> machines.digest(host, group.number()));
+      checker.onTurn(node.id(), group, () -> machines.digest(host, group.number()));
     }
   }
 

@@ -1,6 +1,6 @@
 package io.quorate.simulation.zab;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Input;
 import io.quorate.consensus.Point;

@@ -1,5 +1,5 @@
-/// Checks of the invariants of Zab. `docs/internals/testing.md` lists them by id. [ZabWatch] is the
-/// entry point.
+/// Checks of the invariants of Zab. `docs/internals/testing.md` lists them by id. [ZabChecker] is
+/// the entry point.
 @NullMarked
 package io.quorate.simulation.zab;
 

@@ -3,6 +3,7 @@ package io.quorate.simulation.history;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.AlarmHistory.Alarm;
 import io.quorate.simulation.history.AlarmHistory.Kind;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
@@ -12,7 +13,6 @@ import io.quorate.simulation.history.KvRequest.Keys;
 import io.quorate.simulation.history.KvRequest.Put;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;
 import io.quorate.simulation.history.WatchHistory.Subject;
-import io.quorate.simulation.watch.ViolationException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,14 +2,14 @@ package io.quorate.simulation.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvAnswer.OfRange;
 import io.quorate.simulation.history.KvAnswer.Result;
 import io.quorate.simulation.history.KvHistory.Call;
 import io.quorate.simulation.history.KvRequest.Found;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.ViolationException;
 import io.quorate.simulation.world.Draw;
 import java.util.ArrayList;
 import java.util.List;

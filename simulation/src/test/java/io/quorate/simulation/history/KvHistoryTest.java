@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.services.rpc.Consistency;
 import io.quorate.services.rpc.Consistency.Level;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvAnswer.OfDelete;
 import io.quorate.simulation.history.KvAnswer.OfPut;
 import io.quorate.simulation.history.KvAnswer.OfRange;
@@ -19,8 +21,6 @@ import io.quorate.simulation.history.KvRequest.Put;
 import io.quorate.simulation.history.KvRequest.Range;
 import io.quorate.simulation.history.KvRequest.Step;
 import io.quorate.simulation.history.KvRequest.Target;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.ViolationException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

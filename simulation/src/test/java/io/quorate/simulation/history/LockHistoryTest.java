@@ -3,8 +3,8 @@ package io.quorate.simulation.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.LockHistory.Acquisition;
-import io.quorate.simulation.watch.ViolationException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,10 @@ package io.quorate.simulation.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.history.KvRequest.Keys;
 import io.quorate.simulation.history.WatchHistory.KeyEvent;
 import io.quorate.simulation.history.WatchHistory.Subject;
-import io.quorate.simulation.watch.ViolationException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -20,7 +20,7 @@ class MutantPatchTest {
   @ParameterizedTest
   @CsvSource({"no such text, nowhere", "default void, more than once"})
   void unmatchedPatchIsRefused(String text, String where) {
-    var file = "simulation/src/main/java/io/quorate/simulation/watch/Watch.java";
+    var file = "simulation/src/main/java/io/quorate/simulation/checks/Checker.java";
     var patch = new Mutant.Patch(file, text, "");
     var mutant = new Mutant("M00", "None.", "raft", 1, List.of(), List.of(patch));
     assertThatThrownBy(() -> mutant.applied(ROOT)).hasMessageContaining("occurs " + where);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartialConnectivityTest extends PartialConnectivitySuite {
   @Override
   protected RandomGroup group(long seed, int voters) {
-    return new RandomGroup(seed, voters, MultiPaxos.PROTOCOL, PaxosWatch::new);
+    return new RandomGroup(seed, voters, MultiPaxos.PROTOCOL, PaxosChecker::new);
   }
 
   /// SR31, constrained election: the only member that can be elected lacks decided entries.

@@ -16,7 +16,7 @@ class RandomGroupTest {
     int reads = 0;
     long decided = 0;
     for (int seed = FROM; seed < FROM + SEEDS; seed++) {
-      var group = new RandomGroup(seed, MultiPaxos.PROTOCOL, PaxosWatch::new);
+      var group = new RandomGroup(seed, MultiPaxos.PROTOCOL, PaxosChecker::new);
       try {
         group.trouble(3_000);
         group.recover();

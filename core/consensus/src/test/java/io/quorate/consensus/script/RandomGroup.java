@@ -38,7 +38,7 @@ public final class RandomGroup {
   }
 
   private final Protocol protocol;
-  private final GroupWatch watch;
+  private final GroupChecker checker;
 
   /// All decided entries by index.
   private final List<Entry> decided = new ArrayList<>();
@@ -54,20 +54,21 @@ public final class RandomGroup {
   private int readsAnswered;
 
   /// Creates a group with random members, options and faults.
-  public RandomGroup(long seed, Protocol protocol, Function<Era, GroupWatch> watch) {
-    this(new Random(seed), protocol, watch);
+  public RandomGroup(long seed, Protocol protocol, Function<Era, GroupChecker> checker) {
+    this(new Random(seed), protocol, checker);
   }
 
-  private RandomGroup(Random random, Protocol protocol, Function<Era, GroupWatch> watch) {
-    this(random, protocol, watch, drawnEra(random, protocol.name()), drawnLimits(random));
+  private RandomGroup(Random random, Protocol protocol, Function<Era, GroupChecker> checker) {
+    this(random, protocol, checker, drawnEra(random, protocol.name()), drawnLimits(random));
   }
 
   /// Creates a group with this number of voters and without random faults.
-  public RandomGroup(long seed, int voters, Protocol protocol, Function<Era, GroupWatch> watch) {
+  public RandomGroup(
+      long seed, int voters, Protocol protocol, Function<Era, GroupChecker> checker) {
     this(
         new Random(seed),
         protocol,
-        watch,
+        checker,
         Era.first(protocol.name(), ids(voters)),
         Self.Limits.DEFAULT);
   }
@@ -75,14 +76,14 @@ public final class RandomGroup {
   private RandomGroup(
       Random random,
       Protocol protocol,
-      Function<Era, GroupWatch> watch,
+      Function<Era, GroupChecker> checker,
       Era era,
       Self.Limits limits) {
     this.random = random;
     this.protocol = protocol;
     this.era = era;
     this.limits = limits;
-    this.watch = watch.apply(era);
+    this.checker = checker.apply(era);
     era.members().forEach(id -> members.put(id, new RandomMember(id, this, random)));
   }
 
@@ -127,12 +128,12 @@ public final class RandomGroup {
     return protocol;
   }
 
-  GroupWatch watch() {
-    return watch;
+  GroupChecker checker() {
+    return checker;
   }
 
   public long attempts() {
-    return watch.attempts();
+    return checker.attempts();
   }
 
   /// A member has decided an entry. All members must decide the same.
@@ -142,7 +143,7 @@ public final class RandomGroup {
       decided.add(entry);
     }
     assertThat(entry).as("decided by %s", member).isEqualTo(decided.get((int) entry.index() - 1));
-    watch.decides(member, entry);
+    checker.decides(member, entry);
   }
 
   /// The highest decided index of any member.
@@ -333,10 +334,10 @@ public final class RandomGroup {
     assertThat(members.values().stream().filter(RandomMember::leads).count())
         .as("leaders among %s", members.values())
         .isEqualTo(1);
-    long attempts = watch.attempts();
+    long attempts = checker.attempts();
     proposeAnywhere();
     quiet(2_000);
-    assertThat(watch.attempts()).as("attempts to lead a stable group").isEqualTo(attempts);
+    assertThat(checker.attempts()).as("attempts to lead a stable group").isEqualTo(attempts);
     for (var member : members.values()) {
       assertThat(member.decided())
           .as("decided by %s of %s", member.id, members.values())

@@ -145,7 +145,7 @@ final class RandomMember implements Effects {
     for (int i = durable; i < upTo; i++) {
       var record = journal.get(i).record;
       if (record != null) {
-        group.watch().durable(id, record);
+        group.checker().durable(id, record);
       }
     }
     durable = upTo;
@@ -153,7 +153,7 @@ final class RandomMember implements Effects {
 
   private void leave(ReplicaId to, Message message) {
     if (!crashed) {
-      group.watch().leaves(id, lives, message, decided, records().subList(0, durableRecords()));
+      group.checker().leaves(id, lives, message, decided, records().subList(0, durableRecords()));
       if (to.equals(id)) {
         inbox.add(new Input.Received(id, message));
       } else {
@@ -214,7 +214,7 @@ final class RandomMember implements Effects {
 
   @Override
   public void journal(JournalRecord record) {
-    group.watch().journals(id, record, records());
+    group.checker().journals(id, record, records());
     journal.add(new Item(record, decided));
     if (record.holdsSends()) {
       hard = journal.size();
@@ -275,6 +275,6 @@ final class RandomMember implements Effects {
 
   @Override
   public void leadership(Leadership now) {
-    group.watch().leadership(id, lives, now);
+    group.checker().leadership(id, lives, now);
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartialConnectivityTest extends PartialConnectivitySuite {
   @Override
   protected RandomGroup group(long seed, int voters) {
-    return new RandomGroup(seed, voters, Zab.PROTOCOL, ZabWatch::new);
+    return new RandomGroup(seed, voters, Zab.PROTOCOL, ZabChecker::new);
   }
 
   /// SR31, constrained election: the only member that reaches a quorum lacks decided entries. There

@@ -16,7 +16,7 @@ class RandomGroupTest {
     int reads = 0;
     long decided = 0;
     for (int seed = FROM; seed < FROM + SEEDS; seed++) {
-      var group = new RandomGroup(seed, Zab.PROTOCOL, ZabWatch::new);
+      var group = new RandomGroup(seed, Zab.PROTOCOL, ZabChecker::new);
       try {
         group.trouble(3_000);
         group.recover();

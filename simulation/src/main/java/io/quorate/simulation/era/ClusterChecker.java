@@ -1,6 +1,6 @@
 package io.quorate.simulation.era;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -8,14 +8,14 @@ import io.quorate.consensus.Era;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.node.Group;
 import io.quorate.node.Node;
-import io.quorate.simulation.consensus.ConsensusWatch;
-import io.quorate.simulation.paxos.PaxosWatch;
-import io.quorate.simulation.raft.RaftWatch;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.JournalFrames;
-import io.quorate.simulation.watch.PeerFrames;
-import io.quorate.simulation.watch.Watch;
-import io.quorate.simulation.zab.ZabWatch;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.JournalFrames;
+import io.quorate.simulation.checks.PeerFrames;
+import io.quorate.simulation.consensus.ConsensusChecker;
+import io.quorate.simulation.paxos.PaxosChecker;
+import io.quorate.simulation.raft.RaftChecker;
+import io.quorate.simulation.zab.ZabChecker;
 import io.quorate.store.directory.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks all groups of a cluster through all their eras, and what holds between the groups when
 /// nodes join and leave.
-public final class ClusterWatch implements Watch {
+public final class ClusterChecker implements Checker {
   /// A term and the era that it belongs to.
   public record Term(long era, long number) {}
 
   private final Coverage coverage = new Coverage();
-  private final Map<Integer, GroupWatch> groups = new TreeMap<>();
+  private final Map<Integer, GroupChecker> groups = new TreeMap<>();
   private final Set<Long> lost = new TreeSet<>();
 
   /// The nodes that a command may have taken out of the cluster.
@@ -58,28 +58,28 @@ public final class ClusterWatch implements Watch {
   private int firstDeletable = Integer.MAX_VALUE;
 
   @Override
-  public Watch ofGroup(int number) {
+  public Checker ofGroup(int number) {
     return group(number);
   }
 
-  private GroupWatch group(int number) {
-    return groups.computeIfAbsent(number, each -> new GroupWatch(each, this, coverage));
+  private GroupChecker group(int number) {
+    return groups.computeIfAbsent(number, each -> new GroupChecker(each, this, coverage));
   }
 
-  ConsensusWatch<?> watchOf(Era era) {
-    ConsensusWatch<?> watch =
+  ConsensusChecker<?> checkerOf(Era era) {
+    ConsensusChecker<?> checker =
         switch (era.protocol()) {
-          case "raft" -> new RaftWatch();
-          case "paxos" -> new PaxosWatch();
-          case "zab" -> new ZabWatch();
+          case "raft" -> new RaftChecker();
+          case "paxos" -> new PaxosChecker();
+          case "zab" -> new ZabChecker();
           default -> throw new IllegalArgumentException("no checks for " + era.protocol());
         };
-    watch.begin(era, lost);
-    return watch;
+    checker.begin(era, lost);
+    return checker;
   }
 
   /// The groups that have begun and must still exist.
-  private List<GroupWatch> lasting() {
+  private List<GroupChecker> lasting() {
     return groups.values().stream()
         .filter(group -> group.number() < firstDeletable && !group.eras().isEmpty())
         .toList();
@@ -188,7 +188,7 @@ public final class ClusterWatch implements Watch {
   // Events of the groups
 
   /// A group has begun, or has decided a stop-sign.
-  void onEra(GroupWatch group, @Nullable Era before, Era era) {
+  void onEra(GroupChecker group, @Nullable Era before, Era era) {
     for (var voter : era.voters()) {
       check(
           !removed.contains(voter.node()) || group.number() >= firstDeletable,
@@ -220,8 +220,8 @@ public final class ClusterWatch implements Watch {
   }
 
   /// N3: a new voter was a learner, and only a command or the placer takes a vote away.
-  private void checkSuccession(GroupWatch watched, Era before, Era era) {
-    int group = watched.number();
+  private void checkSuccession(GroupChecker checked, Era before, Era era) {
+    int group = checked.number();
     for (var voter : era.voters()) {
       check(
           before.isMember(voter),
@@ -235,7 +235,7 @@ public final class ClusterWatch implements Watch {
       check(
           era.voters().contains(voter)
               || mayLeave(group, voter)
-              || watched.isDisplaced(before, voter),
+              || checked.isDisplaced(before, voter),
           "N3",
           "era %d of group %d drops the voter %s, which no command has taken out",
           era.number(),
@@ -251,18 +251,18 @@ public final class ClusterWatch implements Watch {
 
   /// F3: a voter goes before its successor votes only if it is dead or removed, or if its disk
   /// cannot hold an image.
-  private void checkRedundancy(GroupWatch watched, Era before, Era era) {
-    int needed = Math.min(before.voters().size(), watched.fewestPlannedVoters(before));
+  private void checkRedundancy(GroupChecker checked, Era before, Era era) {
+    int needed = Math.min(before.voters().size(), checked.fewestPlannedVoters(before));
     long excused =
         before.voters().stream()
-            .filter(voter -> !era.voters().contains(voter) && mayLeave(watched.number(), voter))
+            .filter(voter -> !era.voters().contains(voter) && mayLeave(checked.number(), voter))
             .count();
     check(
         mayAnyBeDead.getAsBoolean() || era.voters().size() + excused >= needed,
         "F3",
         "era %d of group %d has the voters %s after %s",
         era.number(),
-        watched.number(),
+        checked.number(),
         era.voters(),
         before.voters());
   }
@@ -272,7 +272,7 @@ public final class ClusterWatch implements Watch {
     for (var group : lasting()) {
       check(
           lost.contains(dropped.node())
-              || !WatchedEra.names(group.eras().getLast().era.voters(), dropped.node()),
+              || !CheckedEra.names(group.eras().getLast().era.voters(), dropped.node()),
           "N4",
           "node %x leaves the group default, but still votes in group %d",
           dropped.node(),
@@ -283,7 +283,7 @@ public final class ClusterWatch implements Watch {
   /// N2: a member's replica is not deleted.
   ///
   /// @param addedIn the era that added the replica; 0 if that is not known
-  void onDeleted(GroupWatch group, long node, long addedIn) {
+  void onDeleted(GroupChecker group, long node, long addedIn) {
     coverage.record("replica deleted");
     if (group.number() < firstDeletable) {
       // The node may be a member again, with a later replica.
@@ -295,7 +295,7 @@ public final class ClusterWatch implements Watch {
 
   /// E4: a node holds the past until an era without it has decided an entry.
   private static void checkUnneeded(
-      GroupWatch group,
+      GroupChecker group,
       long node,
       Function<Era, List<ReplicaId>> needed,
       String invariant,
@@ -303,7 +303,7 @@ public final class ClusterWatch implements Watch {
     var eras = group.eras();
     var newest = eras.getLast();
     check(
-        !WatchedEra.names(needed.apply(newest.era), node),
+        !CheckedEra.names(needed.apply(newest.era), node),
         invariant,
         "node %x %s, but is a member in era %d of group %d",
         node,
@@ -313,7 +313,7 @@ public final class ClusterWatch implements Watch {
     check(
         newest.hasDecided()
             || eras.size() == 1
-            || !WatchedEra.names(needed.apply(eras.get(eras.size() - 2).era), node),
+            || !CheckedEra.names(needed.apply(eras.get(eras.size() - 2).era), node),
         "E4",
         "node %x %s before era %d of group %d has decided an entry",
         node,
@@ -357,18 +357,18 @@ public final class ClusterWatch implements Watch {
     var terms = new TreeMap<Integer, Term>();
     for (var group : lasting()) {
       var newest = group.eras().getLast();
-      terms.put(group.number(), new Term(newest.era.number(), newest.watch.highestTerm()));
+      terms.put(group.number(), new Term(newest.era.number(), newest.checker.highestTerm()));
     }
     return terms;
   }
 
-  private Stream<WatchedEra> allEras() {
+  private Stream<CheckedEra> allEras() {
     return groups.values().stream().flatMap(group -> group.eras().stream());
   }
 
   /// The number of terms with a leader, in all groups.
   public int leaderships() {
-    return allEras().mapToInt(era -> era.watch.leaderships()).sum();
+    return allEras().mapToInt(era -> era.checker.leaderships()).sum();
   }
 
   /// The number of decided entries, in all groups.
@@ -381,7 +381,7 @@ public final class ClusterWatch implements Watch {
     var all = new TreeMap<>(coverage.counts());
     allEras()
         .forEach(era ->
-            era.watch.coverage().counts().forEach((what, n) -> all.merge(what, n, Integer::sum)));
+            era.checker.coverage().counts().forEach((what, n) -> all.merge(what, n, Integer::sum)));
     return all;
   }
 }

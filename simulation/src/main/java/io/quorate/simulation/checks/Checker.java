@@ -1,4 +1,4 @@
-package io.quorate.simulation.watch;
+package io.quorate.simulation.checks;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
@@ -14,12 +14,12 @@ import java.util.function.Supplier;
 
 /// Observes all events of a world and throws a [ViolationException] if an invariant is violated.
 /// Unlike a node, it knows the whole world and the true order of events.
-public interface Watch {
+public interface Checker {
   /// Checks nothing.
-  Watch NONE = new Watch() {};
+  Checker NONE = new Checker() {};
 
-  /// The watch for the starts and steps of a group's protocol machines.
-  default Watch ofGroup(int number) {
+  /// The checker for the starts and steps of a group's protocol machines.
+  default Checker ofGroup(int number) {
     return NONE;
   }
 

@@ -9,7 +9,7 @@ import io.quorate.consensus.Leadership;
 import io.quorate.consensus.Message;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.script.GroupWatch;
+import io.quorate.consensus.script.GroupChecker;
 import io.quorate.consensus.zab.ZabMessage.Said;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /// Checks the invariants of Zab for everything that the members of a group journal, send and
 /// decide. It restores the state from the records with its own code.
-final class ZabWatch implements GroupWatch {
+final class ZabChecker implements GroupChecker {
   private record Leader(ReplicaId id, long life) {}
 
   /// The state that follows from a journal.
@@ -64,7 +64,7 @@ final class ZabWatch implements GroupWatch {
   /// The history of each epoch's leader, as it was sent.
   private final Map<Long, NavigableMap<Long, Entry>> histories = new TreeMap<>();
 
-  ZabWatch(Era era) {
+  ZabChecker(Era era) {
     this.era = era;
     this.quorum = Quorum.of(era);
     era.members().forEach(member -> durable.put(member, new Fold()));

@@ -1,6 +1,6 @@
 package io.quorate.simulation.paxos;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
@@ -13,21 +13,21 @@ import io.quorate.consensus.Status;
 import io.quorate.consensus.paxos.MultiPaxos;
 import io.quorate.consensus.paxos.PaxosMessage;
 import io.quorate.consensus.paxos.PaxosRecord;
-import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.checks.Emission;
+import io.quorate.simulation.consensus.ConsensusChecker;
 import io.quorate.simulation.consensus.Member;
 import io.quorate.simulation.consensus.Names;
-import io.quorate.simulation.watch.Emission;
 import java.util.List;
 
 /// Checks the invariants of Multi-Paxos at every step and message, in addition to the shared ones.
-public final class PaxosWatch extends ConsensusWatch<PaxosFold> {
+public final class PaxosChecker extends ConsensusChecker<PaxosFold> {
   private static final Names NAMES = new Names("P1", "C10", "P12");
 
   private final PaxosProposals proposals = new PaxosProposals(members, coverage);
   private final AcceptorChecks sends = new AcceptorChecks(proposals);
   private final PaxosRounds rounds = new PaxosRounds(members, NAMES);
 
-  public PaxosWatch() {
+  public PaxosChecker() {
     super(MultiPaxos.PROTOCOL, NAMES, PaxosFold::new);
   }
 

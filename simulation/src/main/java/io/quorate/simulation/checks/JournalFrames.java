@@ -1,4 +1,4 @@
-package io.quorate.simulation.watch;
+package io.quorate.simulation.checks;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;

@@ -1,12 +1,12 @@
 package io.quorate.simulation.era;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Era;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.consensus.ConsensusChecker;
 import io.quorate.simulation.consensus.Fold;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// One era of a group, with the checks of its protocol.
-final class WatchedEra {
+final class CheckedEra {
   /// One run of a node.
   private record Life(long node, int number) {}
 
   final Era era;
-  final ConsensusWatch<?> watch;
+  final ConsensusChecker<?> checker;
 
   /// The eras that stop-signs in any member's records have named. Each may still be decided.
   final Set<Era> proposed = new LinkedHashSet<>();
@@ -32,9 +32,9 @@ final class WatchedEra {
   private final Map<Long, Life> leaders = new TreeMap<>();
   private boolean hasEnded;
 
-  WatchedEra(Era era, ConsensusWatch<?> watch) {
+  CheckedEra(Era era, ConsensusChecker<?> checker) {
     this.era = era;
-    this.watch = watch;
+    this.checker = checker;
   }
 
   /// The index of the last decided entry that is not void.

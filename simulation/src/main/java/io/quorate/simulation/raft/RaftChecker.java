@@ -11,14 +11,14 @@ import io.quorate.consensus.Status;
 import io.quorate.consensus.raft.Raft;
 import io.quorate.consensus.raft.RaftMessage;
 import io.quorate.consensus.raft.RaftRecord;
-import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.checks.Emission;
+import io.quorate.simulation.consensus.ConsensusChecker;
 import io.quorate.simulation.consensus.Member;
 import io.quorate.simulation.consensus.Names;
-import io.quorate.simulation.watch.Emission;
 import java.util.List;
 
 /// Checks the invariants of Raft at every step and message, in addition to the shared ones.
-public final class RaftWatch extends ConsensusWatch<RaftFold> {
+public final class RaftChecker extends ConsensusChecker<RaftFold> {
   private static final Names NAMES = new Names("R1", "R14", "R11");
 
   private final RaftElections elections = new RaftElections(members, leaderships, coverage);
@@ -27,7 +27,7 @@ public final class RaftWatch extends ConsensusWatch<RaftFold> {
   private final RaftDecisions decisionChecks = new RaftDecisions(decisions);
   private final RaftStatus statuses = new RaftStatus(members);
 
-  public RaftWatch() {
+  public RaftChecker() {
     super(Raft.PROTOCOL, NAMES, RaftFold::new);
   }
 

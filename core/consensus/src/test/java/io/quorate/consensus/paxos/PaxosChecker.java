@@ -10,7 +10,7 @@ import io.quorate.consensus.Message;
 import io.quorate.consensus.Payload;
 import io.quorate.consensus.Quorum;
 import io.quorate.consensus.ReplicaId;
-import io.quorate.consensus.script.GroupWatch;
+import io.quorate.consensus.script.GroupChecker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the invariants of Multi-Paxos for everything that the members of a group journal, send
 /// and decide.
-final class PaxosWatch implements GroupWatch {
+final class PaxosChecker implements GroupChecker {
   private record Bidder(ReplicaId proposer, long life) {}
 
   private record BallotAndSlot(Ballot ballot, long slot) implements Comparable<BallotAndSlot> {
@@ -46,7 +46,7 @@ final class PaxosWatch implements GroupWatch {
   private final Map<BallotAndSlot, TreeSet<ReplicaId>> accepted = new TreeMap<>();
   private final Map<Long, Payload> chosen = new TreeMap<>();
 
-  PaxosWatch(Era era) {
+  PaxosChecker(Era era) {
     this.era = era;
     this.quorum = Quorum.of(era);
   }

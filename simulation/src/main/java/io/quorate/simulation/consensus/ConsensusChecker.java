@@ -1,6 +1,6 @@
 package io.quorate.simulation.consensus;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
@@ -16,9 +16,9 @@ import io.quorate.consensus.Protocol;
 import io.quorate.consensus.ReadId;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.Emission;
-import io.quorate.simulation.watch.JournalFrames;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.Emission;
+import io.quorate.simulation.checks.JournalFrames;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 /// `docs/internals/testing.md` lists them. Subclasses check those of one protocol.
 ///
 /// @param <F> the state that follows from a member's records
-public abstract class ConsensusWatch<F extends Fold<F>> {
+public abstract class ConsensusChecker<F extends Fold<F>> {
   protected final Coverage coverage = new Coverage();
   protected final Members<F> members;
   protected final Leaderships<F> leaderships;
@@ -37,7 +37,7 @@ public abstract class ConsensusWatch<F extends Fold<F>> {
   private final Reads<F> reads;
 
   /// @param folds creates the state without records
-  protected ConsensusWatch(Protocol protocol, Names names, Supplier<F> folds) {
+  protected ConsensusChecker(Protocol protocol, Names names, Supplier<F> folds) {
     this.members = new Members<>(folds, names);
     this.leaderships = new Leaderships<>(members, names);
     this.sends = new SendChecks<>(protocol.messages());

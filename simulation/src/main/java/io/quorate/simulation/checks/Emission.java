@@ -1,4 +1,4 @@
-package io.quorate.simulation.watch;
+package io.quorate.simulation.checks;
 
 import io.quorate.consensus.ElectionEvent;
 import io.quorate.consensus.Entry;

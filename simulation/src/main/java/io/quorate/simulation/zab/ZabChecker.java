@@ -1,6 +1,6 @@
 package io.quorate.simulation.zab;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 
 import io.quorate.consensus.Entry;
 import io.quorate.consensus.Input;
@@ -13,14 +13,14 @@ import io.quorate.consensus.Status;
 import io.quorate.consensus.zab.Zab;
 import io.quorate.consensus.zab.ZabMessage;
 import io.quorate.consensus.zab.ZabRecord;
-import io.quorate.simulation.consensus.ConsensusWatch;
+import io.quorate.simulation.checks.Emission;
+import io.quorate.simulation.consensus.ConsensusChecker;
 import io.quorate.simulation.consensus.Member;
 import io.quorate.simulation.consensus.Names;
-import io.quorate.simulation.watch.Emission;
 import java.util.List;
 
 /// Checks the invariants of Zab at every step and message, in addition to the shared ones.
-public final class ZabWatch extends ConsensusWatch<ZabFold> {
+public final class ZabChecker extends ConsensusChecker<ZabFold> {
   private static final Names NAMES = new Names("Z1", "C10", "C7");
 
   private final ZabEpochs epochs = new ZabEpochs(members, decisions);
@@ -28,7 +28,7 @@ public final class ZabWatch extends ConsensusWatch<ZabFold> {
   private final ZabCoverage zabCoverage = new ZabCoverage(coverage);
   private final ZabRounds rounds = new ZabRounds(members, NAMES);
 
-  public ZabWatch() {
+  public ZabChecker() {
     super(Zab.PROTOCOL, NAMES, ZabFold::new);
   }
 

@@ -8,7 +8,7 @@ import io.quorate.consensus.ReplicaId;
 import java.util.List;
 
 /// Checks the invariants of a protocol for everything that the members of a [RandomGroup] do.
-public interface GroupWatch {
+public interface GroupChecker {
   /// @param before the records that are already in the journal
   void journals(ReplicaId member, JournalRecord record, List<JournalRecord> before);
 

@@ -1,4 +1,4 @@
-package io.quorate.simulation.watch;
+package io.quorate.simulation.checks;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

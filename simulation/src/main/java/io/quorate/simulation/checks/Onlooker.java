@@ -1,4 +1,4 @@
-package io.quorate.simulation.watch;
+package io.quorate.simulation.checks;
 
 import io.quorate.base.Bytes;
 import io.quorate.consensus.Era;
@@ -9,7 +9,7 @@ import io.quorate.consensus.Status;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Sees the events of a world in order to show them. Unlike a [Watch], it checks nothing and sees
+/// Sees the events of a world in order to show them. Unlike a [Checker], it checks nothing and sees
 /// all groups. It changes a run only if it keeps a frame from landing.
 ///
 /// Machines are identified by the ids of their hosts. Times are in nanoseconds.

@@ -1,6 +1,6 @@
 package io.quorate.simulation.era;
 
-import static io.quorate.simulation.watch.ViolationException.check;
+import static io.quorate.simulation.checks.ViolationException.check;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.base.Bytes;
@@ -15,12 +15,12 @@ import io.quorate.consensus.Point;
 import io.quorate.consensus.ReplicaId;
 import io.quorate.consensus.Status;
 import io.quorate.node.Group;
+import io.quorate.simulation.checks.Checker;
+import io.quorate.simulation.checks.Coverage;
+import io.quorate.simulation.checks.Emission;
+import io.quorate.simulation.checks.JournalFrames;
+import io.quorate.simulation.checks.ViolationException;
 import io.quorate.simulation.consensus.Fold;
-import io.quorate.simulation.watch.Coverage;
-import io.quorate.simulation.watch.Emission;
-import io.quorate.simulation.watch.JournalFrames;
-import io.quorate.simulation.watch.ViolationException;
-import io.quorate.simulation.watch.Watch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks one group through all its eras. It passes each event to the checks of the era that the
 /// event belongs to.
-final class GroupWatch implements Watch {
+final class GroupChecker implements Checker {
   /// A node's replica over all its restarts.
   private static final class Holder {
     int life;
 
     /// The era of its protocol machine; null if it has had none since its start.
-    @Nullable WatchedEra era;
+    @Nullable CheckedEra era;
 
     /// The latest era whose end it has learnt since its start.
     long ended;
@@ -78,9 +78,9 @@ final class GroupWatch implements Watch {
   private static final int COMPARE_EVERY = 16;
 
   private final int number;
-  private final ClusterWatch cluster;
+  private final ClusterChecker cluster;
   private final Coverage coverage;
-  private final List<WatchedEra> eras = new ArrayList<>();
+  private final List<CheckedEra> eras = new ArrayList<>();
   private final Map<Long, Holder> holders = new TreeMap<>();
 
   /// The voters that a plan has wanted to go, by the number of their era.
@@ -88,7 +88,7 @@ final class GroupWatch implements Watch {
 
   private final Map<Long, Integer> fewestPlanned = new TreeMap<>();
 
-  GroupWatch(int number, ClusterWatch cluster, Coverage coverage) {
+  GroupChecker(int number, ClusterChecker cluster, Coverage coverage) {
     this.number = number;
     this.cluster = cluster;
     this.coverage = coverage;
@@ -100,7 +100,7 @@ final class GroupWatch implements Watch {
 
   /// The first era, and those that decided stop-signs have named, in order. Empty until a replica
   /// has begun.
-  List<WatchedEra> eras() {
+  List<CheckedEra> eras() {
     return eras;
   }
 
@@ -112,7 +112,7 @@ final class GroupWatch implements Watch {
     return eras.isEmpty() ? 0 : eras.getLast().last();
   }
 
-  private WatchedEra numbered(long node, long era) {
+  private CheckedEra numbered(long node, long era) {
     check(
         era >= 1 && era <= eras.size(),
         "E1",
@@ -124,7 +124,7 @@ final class GroupWatch implements Watch {
   }
 
   /// E1: all replicas know the same era by each number.
-  private WatchedEra known(long node, Era era) {
+  private CheckedEra known(long node, Era era) {
     if (eras.isEmpty() && era.number() == 1) {
       begin(era);
     }
@@ -140,7 +140,7 @@ final class GroupWatch implements Watch {
     return known;
   }
 
-  private WatchedEra containing(long node, long index) {
+  private CheckedEra containing(long node, long index) {
     check(
         index <= decidedUpTo(),
         "E7",
@@ -157,7 +157,7 @@ final class GroupWatch implements Watch {
 
   private void begin(Era era) {
     var before = eras.isEmpty() ? null : eras.getLast().era;
-    eras.add(new WatchedEra(era, cluster.watchOf(era)));
+    eras.add(new CheckedEra(era, cluster.checkerOf(era)));
     cluster.onEra(this, before, era);
   }
 
@@ -205,16 +205,16 @@ final class GroupWatch implements Watch {
     }
     holder.era = entered;
     holder.ended = Math.max(holder.ended, era.number() - 1);
-    entered.watch.onStart(node, era, decided, records);
+    entered.checker.onStart(node, era, decided, records);
   }
 
-  private WatchedEra eraOf(long node) {
+  private CheckedEra eraOf(long node) {
     return requireNonNull(of(node).era);
   }
 
   @Override
   public void onStepTime(long node, long trueTime) {
-    eraOf(node).watch.onStepTime(node, trueTime);
+    eraOf(node).checker.onStepTime(node, trueTime);
   }
 
   @Override
@@ -230,7 +230,7 @@ final class GroupWatch implements Watch {
         era.era.number(),
         number);
     try {
-      era.watch.onStep(node, inputs, emissions, after);
+      era.checker.onStep(node, inputs, emissions, after);
     } catch (ViolationException e) {
       throw within(era, e);
     }
@@ -245,7 +245,7 @@ final class GroupWatch implements Watch {
     }
   }
 
-  private void onHeld(WatchedEra era, Entry entry) {
+  private void onHeld(CheckedEra era, Entry entry) {
     if (era.hasEnded() && entry.index() > era.last()) {
       coverage.record("entry behind a stop-sign");
     }
@@ -256,7 +256,7 @@ final class GroupWatch implements Watch {
     }
   }
 
-  private void onDecided(Holder holder, WatchedEra era, Entry entry) {
+  private void onDecided(Holder holder, CheckedEra era, Entry entry) {
     if (entry.index() == era.last() + 1 && !era.hasEnded()) {
       era.add(entry);
       if (entry.payload() instanceof Payload.StopSign(var next)) {
@@ -302,11 +302,11 @@ final class GroupWatch implements Watch {
     var in = new WireReader(content);
     switch (type) {
       case JournalFrames.RECORD ->
-          numbered(node, in.count()).watch.onDurableItem(node, type, content);
+          numbered(node, in.count()).checker.onDurableItem(node, type, content);
       case JournalFrames.FETCHED -> onFetched(node, content);
       case JournalFrames.INSTALLED -> {
         long index = Point.CODEC.read(in).index();
-        containing(node, index).watch.onDurableItem(node, type, content);
+        containing(node, index).checker.onDurableItem(node, type, content);
         of(node).durablePast = Math.max(of(node).durablePast, index);
       }
       case JournalFrames.ERA_START, JournalFrames.CHECKPOINT -> onEntered(node, Era.CODEC.read(in));
@@ -333,7 +333,7 @@ final class GroupWatch implements Watch {
           number,
           era.era.number());
     }
-    era.watch.onDurableItem(node, JournalFrames.FETCHED, content);
+    era.checker.onDurableItem(node, JournalFrames.FETCHED, content);
   }
 
   private void onEntered(long node, Era era) {
@@ -357,12 +357,12 @@ final class GroupWatch implements Watch {
     holder.applied = 0;
     holder.compared = 0;
     holder.term = 0;
-    eras.forEach(era -> era.watch.onCrash(node));
+    eras.forEach(era -> era.checker.onCrash(node));
   }
 
   @Override
   public void onDataLost(long node) {
-    eras.forEach(era -> era.watch.onDataLost(node));
+    eras.forEach(era -> era.checker.onDataLost(node));
   }
 
   // The network
@@ -384,7 +384,7 @@ final class GroupWatch implements Watch {
       long index = ++holder.durablePast;
       var past = containing(from, index);
       check(
-          past.watch.holdsDurably(from, index, past.entry(index)),
+          past.checker.holdsDurably(from, index, past.entry(index)),
           "E3",
           "node %x sends a message of era %d of group %d, but entry %d is not durable there",
           from,
@@ -392,11 +392,11 @@ final class GroupWatch implements Watch {
           number,
           index);
     }
-    era.watch.onMessageSent(from, to, message);
+    era.checker.onMessageSent(from, to, message);
   }
 
   void onBarrierRequest(long from, long barrier) {
-    eras.getLast().watch.onBarrierRequest(from, barrier);
+    eras.getLast().checker.onBarrierRequest(from, barrier);
   }
 
   // State
@@ -449,13 +449,13 @@ final class GroupWatch implements Watch {
     of(node).compared = index;
     var era = containing(node, index);
     try {
-      era.watch.onApplied(node, index, digest);
+      era.checker.onApplied(node, index, digest);
     } catch (ViolationException e) {
       throw within(era, e);
     }
   }
 
-  private ViolationException within(WatchedEra era, ViolationException e) {
+  private ViolationException within(CheckedEra era, ViolationException e) {
     return e.within("era %s of group %s".formatted(era.era.number(), number));
   }
 }
