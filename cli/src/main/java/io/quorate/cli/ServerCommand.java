@@ -12,7 +12,7 @@ import io.quorate.server.Claim;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -177,7 +177,7 @@ final class ServerCommand implements Callable<Integer> {
 
   private static void deleteRemains(ServerConfig config) {
     try {
-      Trees.delete(config.warmUpDir()); // of a warm-up that was killed
+      Directories.delete(config.warmUpDir()); // of a warm-up that was killed
     } catch (IOException e) {
       LOG.warn("cannot delete the temporary files of an earlier process: {}", e.toString());
     }

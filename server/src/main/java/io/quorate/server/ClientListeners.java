@@ -21,11 +21,11 @@ import io.quorate.server.rpc.DirectPort;
 import io.quorate.server.rpc.RpcCounters;
 import io.quorate.server.rpc.RpcServices;
 import io.quorate.server.tls.TlsSide;
-import io.quorate.server.zookeeper.Words;
+import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.server.zookeeper.ZooKeeperPort;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Unread;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class ClientListeners {
       Health health,
       Supplier<String> metrics,
       Supplier<String> groupMetrics,
-      Words words,
+      FourLetterWords words,
       Unread unread,
       BooleanSupplier turnsAway)
       throws IOException {
@@ -106,7 +106,7 @@ final class ClientListeners {
     }
   }
 
-  private void openZooKeeper(RpcServices services, Words words) throws IOException {
+  private void openZooKeeper(RpcServices services, FourLetterWords words) throws IOException {
     var port =
         new ZooKeeperPort(
             loops.group(),

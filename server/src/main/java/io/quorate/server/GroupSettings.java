@@ -7,7 +7,7 @@ import io.quorate.server.config.Version;
 import io.quorate.services.ServedGroups;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.placement.PlacerTask;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.directory.Retention;
 
 /// Translates the flags of a server into the settings of its groups.

@@ -13,7 +13,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.metrics.ActivityRecorder;
 import io.quorate.server.metrics.GroupMetrics;
 import io.quorate.server.metrics.ServerMetrics;
-import io.quorate.server.zookeeper.Words;
+import io.quorate.server.zookeeper.FourLetterWords;
 import io.quorate.services.ServedGroups;
 import io.quorate.services.dev.NodeControl;
 import io.quorate.store.engine.EngineException;
@@ -171,7 +171,7 @@ final class Life {
     }
     var unverified = new PeerWarning(config, started.groups());
     unverified.logOn(parts.loops.next());
-    var words = new Words(config.zooKeeper(), started.groups());
+    var words = new FourLetterWords(config.zooKeeper(), started.groups());
     Supplier<List<String>> warnings =
         () ->
             Stream.of(

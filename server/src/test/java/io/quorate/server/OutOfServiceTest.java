@@ -12,7 +12,7 @@ import io.quorate.api.ClusterGrpc;
 import io.quorate.api.MemberListRequest;
 import io.quorate.api.connection.ClientMark;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.net.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -165,7 +165,7 @@ class OutOfServiceTest {
     var latest = start(0, false);
     latest.ready().get(PATIENCE_SECONDS, SECONDS);
     latest.stop();
-    Trees.delete(data);
+    Directories.delete(data);
     Files.move(copy, data);
 
     start(0, false);
@@ -175,7 +175,7 @@ class OutOfServiceTest {
   @Test
   void openConnectionEndsWithTheService() throws Exception {
     foundAndStop();
-    Trees.delete(directory.resolve("n0"));
+    Directories.delete(directory.resolve("n0"));
     start(0, true).ready().get(PATIENCE_SECONDS, SECONDS);
     var open = channel(false);
     assertThat(connect(open)).isEqualTo(ConnectivityState.READY);

@@ -14,7 +14,7 @@ import io.quorate.consensus.raft.Raft;
 import io.quorate.services.ClientApi;
 import io.quorate.services.etcd.EtcdServices;
 import io.quorate.services.rpc.Credentials;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import io.quorate.simulation.checks.Checker;
 import io.quorate.simulation.world.KvMachines;
 import io.quorate.simulation.world.World;

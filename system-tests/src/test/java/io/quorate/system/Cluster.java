@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.StatusResponse;
 import io.quorate.bench.network.Hosts;
 import io.quorate.client.QuorateClient;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.ProcessCluster;
 import io.quorate.server.local.ProcessCluster.Machine;
@@ -54,7 +54,7 @@ public final class Cluster implements AutoCloseable {
   private Cluster(Path directory, int size, List<String> flags) throws IOException {
     this.nodes =
         new ProcessCluster(
-            LocalMember.onFreePorts(size), Trees.recreate(directory), "integration-test");
+            LocalMember.onFreePorts(size), Directories.recreate(directory), "integration-test");
     this.flags = flags;
   }
 

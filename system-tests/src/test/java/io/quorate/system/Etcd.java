@@ -3,7 +3,7 @@ package io.quorate.system;
 import static io.quorate.test.Patience.PATIENCE;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.NodeProcess;
 import io.quorate.server.net.FreePorts;
@@ -37,7 +37,7 @@ public final class Etcd implements AutoCloseable {
     this.more = more;
     this.program = program;
     directory = Path.of("target", "it", name).toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory);
     process = new NodeProcess(directory.resolve("log"));
   }

@@ -1,6 +1,6 @@
 package io.quorate.system;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class Leftovers implements TestWatcher, AfterAllCallback {
     DIRECTORIES.clear();
     if (hasPassed) {
       for (var directory : directories) {
-        Trees.delete(directory);
+        Directories.delete(directory);
       }
     }
   }

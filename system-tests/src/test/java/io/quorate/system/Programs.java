@@ -1,6 +1,6 @@
 package io.quorate.system;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -75,7 +75,7 @@ public final class Programs {
       lock.lock(); // against other builds; closing the channel releases it
       var complete = home.resolve(".complete");
       if (!Files.exists(complete)) {
-        Trees.delete(home);
+        Directories.delete(home);
         for (var command : commands) {
           Cluster.run(new ProcessBuilder(command), INSTALL_TIME).success();
         }

@@ -7,7 +7,7 @@ import io.quorate.bench.systems.Contender;
 import io.quorate.bench.systems.Contender.Product;
 import io.quorate.bench.systems.Tenant;
 import io.quorate.bench.systems.Usage;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +68,7 @@ public final class ManyOwners {
     } finally {
       tenants.forEach(Tenant::close);
       clusters.forEach(Contender::close);
-      Trees.delete(directory);
+      Directories.delete(directory);
     }
   }
 

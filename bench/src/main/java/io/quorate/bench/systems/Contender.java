@@ -3,7 +3,7 @@ package io.quorate.bench.systems;
 import io.grpc.InsecureChannelCredentials;
 import io.quorate.api.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.quorate.bench.network.Hosts;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.ConnectedCluster;
 import io.quorate.server.local.LocalMember;
 import java.io.IOException;
@@ -69,7 +69,7 @@ public final class Contender extends ConnectedCluster {
   private Contender(
       Product system, List<String> program, Path parent, List<LocalMember> members, boolean hasTls)
       throws IOException {
-    super(system.label, program, members, Trees.recreate(parent.resolve(system.label)));
+    super(system.label, program, members, Directories.recreate(parent.resolve(system.label)));
     this.system = system;
     security = hasTls ? new Security(directory().resolve("certificates")) : null;
     startAll(security == null ? InsecureChannelCredentials.create() : security.credentials());

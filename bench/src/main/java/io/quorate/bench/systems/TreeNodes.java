@@ -2,7 +2,7 @@ package io.quorate.bench.systems;
 
 import io.grpc.InsecureChannelCredentials;
 import io.quorate.client.QuorateClient;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.ConnectedCluster;
 import io.quorate.server.local.LocalMember;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class TreeNodes implements Ensemble {
 
   /// Starts them on an empty directory, and returns once the tree has a leader.
   public TreeNodes(List<String> program, Path parent) throws IOException, InterruptedException {
-    nodes = new Nodes(program, Trees.recreate(parent.resolve(GROUP)));
+    nodes = new Nodes(program, Directories.recreate(parent.resolve(GROUP)));
     nodes.awaitSync();
     try (var client = QuorateClient.builder().endpoints(nodes.addresses()).build()) {
       client.groups().create(GROUP);

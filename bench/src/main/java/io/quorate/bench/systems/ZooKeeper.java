@@ -2,7 +2,7 @@ package io.quorate.bench.systems;
 
 import io.quorate.bench.load.Generator;
 import io.quorate.bench.network.Hosts;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ public final class ZooKeeper implements Ensemble {
     this.hosts = hosts;
     this.nodes = nodes;
     this.directory = parent.resolve("zookeeper");
-    Trees.delete(directory);
+    Directories.delete(directory);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     for (int node = 1; node <= nodes; node++) {
       processes.add(new NodeProcess(directory.resolve("n%s/log".formatted(node))));

@@ -15,7 +15,7 @@ import io.quorate.node.ForeignDiskException;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.store.tree.wire.ConnectRequest;
 import io.quorate.store.tree.wire.Frames;
@@ -139,7 +139,7 @@ public final class DevCommand extends BaseCommand {
     if (!Terminal.confirm("Delete everything in %s?".formatted(dataDir))) {
       return false;
     }
-    Trees.delete(dataDir);
+    Directories.delete(dataDir);
     return true;
   }
 

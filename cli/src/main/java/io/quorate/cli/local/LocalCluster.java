@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
 import io.grpc.InsecureChannelCredentials;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.ConnectedCluster;
 import io.quorate.server.local.LocalMember;
 import java.io.IOException;
@@ -69,7 +69,7 @@ public final class LocalCluster extends ConnectedCluster {
   protected synchronized void end() {
     super.end();
     try {
-      Trees.delete(directory());
+      Directories.delete(directory());
     } catch (IOException e) {
       // The rest stays in the temporary directory.
     }

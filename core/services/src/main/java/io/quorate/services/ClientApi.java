@@ -16,7 +16,7 @@ import io.quorate.services.queue.QueueServices;
 import io.quorate.services.recovery.RecoveryService;
 import io.quorate.services.rpc.ApiMethod;
 import io.quorate.services.rpc.MethodTable;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

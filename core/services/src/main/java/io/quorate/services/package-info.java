@@ -13,7 +13,7 @@
 /// | 3 | `queue` | locks and elections | `OwnerQueue` |
 /// | 3 | `members` | changes of members and protocols | `Planner`, `Steering` |
 /// | 2 | `etcd` | etcd's services for one group | `KeyValueService` |
-/// | 2 | `tree` | ZooKeeper's protocol for one group | `Connection` |
+/// | 2 | `zookeeper` | ZooKeeper's protocol for one group | `Connection` |
 /// | 2 | `routing` | finds the replica that serves a call | `ReplicaRouting` |
 /// | 2 | `placement` | chooses the nodes of placed groups | `Placer` |
 /// | 2 | `upkeep` | periodic tasks of a group | `AutoCompactor` |

@@ -6,7 +6,7 @@ import io.quorate.client.InProcessPort;
 import io.quorate.server.Server;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.local.Servers;
 import java.io.IOException;
@@ -193,7 +193,7 @@ final class LocalNodes implements Nodes {
     var data = roster.data(node);
     stop(node);
     roster.remove(node);
-    Trees.delete(data);
+    Directories.delete(data);
   }
 
   @Override
@@ -202,7 +202,7 @@ final class LocalNodes implements Nodes {
     servers.clear();
     byAddress.clear();
     if (settings.directory() == null) {
-      Trees.delete(directory);
+      Directories.delete(directory);
     }
   }
 }

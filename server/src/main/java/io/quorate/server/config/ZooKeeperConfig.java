@@ -2,7 +2,7 @@ package io.quorate.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.directory.GroupEntry;
 import java.net.URLDecoder;
 import java.time.Duration;

@@ -63,7 +63,7 @@ public final class FileDisk implements Disk {
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
     if (parent != null
         && Files.isReadable(parent)) { // an unreadable directory cannot be opened and forced
-      Trees.force(parent);
+      Directories.force(parent);
     }
   }
 
@@ -157,7 +157,7 @@ public final class FileDisk implements Disk {
   public void forceDirectory(String directory) {
     var path = path(directory);
     try {
-      Trees.force(path);
+      Directories.force(path);
     } catch (IOException e) {
       throw failure("cannot force the directory %s to disk".formatted(path), e);
     }

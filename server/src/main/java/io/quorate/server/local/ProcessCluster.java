@@ -2,7 +2,7 @@ package io.quorate.server.local;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.StatusResponse;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +80,7 @@ public class ProcessCluster implements AutoCloseable {
   /// Kills a node, and deletes its data.
   public final void wipe(int node) throws IOException {
     kill(node);
-    Trees.delete(machine(node).data);
+    Directories.delete(machine(node).data);
   }
 
   /// The first running node that considers itself the leader.

@@ -2,9 +2,9 @@ package io.quorate.server.restore;
 
 import io.quorate.node.Node;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.ExclusiveFile;
 import io.quorate.server.disk.OwnerOnly;
-import io.quorate.server.disk.Trees;
 import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.GroupEntry;
 import java.io.IOException;
@@ -102,13 +102,13 @@ public record ClusterSnapshot(Path path, boolean skipHashCheck, Progress progres
       marker.channel().write(bytes);
     }
     // The list must not become durable before the names of the snapshots.
-    Trees.force(directory);
+    Directories.force(directory);
     forceEntry(marker.moveTo(directory.resolve(LIST)));
   }
 
   /// Makes the name of a file durable, and all others in its directory.
   public static void forceEntry(Path file) throws IOException {
-    Trees.force(file.toRealPath().resolveSibling("."));
+    Directories.force(file.toRealPath().resolveSibling("."));
   }
 
   /// Whether there is a file for each group.

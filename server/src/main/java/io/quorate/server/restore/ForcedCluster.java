@@ -15,10 +15,10 @@ import io.quorate.replica.WorkQueue;
 import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.DirectoryLock;
 import io.quorate.server.disk.FileDisk;
 import io.quorate.server.disk.OwnerOnly;
-import io.quorate.server.disk.Trees;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.services.groups.KvStores;
 import io.quorate.services.recovery.MissingReplicaException;
@@ -132,18 +132,18 @@ public final class ForcedCluster {
       for (var name : toMove(complete)) {
         var next = complete.resolve(name);
         if (Files.isDirectory(next)) {
-          Trees.delete(place.resolve(name));
+          Directories.delete(place.resolve(name));
         }
         Files.move(next, place.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        Trees.force(place);
-        Trees.force(complete);
+        Directories.force(place);
+        Directories.force(complete);
       }
-      Trees.delete(complete);
-      Trees.delete(building);
+      Directories.delete(complete);
+      Directories.delete(building);
       if (!config.cluster().forceNewCluster()) {
         Files.deleteIfExists(place.resolve(SPENT));
       }
-      Trees.force(place);
+      Directories.force(place);
     }
   }
 
@@ -166,7 +166,7 @@ public final class ForcedCluster {
       try {
         build(disk, requireNonNull(Identity.read(disk)));
       } finally {
-        Trees.delete(building);
+        Directories.delete(building);
       }
     } catch (MissingReplicaException | DamageException | MalformedException e) {
       throw unusable(e);
@@ -202,7 +202,7 @@ public final class ForcedCluster {
       var survivor = new Survivor(disk, old, journal, stores, work);
       var restored = fill(next, survivor, members);
       Files.move(next, place.resolve(COMPLETE), StandardCopyOption.ATOMIC_MOVE);
-      Trees.force(place);
+      Directories.force(place);
       report(old, members, survivor, restored);
     }
   }
@@ -244,7 +244,7 @@ public final class ForcedCluster {
     Files.createDirectories(next.resolve(GroupStores.GROUPS), OwnerOnly.DIRECTORY);
     Files.createFile(next.resolve(FORCED), OwnerOnly.FILE);
     Files.createFile(next.resolve(SPENT), OwnerOnly.FILE);
-    Trees.force(next);
+    Directories.force(next);
     return restored;
   }
 

@@ -6,7 +6,7 @@ import io.quorate.consensus.Era;
 import io.quorate.node.FirstEra;
 import io.quorate.node.Node;
 import io.quorate.node.peers.Members;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.directory.GroupDirectory;
 import io.quorate.store.directory.GroupEntry;
@@ -111,7 +111,7 @@ record GroupStores(Members members, long self, long bump, boolean markCompacted)
     try (var engines = new RocksEngines(scratch)) {
       return restore(entry, source, engines);
     } finally {
-      Trees.delete(scratch);
+      Directories.delete(scratch);
     }
   }
 

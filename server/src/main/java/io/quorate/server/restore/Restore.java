@@ -10,9 +10,9 @@ import io.quorate.node.peers.Members;
 import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.DirectoryLock;
 import io.quorate.server.disk.FileDisk;
-import io.quorate.server.disk.Trees;
 import io.quorate.store.directory.GroupEntry;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.snapshot.SnapshotReader.Restored;
@@ -108,17 +108,18 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
       var building = place.resolve(BUILDING);
       boolean whole = false;
       try {
-        Trees.delete(config.warmUpDir()); // of a warm-up that was killed
-        Trees.delete(building); // left by a restore that was killed: this process has the lock
+        Directories.delete(config.warmUpDir()); // of a warm-up that was killed
+        Directories.delete(
+            building); // left by a restore that was killed: this process has the lock
         var restored = filling.fill(building);
         moveUp(building, place);
         if (!isThere) {
-          Trees.force(requireNonNull(place.getParent()));
+          Directories.force(requireNonNull(place.getParent()));
         }
         whole = true;
         return restored;
       } finally {
-        Trees.delete(whole || isThere ? building : place);
+        Directories.delete(whole || isThere ? building : place);
       }
     }
   }
@@ -133,7 +134,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
     names.add(Identity.FILE);
     for (var name : names) {
       Files.move(building.resolve(name), place.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      Trees.force(place);
+      Directories.force(place);
     }
   }
 
@@ -163,7 +164,7 @@ public record Restore(ServerConfig config, long bump, boolean markCompacted) {
                   building,
                   (_, group, reader) -> snapshot.of(group).readInto(reader),
                   snapshot.groups(found));
-      Trees.force(building);
+      Directories.force(building);
       return restored;
     } catch (MalformedException e) {
       throw new IOException(e);

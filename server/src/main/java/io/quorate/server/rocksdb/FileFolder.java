@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.quorate.base.Bytes;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.ExpectedFiles;
 import io.quorate.server.disk.OwnerOnly;
-import io.quorate.server.disk.Trees;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.Folder;
 import java.io.IOException;
@@ -98,7 +98,7 @@ final class FileFolder implements Folder, AutoCloseable {
         file.force(false);
       }
       if (isNew) {
-        Trees.force(directory);
+        Directories.force(directory);
         expected.add(path);
       }
     } catch (IOException e) {
@@ -170,7 +170,7 @@ final class FileFolder implements Folder, AutoCloseable {
     try {
       close(name);
       Files.deleteIfExists(directory.resolve(name));
-      Trees.force(directory);
+      Directories.force(directory);
     } catch (IOException e) {
       throw failed("written", name, e);
     }

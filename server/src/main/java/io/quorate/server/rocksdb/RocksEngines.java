@@ -2,8 +2,8 @@ package io.quorate.server.rocksdb;
 
 import io.quorate.journal.Disk;
 import io.quorate.journal.DiskException;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.disk.OwnerOnly;
-import io.quorate.server.disk.Trees;
 import io.quorate.store.engine.Engine;
 import io.quorate.store.engine.EngineException;
 import io.quorate.store.engine.Engines;
@@ -144,14 +144,14 @@ public final class RocksEngines implements Engines, AutoCloseable {
     }
     create(parent);
     Files.createDirectory(directory, OwnerOnly.DIRECTORY);
-    Trees.force(parent);
+    Directories.force(parent);
   }
 
   @Override
   public void delete(String directory) {
     var path = root.resolve(directory);
     try {
-      Trees.delete(path);
+      Directories.delete(path);
     } catch (IOException e) {
       throw new EngineException(
           "cannot delete the store in %s: %s".formatted(path, e.getMessage()), e);

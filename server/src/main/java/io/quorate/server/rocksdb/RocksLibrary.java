@@ -1,7 +1,7 @@
 package io.quorate.server.rocksdb;
 
 import io.quorate.journal.DiskException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class RocksLibrary {
     try {
       NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
     } finally {
-      Trees.delete(directory);
+      Directories.delete(directory);
     }
   }
 }

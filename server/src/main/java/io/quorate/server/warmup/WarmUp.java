@@ -3,7 +3,7 @@ package io.quorate.server.warmup;
 import io.quorate.server.Server;
 import io.quorate.server.config.Endpoint;
 import io.quorate.server.config.ServerConfig;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -69,7 +69,7 @@ public final class WarmUp {
   }
 
   private long run() throws IOException, InterruptedException {
-    Trees.delete(directory);
+    Directories.delete(directory);
     var ports = freePorts();
     var clients = ports.subList(0, NODES);
     var peers = ports.subList(NODES, 2 * NODES);
@@ -160,7 +160,7 @@ public final class WarmUp {
         throw new IOException(failure.toString(), failure);
       }
     } finally {
-      Trees.delete(directory);
+      Directories.delete(directory);
     }
   }
 }

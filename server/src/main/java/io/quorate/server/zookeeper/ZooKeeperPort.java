@@ -34,7 +34,7 @@ public final class ZooKeeperPort {
   public record Parts(
       Optional<ServerMethodDefinition<InputStream, Response>> method,
       UnfinishedRequests unfinished,
-      Words words,
+      FourLetterWords words,
       Executor node,
       int maxFrameBytes,
       boolean certificatesNameUsers) {}

@@ -28,7 +28,7 @@ import io.quorate.server.Server;
 import io.quorate.server.config.Membership;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.UsageException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.rocksdb.RocksEngines;
 import io.quorate.store.KvStore;
 import io.quorate.store.StoreHarness;
@@ -279,7 +279,7 @@ class ForcedClusterTest {
     journal("raft", 1, log(put(1, "b")));
     assertThat(keys()).isEmpty(); // creates the old store
     for (var name : ForcedCluster.toMove(complete).subList(0, moved)) {
-      Trees.delete(data().resolve(name));
+      Directories.delete(data().resolve(name));
       Files.move(complete.resolve(name), data().resolve(name));
     }
     Files.move(complete, data().resolve(ForcedCluster.COMPLETE));

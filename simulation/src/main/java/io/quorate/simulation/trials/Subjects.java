@@ -1,9 +1,9 @@
 package io.quorate.simulation.trials;
 
-import io.quorate.simulation.trees.TreeWorkload;
 import io.quorate.simulation.workloads.MachineWorkload;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.Site;
+import io.quorate.simulation.zookeeper.TreeWorkload;
 import java.util.List;
 
 /// The nodes and groups that a trial may use.

@@ -13,7 +13,7 @@ import io.quorate.services.groups.KvStores;
 import io.quorate.services.placement.PlacerTask;
 import io.quorate.services.rpc.RpcMethods;
 import io.quorate.services.rpc.Unread;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import io.quorate.store.KvStore;
 import io.quorate.store.directory.Retention;
 import io.quorate.store.engine.Engines;

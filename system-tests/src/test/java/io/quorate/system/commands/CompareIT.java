@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.quorate.node.Protocols;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Suite;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ class CompareIT {
   private final Path directory = Path.of("target", "it", "compare").toAbsolutePath();
 
   private List<String> compare(String... arguments) throws Exception {
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory.resolve("data"));
     var command = new ArrayList<>(List.of(LAUNCHER, "compare", "--data-dir=data"));
     command.addAll(List.of(arguments));

@@ -5,7 +5,7 @@ import static io.quorate.system.Dev.freePorts;
 import static io.quorate.system.Dev.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Dev;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ class DevIT {
   @Test
   void clusterStartsServesStopsAndRestarts() throws Exception {
     var directory = Path.of("target", "it", "dev").toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory);
     int port = freePorts();
     var flag = "--client-port=" + port;

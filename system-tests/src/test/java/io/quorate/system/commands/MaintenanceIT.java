@@ -23,7 +23,7 @@ import io.quorate.client.ByteSequence;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Cluster.Ran;
 import io.quorate.system.EtcdTools;
@@ -187,7 +187,7 @@ class MaintenanceIT {
     restored.awaitLog(3, "restore the same one on every node");
     assertThat(restored.log(1)).doesNotContain("ready to serve client requests");
     restored.kill(3);
-    Trees.delete(restored.data(3));
+    Directories.delete(restored.data(3));
   }
 
   private static void check(
@@ -210,7 +210,7 @@ class MaintenanceIT {
   @Test
   void snapshotOfAllGroupsStartsANewCluster() throws Exception {
     var directory = Path.of("target", "it", "all-groups").toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     try (var old = Cluster.of(1, "old-groups").startAll();
         var restored = Cluster.of(3, "restored-groups");
         var quorate = QuorateClient.connect(old.endpoint(1))) {
@@ -264,7 +264,7 @@ class MaintenanceIT {
   @Test
   void groupsThatDifferOnlyInCaseGetDifferentFiles() throws Exception {
     var directory = Path.of("target", "it", "similar-groups").toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     var node = SharedCluster.take();
     try (var quorate = QuorateClient.connect(node.endpoint(1))) {
       for (var name : List.of("Orders", "orders", "Default")) {
@@ -292,7 +292,7 @@ class MaintenanceIT {
   @Tag(Suite.FULL)
   void nodeWithoutALeaderSavesWithAWarning() throws Exception {
     var directory = Path.of("target", "it", "leaderless-backup").toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     try (var pair = Cluster.of(2, "leaderless").startAll();
         var quorate = QuorateClient.connect(pair.endpoint(1))) {
       quorate.groups().create("orders", "raft");

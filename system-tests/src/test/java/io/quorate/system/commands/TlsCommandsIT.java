@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.client.ByteSequence;
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.tls.Issuer;
 import io.quorate.server.tls.PemFiles;
 import io.quorate.system.Built;
@@ -40,7 +40,7 @@ class TlsCommandsIT {
   private final String endpoint;
 
   TlsCommandsIT() throws IOException {
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory);
     var other = Issuer.create("other CA", end);
     save("ca", issuer.ca());

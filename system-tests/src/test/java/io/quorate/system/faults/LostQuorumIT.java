@@ -8,7 +8,7 @@ import io.quorate.client.KeyRange;
 import io.quorate.client.NodeStatus;
 import io.quorate.client.Query;
 import io.quorate.client.QuorateClient;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Releases;
 import io.quorate.system.Suite;
@@ -96,7 +96,7 @@ class LostQuorumIT {
       }
 
       for (int node : List.of(2, 3)) {
-        Trees.delete(cluster.data(node));
+        Directories.delete(cluster.data(node));
         var url = "--peer-urls=http://127.0.0.1:" + cluster.peerPort(node);
         quorate(cluster, 1, "member", "add", "n" + node, url);
         cluster.start(node, "--initial-cluster-state=existing");

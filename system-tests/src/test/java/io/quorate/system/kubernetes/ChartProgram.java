@@ -1,6 +1,6 @@
 package io.quorate.system.kubernetes;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
@@ -19,7 +19,7 @@ abstract class ChartProgram {
     });
     Awaitility.doNotCatchUncaughtExceptionsByDefault();
     directory = Path.of("target", "it", name).toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory);
     api = new ControlPlane(programs, directory);
     kubelet = new Kubelet(api, directory);

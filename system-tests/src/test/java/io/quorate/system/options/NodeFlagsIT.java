@@ -11,7 +11,7 @@ import io.quorate.client.Member;
 import io.quorate.client.Put;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.Transaction;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Cluster;
 import io.quorate.system.Homes;
@@ -87,7 +87,7 @@ class NodeFlagsIT {
       nodes.start("--initial-cluster-token=" + token);
       ids.add(nodes.client(1).status().clusterId());
       nodes.stop(1);
-      Trees.delete(nodes.data(1));
+      Directories.delete(nodes.data(1));
     }
     assertThat(ids.getFirst()).isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
   }

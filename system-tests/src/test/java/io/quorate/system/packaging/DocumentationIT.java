@@ -3,7 +3,7 @@ package io.quorate.system.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
@@ -84,7 +84,7 @@ class DocumentationIT {
 
   @BeforeAll
   static void createDirectory() throws IOException {
-    Trees.delete(WORK);
+    Directories.delete(WORK);
     Files.createDirectories(WORK);
   }
 

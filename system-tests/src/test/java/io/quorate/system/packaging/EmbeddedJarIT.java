@@ -3,7 +3,7 @@ package io.quorate.system.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Follow;
@@ -59,7 +59,7 @@ class EmbeddedJarIT {
 
   @BeforeAll
   static void compile() throws Exception {
-    Trees.delete(WORK);
+    Directories.delete(WORK);
     Files.createDirectories(WORK);
     var source = Files.writeString(WORK.resolve("Program.java"), PROGRAM).toString();
     var javac = JDK.resolve("bin/javac").toString();

@@ -1,6 +1,6 @@
 package io.quorate.system.packaging;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
 import io.quorate.system.Programs;
@@ -24,8 +24,8 @@ record OutsideProject(Path directory, Path java) {
 
   /// Unpacks the repository of the `tar.gz`, and removes Quorate from the local repository.
   static void unpackQuorate() throws Exception {
-    Trees.delete(REPOSITORY.resolve("io/quorate"));
-    Trees.delete(UNPACKED);
+    Directories.delete(REPOSITORY.resolve("io/quorate"));
+    Directories.delete(UNPACKED);
     Files.createDirectories(UNPACKED);
     var member = Built.PACKAGE + "/repository";
     Cluster.run(List.of("tar", "-xzf", Built.ARCHIVE.toString(), "-C", UNPACKED.toString(), member))
@@ -34,7 +34,7 @@ record OutsideProject(Path directory, Path java) {
 
   /// Copies that repository into the local one, for a project that names no repository.
   static void installQuorate() throws Exception {
-    Trees.delete(REPOSITORY.resolve("io/quorate"));
+    Directories.delete(REPOSITORY.resolve("io/quorate"));
     Files.createDirectories(REPOSITORY);
     Cluster.run(
             List.of(

@@ -3,7 +3,7 @@ package io.quorate.system.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.config.Version;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
 import io.quorate.system.Cluster;
@@ -32,7 +32,7 @@ class PackageIT {
 
   @BeforeAll
   static void unpack() throws Exception {
-    Trees.delete(PLACE);
+    Directories.delete(PLACE);
     Files.createDirectories(PLACE);
     var ran = Cluster.run(List.of("tar", "-xzf", Built.ARCHIVE.toString(), "-C", PLACE.toString()));
     assertThat(ran.exit()).as(ran.err()).isZero();

@@ -4,7 +4,7 @@ import static io.quorate.test.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.local.LocalMember;
 import io.quorate.server.net.FreePorts;
 import io.quorate.system.Built;
@@ -78,7 +78,7 @@ class ReleasedDataIT {
   private static Path unpack(Path archive) throws Exception {
     var name = archive.getParent().getFileName() + "-" + archive.getFileName();
     var directory = Path.of("target", "it", "released", name).toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory);
     run("tar", "-xzf", archive.toString(), "-C", directory.toString());
     return directory;
@@ -131,7 +131,7 @@ class ReleasedDataIT {
   void diskThatWasLostBeforeTheUpgradeIsReplaced() throws Exception {
     var directory = unpack(Releases.data("0.2.0").resolve("raft-3-TERM.tar.gz"));
     var expected = Files.readAllLines(directory.resolve("expected"));
-    Trees.delete(directory.resolve("n3"));
+    Directories.delete(directory.resolve("n3"));
     try (var cluster = Cluster.of(3, "released/nodes")) {
       var endpoints = launch(cluster, directory);
       cluster.awaitReady(1);

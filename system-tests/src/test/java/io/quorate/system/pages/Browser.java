@@ -8,7 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Tools;
 import java.io.IOException;
 import java.net.URI;
@@ -314,6 +314,6 @@ public final class Browser implements AutoCloseable {
     tab.close();
     end(process);
     // A child process may still write while it dies.
-    patiently().ignoreExceptions().untilAsserted(() -> Trees.delete(profile));
+    patiently().ignoreExceptions().untilAsserted(() -> Directories.delete(profile));
   }
 }

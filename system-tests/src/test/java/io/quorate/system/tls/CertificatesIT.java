@@ -13,7 +13,7 @@ import io.grpc.Server;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.tls.PemFiles;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
@@ -61,7 +61,7 @@ class CertificatesIT {
   private final Map<Row, Server> servers = new HashMap<>();
 
   CertificatesIT() throws IOException {
-    Trees.delete(directory);
+    Directories.delete(directory);
     Files.createDirectories(directory);
     PemFiles.create(
         new KeyAndChain(chains.root.key(), chains.trusted),

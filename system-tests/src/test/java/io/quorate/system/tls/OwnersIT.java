@@ -2,7 +2,7 @@ package io.quorate.system.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.system.Cluster;
 import io.quorate.system.Etcd;
 import io.quorate.system.EtcdTools;
@@ -33,7 +33,7 @@ class OwnersIT {
   @Test
   @Timeout(1_800)
   void controlPlanesAndADatabaseShareOneCluster() throws Exception {
-    Trees.recreate(directory);
+    Directories.recreate(directory);
     try (var nodes = Cluster.of(3, "owners");
         var moving = apiServer("moving");
         var staying = apiServer("staying")) {

@@ -8,7 +8,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.quorate.api.tls.KeyAndChain;
 import io.quorate.api.tls.TlsFile;
-import io.quorate.server.disk.Trees;
+import io.quorate.server.disk.Directories;
 import io.quorate.server.tls.CertificateDirectory;
 import io.quorate.system.Cluster;
 import io.quorate.system.EtcdTools;
@@ -29,7 +29,7 @@ record Pki(CertificateDirectory files) {
   /// Makes a CA and a client called root, in a new directory below `target/`.
   static Pki create(String name) throws IOException {
     var directory = Path.of("target", "it", name + "-certs").toAbsolutePath();
-    Trees.delete(directory);
+    Directories.delete(directory);
     var files = CertificateDirectory.open(directory);
     files.addClient("root", inDays(365));
     return new Pki(files);

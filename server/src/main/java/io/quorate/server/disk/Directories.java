@@ -11,8 +11,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on directories and whole directory trees.
-public final class Trees {
-  private Trees() {}
+public final class Directories {
+  private Directories() {}
 
   /// Makes the names in a directory durable.
   public static void force(Path directory) throws IOException {

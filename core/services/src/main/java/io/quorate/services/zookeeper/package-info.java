@@ -12,6 +12,6 @@
 /// | An event follows the reply that sets its watch, and precedes the changed data. | Events wait while a worker reads. | [Watches] |
 /// | No event is lost at a reconnect. | Only reads and writes raise the zxid of replies. | [Connection] |
 @NullMarked
-package io.quorate.services.tree;
+package io.quorate.services.zookeeper;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.quorate.simulation.trees;
+package io.quorate.simulation.zookeeper;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,7 +7,7 @@ import io.quorate.node.Node;
 import io.quorate.services.rpc.Rpc;
 import io.quorate.services.rpc.RpcError;
 import io.quorate.services.rpc.StreamRpc;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import io.quorate.simulation.world.Caller;
 import io.quorate.simulation.world.Draw;
 import io.quorate.simulation.world.SimulatedHost;

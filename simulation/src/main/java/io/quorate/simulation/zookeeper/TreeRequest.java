@@ -1,4 +1,4 @@
-package io.quorate.simulation.trees;
+package io.quorate.simulation.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.WireWriter;

@@ -1,4 +1,4 @@
-package io.quorate.services.tree;
+package io.quorate.services.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.services.tree;
+package io.quorate.services.zookeeper;
 
 import static java.util.Objects.requireNonNull;
 

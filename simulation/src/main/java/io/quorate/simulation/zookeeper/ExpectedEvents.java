@@ -1,4 +1,4 @@
-package io.quorate.simulation.trees;
+package io.quorate.simulation.zookeeper;
 
 import static io.quorate.simulation.checks.ViolationException.check;
 

@@ -5,14 +5,14 @@ import io.quorate.server.config.ZooKeeperConfig;
 import io.quorate.services.ServedGroups;
 import io.quorate.services.groups.GroupKeeper;
 import io.quorate.services.groups.GroupServices;
-import io.quorate.services.tree.TreeService;
+import io.quorate.services.zookeeper.TreeService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// Answers ZooKeeper's commands of four letters, which probes and monitors use. They need no
 /// session, so they name no path and no client. Used on the node loop.
-public final class Words {
+public final class FourLetterWords {
   /// Clients choose their features by the first numbers.
   private static final String VERSION = "3.9.6-quorate-" + Version.QUORATE;
 
@@ -23,7 +23,7 @@ public final class Words {
   private final Optional<ServedGroups> groups;
 
   /// @param groups empty if the node is out of service
-  public Words(ZooKeeperConfig config, Optional<ServedGroups> groups) {
+  public FourLetterWords(ZooKeeperConfig config, Optional<ServedGroups> groups) {
     this.config = config;
     this.groups = groups;
   }

@@ -11,6 +11,6 @@
 /// | ZK3 | Events keep their order, precede the data, and are never lost. | [ExpectedEvents] |
 /// | ZK4 | No session expires while its client is connected, and no ephemeral outlives it. | [TreeHistory], [TreeWorkload] |
 @NullMarked
-package io.quorate.simulation.trees;
+package io.quorate.simulation.zookeeper;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.quorate.services.tree;
+package io.quorate.services.zookeeper;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.MalformedException;
